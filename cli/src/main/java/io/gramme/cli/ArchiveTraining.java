@@ -2,8 +2,8 @@ package io.gramme.cli;
 
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.certificates.CertificateAuthority;
+import io.gramme.cli.certificates.CertificateKind;
 import io.gramme.cli.certificates.IssuedCertificate;
-import io.gramme.cli.certificates.Kind;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.command.PrivateFiles;
@@ -71,7 +71,7 @@ final class ArchiveTraining implements Runnable {
     /** Runs a read over TLS, to load the TLS classes. */
     private static void readOverTls() throws IOException {
         CertificateAuthority authority = CertificateAuthority.create("Training", 1, Instant.now());
-        IssuedCertificate nodeCertificate = authority.issue(Kind.NODE, List.of("127.0.0.1"), 1);
+        IssuedCertificate nodeCertificate = authority.issue(CertificateKind.NODE, List.of("127.0.0.1"), 1);
         Path file = Files.createTempFile("gramme-training", ".pem");
         try {
             PrivateFiles.write(file, Pem.format(nodeCertificate.certificate()) + Pem.format(nodeCertificate.key()));

@@ -66,7 +66,7 @@ final class DemoCommand implements Callable<Integer> {
         for (LocalNode node : cluster.nodes()) {
             cluster.stop(node, false);
         }
-        cluster.purge();
+        cluster.deleteFiles();
         return ExitCodes.OK;
     }
 

@@ -38,7 +38,7 @@ final class ManCommand implements Callable<Integer> {
             Files.writeString(directory.resolve(Manual.fileName(spec)), Manual.roff(spec));
             pages++;
         }
-        cli.console().done("wrote " + pages + " man pages to " + directory);
+        cli.console().reportSuccess("wrote " + pages + " man pages to " + directory);
         return ExitCodes.OK;
     }
 }

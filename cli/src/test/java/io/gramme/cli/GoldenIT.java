@@ -54,7 +54,7 @@ class GoldenIT {
         return scripts().stream()
                 .map(script -> DynamicTest.dynamicTest(script.getFileName().toString(), () -> {
                     String expected = Files.readString(script);
-                    String actual = GoldenScript.play(expected.lines().toList()).recordStdout();
+                    String actual = GoldenScript.play(expected.lines().toList()).transcript();
                     if (Boolean.getBoolean("golden.write")) {
                         Files.writeString(script, actual);
                     } else {

@@ -106,7 +106,7 @@ final class GoldenScript {
     }
 
     /** Returns the script with the output of this run. */
-    String recordStdout() {
+    String transcript() {
         return transcript.toString().stripTrailing() + "\n";
     }
 

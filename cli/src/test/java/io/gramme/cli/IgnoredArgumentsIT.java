@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gramme.cli.InProcessCli.Result;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.certificates.CertificateAuthority;
+import io.gramme.cli.certificates.CertificateKind;
 import io.gramme.cli.certificates.IssuedCertificate;
-import io.gramme.cli.certificates.Kind;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.local.LocalCluster;
 import io.gramme.common.pem.Pem;
@@ -230,12 +230,12 @@ class IgnoredArgumentsIT {
     @Test
     void shellCommandsUseTheCertificatesOfTheShell() throws Exception {
         CertificateAuthority authority = CertificateAuthority.create("test", 2, Instant.now());
-        IssuedCertificate client = authority.issue(Kind.CLIENT, List.of("app"), 1);
+        IssuedCertificate client = authority.issue(CertificateKind.CLIENT, List.of("app"), 1);
         Path ca = Files.writeString(
                 dir.resolve("ca.crt"), Pem.format(authority.root().certificate()));
         Path cert = Files.writeString(dir.resolve("app.crt"), Pem.format(client.certificate()));
         Path key = Files.writeString(dir.resolve("app.key"), Pem.format(client.key()));
-        try (TlsNode tlsNode = new TlsNode(dir, authority.issue(Kind.NODE, List.of("127.0.0.1"), 1), ca)) {
+        try (TlsNode tlsNode = new TlsNode(dir, authority.issue(CertificateKind.NODE, List.of("127.0.0.1"), 1), ca)) {
             tlsNode.on("/v1/kv/b/k", "apples");
             CliContext shell = shell("-e " + tlsNode.url() + " --ca " + ca + " --cert " + cert + " --key " + key);
             assertThat(Shell.runCommand(shell, "get", "b/k"))

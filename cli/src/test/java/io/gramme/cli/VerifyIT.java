@@ -30,7 +30,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs {@code runCli verify} against one real node. Each test has its own bucket. */
+/** Runs {@code gramme verify} against one real node. Each test has its own bucket. */
 @EnabledOnOs({OS.LINUX, OS.MAC})
 class VerifyIT {
     @TempDir

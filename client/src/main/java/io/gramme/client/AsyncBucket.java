@@ -91,7 +91,7 @@ public final class AsyncBucket<K, V> {
         return policy;
     }
 
-    CallExecutor calls() {
+    CallExecutor callExecutor() {
         return calls;
     }
 
@@ -334,7 +334,7 @@ public final class AsyncBucket<K, V> {
 
     private <T> CompletableFuture<T> list(KeyQuery query, String parameters, Function<FinalResponse, T> decoder) {
         String queryString = requireNonNull(query, NULL_QUERY).queryString() + parameters;
-        Call call = calls.jsonCall("GET", "/v1/kv/" + Paths.segment(scope.bucket), queryString, null);
+        Call call = calls.jsonCall("GET", "/v1/kv/" + Paths.encodeBytes(scope.bucket), queryString, null);
         return calls.send("keys", scope.bucket, call, decoder);
     }
 
@@ -407,7 +407,7 @@ public final class AsyncBucket<K, V> {
 
     private StepRunner stepRunner(KeySelection selection) {
         requireNonNull(selection, "the selection is null: use KeySelection.all() to select every key");
-        return new StepRunner(calls, scope.bucket, null, selection.query(), selection.cursor());
+        return new StepRunner(calls, scope.bucket, null, selection.queryString(), selection.cursor());
     }
 
     /**

@@ -137,7 +137,7 @@ public final class AsyncDocuments<K, V> {
         Key fullKey = bucket.fullKey(key);
         Call call =
                 call(fullKey, options).header("Prefer", "return=representation").patch(patch, options);
-        return bucket.calls().send("patch", fullKey.bucket(), call, response -> {
+        return bucket.callExecutor().send("patch", fullKey.bucket(), call, response -> {
             bucket.policy()
                     .onSeen(
                             fullKey,

@@ -142,9 +142,9 @@ public final class AsyncItems<S, V> {
     }
 
     private <T> CompletableFuture<T> fetchPage(Range range, boolean withValues, Function<FinalResponse, T> decoder) {
-        String query = requireRange(range).query(withValues);
-        Call call = itemBucket.calls().jsonCall("GET", Paths.of(Paths.ITEMS, collection), query, collection);
-        return itemBucket.calls().send("range", collection.bucket(), call, decoder);
+        String query = requireRange(range).queryString(withValues);
+        Call call = itemBucket.callExecutor().jsonCall("GET", Paths.of(Paths.ITEMS, collection), query, collection);
+        return itemBucket.callExecutor().send("range", collection.bucket(), call, decoder);
     }
 
     /**
@@ -211,7 +211,7 @@ public final class AsyncItems<S, V> {
 
     private StepRunner stepRunner(Range range) {
         return new StepRunner(
-                itemBucket.calls(),
+                itemBucket.callExecutor(),
                 collection.bucket(),
                 collection,
                 requireRange(range).selectionQuery(),

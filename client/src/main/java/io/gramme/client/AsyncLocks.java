@@ -122,8 +122,8 @@ public final class AsyncLocks {
         return new LockHolder(
                 name,
                 lock.at("owner").text(""),
-                ValueDecoder.version(lock.at("token").text("")),
-                ValueDecoder.instant(lock.at("expires").text("")));
+                ValueDecoder.parseVersion(lock.at("token").text("")),
+                ValueDecoder.parseInstant(lock.at("expires").text("")));
     }
 
     /**
@@ -135,7 +135,7 @@ public final class AsyncLocks {
         return calls.send(
                 "lock-list",
                 bucket,
-                calls.jsonCall("GET", Paths.LOCKS + Paths.segment(bucket), queryString, null),
+                calls.jsonCall("GET", Paths.LOCKS + Paths.encodeBytes(bucket), queryString, null),
                 response -> {
                     Json page = ValueDecoder.json(response.requireSuccess());
                     List<LockHolder> locks = page.at("locks").items().stream()

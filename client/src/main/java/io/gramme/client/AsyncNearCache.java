@@ -30,7 +30,8 @@ public final class AsyncNearCache<K, V> implements AutoCloseable {
 
     private AsyncNearCache(AsyncBucket<K, V> bucket, NearCacheOptions options) {
         this.bucket = bucket;
-        this.background = bucket.calls().on(bucket.calls().nearCaches().background());
+        this.background =
+                bucket.callExecutor().on(bucket.callExecutor().nearCaches().background());
         this.wire = background.requests().wire();
         this.sharesValues = options.sharedValues();
         this.core = new NearCacheCore<>(options, wire.nanos());
@@ -87,10 +88,10 @@ public final class AsyncNearCache<K, V> implements AutoCloseable {
 
     private <T> CompletableFuture<T> read(K key, Function<CachedState<V>, T> decoder) {
         Key fullKey = bucket.fullKey(key);
-        CachedState<V> state = core.hit(fullKey, wire.nanos());
+        CachedState<V> state = core.lookUp(fullKey, wire.nanos());
         // Each reader has its own future, so that cancelling it does not affect the other readers of a load.
         return (state == null
-                        ? bucket.calls().onUserExecutor(fetch(fullKey))
+                        ? bucket.callExecutor().onUserExecutor(fetch(fullKey))
                         : CompletableFuture.completedFuture(state))
                 .thenApply(decoder);
     }
@@ -98,10 +99,10 @@ public final class AsyncNearCache<K, V> implements AutoCloseable {
     /** Reads a key on the calling thread. */
     Siblings<V> await(K key) {
         Key fullKey = bucket.fullKey(key);
-        CachedState<V> state = core.hit(fullKey, wire.nanos());
+        CachedState<V> state = core.lookUp(fullKey, wire.nanos());
         if (state == null) {
             CallerThread caller = bucket.newCallerThread();
-            state = caller.await(bucket.calls().on(caller).onUserExecutor(fetch(fullKey)));
+            state = caller.await(bucket.callExecutor().on(caller).onUserExecutor(fetch(fullKey)));
         }
         return decode(state);
     }
@@ -116,7 +117,7 @@ public final class AsyncNearCache<K, V> implements AutoCloseable {
                     new CompletionException(new IllegalStateException("the near cache or its client is closed")));
         }
         // The key's codec may have returned an array of the application.
-        Miss<CachedState<V>> miss = core.miss(Key.of(key.bucket(), key.name().clone()), wire.nanos());
+        Miss<CachedState<V>> miss = core.onMiss(Key.of(key.bucket(), key.name().clone()), wire.nanos());
         if (miss.action() != Action.JOIN) {
             send(miss).whenComplete((state, failure) -> {
                 if (miss.action() == Action.LOAD) {
@@ -150,7 +151,7 @@ public final class AsyncNearCache<K, V> implements AutoCloseable {
             CachedState<V> state = new CachedState<>(ValueDecoder.siblings(response, Codec.bytes()));
             // In another ring, the key may have more owners.
             if (ring != null && ring.epoch().equals(response.raw().header("gramme-ring-epoch"))) {
-                long lifetimeNanos = state.lifetimeNanos(ReplacedVersions.ttl(response.raw()), startMillis);
+                long lifetimeNanos = state.lifetimeNanos(ReplacedVersions.parseTtl(response.raw()), startMillis);
                 core.onLoaded(miss, state, state.bytes(), lifetimeNanos);
             }
             return state;

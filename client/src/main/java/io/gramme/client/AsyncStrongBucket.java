@@ -301,7 +301,7 @@ public final class AsyncStrongBucket<K, V> {
                     && tryNumber < MAX_UPDATE_TRIES) {
                 Duration pause =
                         UPDATE_BACKOFF.delayBefore(tryNumber, requests.wire().random());
-                calls.onUserExecutor(requests.pause(pause)).thenRun(() -> attempt(tryNumber + 1));
+                calls.onUserExecutor(requests.completeAfter(pause)).thenRun(() -> attempt(tryNumber + 1));
             } else {
                 result.completeExceptionally(failure);
             }
@@ -315,7 +315,7 @@ public final class AsyncStrongBucket<K, V> {
      */
     public CompletableFuture<KeyPage<K>> keys(KeyQuery query) {
         String queryString = requireNonNull(query, AsyncBucket.NULL_QUERY).queryString();
-        Call call = calls.jsonCall("GET", Paths.STRONG + Paths.segment(bucket), queryString, null);
+        Call call = calls.jsonCall("GET", Paths.STRONG + Paths.encodeBytes(bucket), queryString, null);
         return calls.send(
                 "strong-keys",
                 bucket,

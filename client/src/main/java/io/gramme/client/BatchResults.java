@@ -49,7 +49,7 @@ final class BatchResults {
     }
 
     static long version(Json result) {
-        return ValueDecoder.version(result.at("version").text(""));
+        return ValueDecoder.parseVersion(result.at("version").text(""));
     }
 
     /** Returns the ETag in quotes, as the response to a single request has it. */

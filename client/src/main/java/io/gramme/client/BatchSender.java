@@ -94,7 +94,7 @@ record BatchSender(CallExecutor calls) {
     }
 
     private static @Nullable Long earlierCallNanos(BatchOperation operation) {
-        return operation instanceof PatchBatchOperation patch ? patch.earlierCallNanos() : null;
+        return operation instanceof PatchBatchOperation patch ? patch.earlierCallStartNanos() : null;
     }
 
     private @Nullable String repeatHeaderOf(BatchOperation operation) {

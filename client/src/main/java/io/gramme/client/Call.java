@@ -34,7 +34,7 @@ public record Call(
     }
 
     /** Whether this is a patch that nothing identifies yet, so that it needs the next number of a sender. */
-    boolean needsSender() {
+    boolean needsSequenceNumber() {
         return isPatch() && !headers.containsKey("Idempotency-Key") && !headers.containsKey(SenderPool.HEADER);
     }
 
@@ -51,7 +51,7 @@ public record Call(
     }
 
     /** Whether this is a step of a clear or a count, which a healthy node may work on for much of the timeout. */
-    boolean isStep() {
+    boolean isClearOrCount() {
         return path.startsWith(Paths.CLEAR) || path.startsWith(Paths.COUNT);
     }
 
@@ -61,7 +61,7 @@ public record Call(
     }
 
     /** Whether this is a read that rewrites a strong key. */
-    boolean isSettle() {
+    boolean isSettlingRead() {
         return query.equals(KvCall.SETTLE_QUERY);
     }
 

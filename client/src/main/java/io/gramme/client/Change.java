@@ -88,7 +88,7 @@ public final class Change<K, V> {
     public Versioned<V> versioned() {
         return bucket.resolve(siblings())
                 .orElseThrow(() -> new NoSuchElementException(
-                        "the key " + Paths.segment(line.key()) + " has no value: check isDeleted() first"));
+                        "the key " + Paths.encodeBytes(line.key()) + " has no value: check isDeleted() first"));
     }
 
     /** Decodes all values without resolving them; empty if the key is deleted. */
@@ -128,7 +128,8 @@ public final class Change<K, V> {
 
     @Override
     public String toString() {
-        return "Change[key=" + Paths.segment(line.key()) + (isItem() ? ", sort=" + Paths.segment(line.sort()) : "")
+        return "Change[key=" + Paths.encodeBytes(line.key())
+                + (isItem() ? ", sort=" + Paths.encodeBytes(line.sort()) : "")
                 + (reason == null ? ", etag=" + etag() : ", reason=" + reason) + "]";
     }
 }

@@ -41,7 +41,7 @@ public final class ChangeOptions {
      * whose key does. An empty prefix selects every key.
      */
     public ChangeOptions withPrefix(byte[] prefix) {
-        String encoded = Paths.segment(requireNonNull(prefix, "the prefix is null"));
+        String encoded = Paths.encodeBytes(requireNonNull(prefix, "the prefix is null"));
         return new ChangeOptions(encoded, part, parts, heartbeat, follow);
     }
 
@@ -90,7 +90,7 @@ public final class ChangeOptions {
         return follow;
     }
 
-    String query() {
+    String toQueryString() {
         return "heartbeat=" + heartbeat.toMillis() + "ms"
                 + (encodedPrefix.isEmpty() ? "" : "&prefix=" + encodedPrefix)
                 + (parts == 1 ? "" : "&part=" + part + "/" + parts)
@@ -99,16 +99,16 @@ public final class ChangeOptions {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof ChangeOptions options && query().equals(options.query());
+        return other instanceof ChangeOptions options && toQueryString().equals(options.toQueryString());
     }
 
     @Override
     public int hashCode() {
-        return query().hashCode();
+        return toQueryString().hashCode();
     }
 
     @Override
     public String toString() {
-        return "ChangeOptions[" + query() + "]";
+        return "ChangeOptions[" + toQueryString() + "]";
     }
 }

@@ -104,7 +104,7 @@ public final class ChangePage<K, V> implements Iterable<Change<K, V>> {
     }
 
     /** Like {@link #currentAsOfNanos} for the slowest member's log; empty if the node did not report it. */
-    OptionalLong allLogsAsOfNanos() {
+    OptionalLong slowestMemberAsOfNanos() {
         Duration lag = progress.slowestBehind();
         return lag.isNegative() ? OptionalLong.empty() : OptionalLong.of(sentNanos - TimeUnit.NANOSECONDS.convert(lag));
     }

@@ -50,7 +50,7 @@ public final class Changes<K, V> implements Iterable<ChangePage<K, V>>, AutoClos
     private volatile @Nullable ChangePage<K, V> nextPage;
 
     private Changes(AsyncBucket<K, V> bucket, From from, ChangeOptions options) {
-        this.wire = bucket.calls().requests().wire();
+        this.wire = bucket.callExecutor().requests().wire();
         this.reader = new FeedReader<>(bucket, from, options, () -> ready.complete(true));
     }
 

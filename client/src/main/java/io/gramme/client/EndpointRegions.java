@@ -35,7 +35,7 @@ final class EndpointRegions {
         }
         regionIds.values().retainAll(existingIds);
         if (endpoints.contains(source)) {
-            regionIds.put(source, ring.local().id());
+            regionIds.put(source, ring.localRegion().id());
         }
     }
 

@@ -82,7 +82,7 @@ final class ErrorMapper {
     /** Maps an error response to an exception; {@code earlierOutcome} is the possible effect of earlier attempts. */
     static GrammeException exception(URI node, RawAnswer response, Outcome earlierOutcome) {
         Failure failure = parseFailure(response).withNode(node);
-        failure = failure.withOutcome(failure.outcome().and(earlierOutcome));
+        failure = failure.withOutcome(failure.outcome().leastCertain(earlierOutcome));
         return switch (response.status()) {
             case 401, 403 -> new AuthException(failure);
             case 409 ->

@@ -50,7 +50,7 @@ final class Failover {
     void onServed(int region) {
         if (isFailing) {
             synchronized (this) {
-                if (region == core.active()) {
+                if (region == core.activeRegion()) {
                     onHealthy(region);
                 }
             }
@@ -73,7 +73,7 @@ final class Failover {
         synchronized (this) {
             long nowNanos = wire.nanos();
             changed = core.decide(nowNanos);
-            active = core.active();
+            active = core.activeRegion();
             isFailing = core.isFailing();
             for (int region = 0; region < unprobed.size(); region++) {
                 if (core.needsProbe(region, nowNanos)) {

@@ -44,7 +44,7 @@ final class FailoverCore {
         }
     }
 
-    int active() {
+    int activeRegion() {
         return active;
     }
 

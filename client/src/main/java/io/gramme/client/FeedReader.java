@@ -73,9 +73,9 @@ final class FeedReader<K, V> {
     /** @param onReady called when a page has been queued or the feed has ended; must not block */
     FeedReader(AsyncBucket<K, V> bucket, From from, ChangeOptions options, Runnable onReady) {
         this.bucket = bucket;
-        this.requests = bucket.calls().requests();
+        this.requests = bucket.callExecutor().requests();
         this.wire = requests.wire();
-        this.path = Paths.CHANGES + Paths.segment(bucket.name());
+        this.path = Paths.CHANGES + Paths.encodeBytes(bucket.name());
         this.nodes = requests.nodes();
         this.createdNanos = wire.nanos();
         this.position = from;
@@ -209,7 +209,7 @@ final class FeedReader<K, V> {
     private RawRequest buildRequest() {
         Map<String, String> headers = new HashMap<>(requests.settings().commonHeaders());
         headers.put("Accept", "application/x-ndjson");
-        return RawRequest.of("GET", path + "?" + position.query() + "&" + options.query(), headers);
+        return RawRequest.of("GET", path + "?" + position.toQueryString() + "&" + options.toQueryString(), headers);
     }
 
     private synchronized void enqueue(Attempt attempt, ChangePage<K, V> page) {
@@ -266,7 +266,7 @@ final class FeedReader<K, V> {
                 >= requests.settings().requestTimeout().toNanos();
         int status = failure.failure().status();
         boolean rejected = status > 0 && status < 500 && status != ErrorMapper.RATE_LIMITED;
-        if (rejected || (!started && hasExceededTimeout && failures >= nodes.count())) {
+        if (rejected || (!started && hasExceededTimeout && failures >= nodes.nodeCount())) {
             end(failure);
             return;
         }
@@ -286,7 +286,7 @@ final class FeedReader<K, V> {
 
     private void avoid(Node node) {
         triedNodes.add(node);
-        if (triedNodes.size() >= nodes.count()) {
+        if (triedNodes.size() >= nodes.nodeCount()) {
             triedNodes.retainAll(Set.of(node));
         }
         nodes.onUnavailable();

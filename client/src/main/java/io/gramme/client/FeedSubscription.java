@@ -31,7 +31,7 @@ final class FeedSubscription<K, V> implements Flow.Subscription {
     private volatile @Nullable IllegalArgumentException invalidRequest;
 
     private FeedSubscription(AsyncBucket<K, V> bucket, From from, ChangeOptions options) {
-        this.executor = bucket.calls().userExecutor();
+        this.executor = bucket.callExecutor().userExecutor();
         this.reader = new FeedReader<>(bucket, from, options, this::wake);
     }
 

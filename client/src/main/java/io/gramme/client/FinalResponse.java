@@ -41,7 +41,7 @@ record FinalResponse(RawAnswer raw, Outcome earlierOutcome, URI node, String pat
     /** Returns the version of a strong key that the response names, or 0. */
     long version() {
         String text = raw.header("gramme-version");
-        return text == null ? 0 : ValueDecoder.version(text);
+        return text == null ? 0 : ValueDecoder.parseVersion(text);
     }
 
     /** Returns the error that the response reports, or {@code null} for success and for a missing key. */

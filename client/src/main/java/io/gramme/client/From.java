@@ -44,7 +44,7 @@ public final class From {
         return new From("cursor=" + Paths.encodeText(text));
     }
 
-    String query() {
+    String toQueryString() {
         return query;
     }
 

@@ -369,7 +369,7 @@ public final class GrammeClient implements AutoCloseable {
          *     directly
          */
         public Builder token(@Nullable String secret) {
-            String token = secret == null ? "" : AccessTokenText.read(secret, false);
+            String token = secret == null ? "" : AccessTokenText.normalize(secret, false);
             headers = token.isEmpty() ? Map.of() : Map.of("Authorization", "Bearer " + token);
             return this;
         }

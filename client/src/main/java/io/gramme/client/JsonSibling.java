@@ -49,7 +49,7 @@ final class JsonSibling {
                 codec.decode(bytes(), type),
                 tag.text(""),
                 type,
-                ValueDecoder.instant(lastModified.text("")),
+                ValueDecoder.parseInstant(lastModified.text("")),
                 ValueDecoder.expiryExtras(expires.text("")));
     }
 

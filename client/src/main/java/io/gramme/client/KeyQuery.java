@@ -41,7 +41,7 @@ public record KeyQuery(byte[] prefix, int limit, @Nullable String cursor) {
 
     String queryString() {
         return "limit=" + limit
-                + (prefix.length == 0 ? "" : "&prefix=" + Paths.segment(prefix))
+                + (prefix.length == 0 ? "" : "&prefix=" + Paths.encodeBytes(prefix))
                 + (cursor == null ? "" : "&cursor=" + Paths.encodeText(cursor));
     }
 }

@@ -41,7 +41,7 @@ public final class KeySelection {
             throw new IllegalArgumentException(
                     "the prefix is empty, so it would select the whole bucket; if that is intended, use KeySelection.all()");
         }
-        return new KeySelection("prefix=" + Paths.segment(prefix), null);
+        return new KeySelection("prefix=" + Paths.encodeBytes(prefix), null);
     }
 
     /**
@@ -54,7 +54,7 @@ public final class KeySelection {
     }
 
     /** Returns the query string that selects the keys, without the cursor. */
-    String query() {
+    String queryString() {
         return query;
     }
 

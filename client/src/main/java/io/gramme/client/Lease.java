@@ -180,7 +180,7 @@ public final class Lease implements AutoCloseable {
     }
 
     private void onRenewed(long startNanos, @Nullable Throwable failure) {
-        if (failure != null && LockCalls.isLost(failure)) {
+        if (failure != null && LockCalls.isLockLost(failure)) {
             markLost("the lock was broken or has expired");
             return;
         }
@@ -254,7 +254,7 @@ public final class Lease implements AutoCloseable {
     }
 
     private String bucketName() {
-        return Paths.segment(lock.key().bucket());
+        return Paths.encodeBytes(lock.key().bucket());
     }
 
     @Override

@@ -43,6 +43,6 @@ public final class ListedKey<K> {
 
     @Override
     public String toString() {
-        return "ListedKey[key=" + key + (isItem() ? ", sort=" + Paths.segment(sort) : "") + "]";
+        return "ListedKey[key=" + key + (isItem() ? ", sort=" + Paths.encodeBytes(sort) : "") + "]";
     }
 }

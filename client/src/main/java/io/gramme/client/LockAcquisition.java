@@ -107,7 +107,7 @@ final class LockAcquisition {
         long pauseNanos = isHeld
                 ? remainingNanos
                 : Math.min(remainingNanos, pauseAfter(failure).toNanos());
-        CompletableFuture<@Nullable Void> wait = requests.pause(Duration.ofNanos(pauseNanos));
+        CompletableFuture<@Nullable Void> wait = requests.completeAfter(Duration.ofNanos(pauseNanos));
         currentWait = wait;
         if (stopped) {
             wait.complete(null);

@@ -36,19 +36,19 @@ record LockCalls(CallExecutor calls, Executor background, Key key, Duration ttl)
     CompletableFuture<Boolean> release(Executor executor, long token) {
         Call call = call().parameter("token", token).build(Paths.LOCKS, "DELETE");
         return send("lock-release", executor, call, newChange(), response -> true)
-                .exceptionallyCompose(failure -> isLost(failure)
+                .exceptionallyCompose(failure -> isLockLost(failure)
                         ? CompletableFuture.completedFuture(false)
                         : CompletableFuture.failedFuture(failure));
     }
 
     /** Whether a renewal or release failed because the lock is not held under its token. */
-    static boolean isLost(Throwable failure) {
+    static boolean isLockLost(Throwable failure) {
         return Bucket.cause(failure) instanceof ConflictException;
     }
 
     private long parseToken(FinalResponse response) {
-        long token =
-                ValueDecoder.version(ValueDecoder.json(response).at("token").text(""));
+        long token = ValueDecoder.parseVersion(
+                ValueDecoder.json(response).at("token").text(""));
         if (token == 0) {
             throw ValueDecoder.parseFailure(response, "it has no fencing token");
         }

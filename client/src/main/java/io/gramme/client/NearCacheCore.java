@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides what a {@link NearCache} may store and serve. It has no I/O, clock or thread; times are arguments, in
- * monotonic nanoseconds. Thread-safe: {@link #hit} takes no lock, and no application code runs under the lock.
+ * monotonic nanoseconds. Thread-safe: {@link #lookUp} takes no lock, and no application code runs under the lock.
  *
  * <p>Entries come only from loads, which are consistent reads at a majority of the owners. Events and the client's own
  * writes only invalidate, so their order does not matter: ETags and contexts are opaque, and the client could not
@@ -103,9 +103,9 @@ final class NearCacheCore<T> {
         this.allLogsAsOfNanos = nowNanos;
     }
 
-    /** Returns the cached state of a key, or {@code null} if the caller must call {@link #miss}. */
+    /** Returns the cached state of a key, or {@code null} if the caller must call {@link #onMiss}. */
     @Nullable
-    T hit(Key key, long nowNanos) {
+    T lookUp(Key key, long nowNanos) {
         // A page removes its entries before it advances the time, so the time must be read first.
         long maxAgeNanos = nowNanos - allLogsAsOfNanos <= maxStalenessNanos ? FOREVER : maxStalenessNanos;
         Entry<T> entry = isServing(nowNanos) ? entries.get(key) : null;
@@ -124,8 +124,8 @@ final class NearCacheCore<T> {
     }
 
     /** @param key is retained, so its arrays must not change */
-    synchronized Miss<T> miss(Key key, long nowNanos) {
-        T loadedMeanwhile = hit(key, nowNanos);
+    synchronized Miss<T> onMiss(Key key, long nowNanos) {
+        T loadedMeanwhile = lookUp(key, nowNanos);
         if (loadedMeanwhile != null) {
             return new Miss<>(
                     Action.JOIN, key, Context.none(), nowNanos, CompletableFuture.completedFuture(loadedMeanwhile));
@@ -194,7 +194,7 @@ final class NearCacheCore<T> {
     }
 
     /** Call after {@link #onPage}. */
-    synchronized void onAllLogsPassed(long asOfNanos) {
+    synchronized void onAllLogsDelivered(long asOfNanos) {
         if (asOfNanos - allLogsAsOfNanos > 0) {
             allLogsAsOfNanos = asOfNanos;
         }

@@ -31,7 +31,7 @@ final class NearCacheFeed {
     /** @param bucket a view whose callbacks do not wait for the application's */
     NearCacheFeed(AsyncBucket<?, ?> bucket, Duration heartbeat, NearCacheCore<?> core) {
         this.bucket = bucket;
-        this.requests = bucket.calls().requests();
+        this.requests = bucket.callExecutor().requests();
         this.options = ChangeOptions.defaults().withHeartbeat(heartbeat);
         this.core = core;
         this.currentAsOfNanos = requests.wire().nanos();
@@ -99,9 +99,9 @@ final class NearCacheFeed {
         // Until a connection has caught up, its lag may come from the cursor, and so from another node's wall clock.
         currentAsOfNanos = page.caughtUp() ? page.currentAsOfNanos() : currentAsOfNanos;
         core.onPage(changedKeys, currentAsOfNanos);
-        page.allLogsAsOfNanos().ifPresent(core::onAllLogsPassed);
+        page.slowestMemberAsOfNanos().ifPresent(core::onAllLogsDelivered);
         if (failures > 0) {
-            LOG.info("the near cache of bucket {} follows its change feed now", Paths.segment(bucket.name()));
+            LOG.info("the near cache of bucket {} follows its change feed now", Paths.encodeBytes(bucket.name()));
             failures = 0;
         }
     }
@@ -117,7 +117,7 @@ final class NearCacheFeed {
         if (failures++ == 0) {
             LOG.warn(
                     "the near cache of bucket {} reads from the cluster until it can open a change feed: {}",
-                    Paths.segment(bucket.name()),
+                    Paths.encodeBytes(bucket.name()),
                     reason);
         }
         cancelRestart = requests.wire()

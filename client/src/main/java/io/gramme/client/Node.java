@@ -125,7 +125,7 @@ final class Node {
     }
 
     /** Records whether the node failed a patch with 503 or 504, as it does when it is cut off from its peers. */
-    synchronized void onPatch(boolean failed, long nowNanos) {
+    synchronized void onPatchResponse(boolean failed, long nowNanos) {
         failsPatches = failed;
         nextPatchTrialNanos = nowNanos + PATCH_TRIAL_INTERVAL_NANOS;
     }

@@ -13,7 +13,7 @@ public enum Outcome {
     UNKNOWN;
 
     /** Returns the less certain of the two outcomes. */
-    Outcome and(Outcome other) {
+    Outcome leastCertain(Outcome other) {
         return compareTo(other) >= 0 ? this : other;
     }
 

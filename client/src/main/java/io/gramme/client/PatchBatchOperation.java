@@ -36,7 +36,7 @@ final class PatchBatchOperation implements BatchOperation {
     PatchBatchOperation(
             AsyncDocuments<?, ?> documents, Key key, EncodedPatch patch, WriteOptions options, JsonObject json) {
         this.documents = documents;
-        this.requests = documents.bucket().calls().requests();
+        this.requests = documents.bucket().callExecutor().requests();
         this.key = key;
         this.patch = patch;
         this.options = options;
@@ -56,8 +56,8 @@ final class PatchBatchOperation implements BatchOperation {
 
     /** Returns the start of an earlier call with the same request id, or {@code null} if there was none. */
     @Nullable
-    Long earlierCallNanos() {
-        return id == null ? null : requests.sentPatches().firstNanos(id);
+    Long earlierCallStartNanos() {
+        return id == null ? null : requests.sentPatches().firstCallNanos(id);
     }
 
     boolean commutes() {
@@ -126,7 +126,7 @@ final class PatchBatchOperation implements BatchOperation {
         CallExecutor.Retries retries = new CallExecutor.Retries(null, requests.patchDeadlineNanos(firstSentNanos));
         documents
                 .bucket()
-                .calls()
+                .callExecutor()
                 .send("patch", key.bucket(), call, retries, ValueDecoder::writeResult)
                 .whenComplete((written, failure) -> {
                     if (failure == null) {

@@ -20,7 +20,7 @@ final class Paths {
 
     /** Returns the path of a plain key or an item. */
     static String ofValue(Key key) {
-        return key.isItem() ? of(ITEMS, key) + "/" + segment(key.sort()) : of(KV, key);
+        return key.isItem() ? of(ITEMS, key) + "/" + encodeBytes(key.sort()) : of(KV, key);
     }
 
     static String of(String prefix, Key key) {
@@ -32,10 +32,10 @@ final class Paths {
     }
 
     static String encodeText(String value) {
-        return segment(value.getBytes(StandardCharsets.UTF_8));
+        return encodeBytes(value.getBytes(StandardCharsets.UTF_8));
     }
 
-    static String segment(byte[] bytes) {
+    static String encodeBytes(byte[] bytes) {
         StringBuilder text = new StringBuilder();
         append(text, bytes);
         return text.toString();

@@ -38,8 +38,8 @@ public final class Range {
     private record Bounds(byte @Nullable [] prefix, byte @Nullable [] from, byte[] start, byte @Nullable [] to) {
         Bounds {
             if (from != null && to != null && to.length > 0 && Arrays.compareUnsigned(from, to) > 0) {
-                throw new IllegalArgumentException("the lower bound '" + Paths.segment(from)
-                        + "' is above the upper bound '" + Paths.segment(to)
+                throw new IllegalArgumentException("the lower bound '" + Paths.encodeBytes(from)
+                        + "' is above the upper bound '" + Paths.encodeBytes(to)
                         + "'; swap them, and use reversed() for descending order");
             }
         }
@@ -201,7 +201,7 @@ public final class Range {
     }
 
     /** Returns the query string of a request for one page. */
-    String query(boolean withValues) {
+    String queryString(boolean withValues) {
         StringJoiner query = selectionParameters();
         add(query, "reverse", reverse ? true : null);
         add(query, "limit", limit);
@@ -220,7 +220,7 @@ public final class Range {
     }
 
     private static @Nullable String percentEncode(byte @Nullable [] bytes) {
-        return bytes == null || bytes.length == 0 ? null : Paths.segment(bytes);
+        return bytes == null || bytes.length == 0 ? null : Paths.encodeBytes(bytes);
     }
 
     private static void add(StringJoiner query, String name, @Nullable Object value) {
@@ -231,16 +231,16 @@ public final class Range {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof Range range && query(true).equals(range.query(true));
+        return other instanceof Range range && queryString(true).equals(range.queryString(true));
     }
 
     @Override
     public int hashCode() {
-        return query(true).hashCode();
+        return queryString(true).hashCode();
     }
 
     @Override
     public String toString() {
-        return "Range[" + query(true) + "]";
+        return "Range[" + queryString(true) + "]";
     }
 }

@@ -35,7 +35,7 @@ final class RegionNodes {
     private final ClientSettings settings;
     private final Wire wire;
     private final RegionRouter router;
-    private final int preference;
+    private final int regionIndex;
     private final Map<URI, Node> knownNodes = new LinkedHashMap<>();
     private volatile Routes routes;
     private volatile @Nullable Supplier<GrammeException> refusal;
@@ -48,12 +48,12 @@ final class RegionNodes {
     private volatile long lastFetchNanos;
     private volatile boolean needsRefresh = true;
 
-    /** @param preference the position of the region in {@link ClientSettings#regions}, or 0 if none is configured */
-    RegionNodes(ClientSettings settings, Wire wire, RegionRouter router, int preference) {
+    /** @param regionIndex the position of the region in {@link ClientSettings#regions}, or 0 if none is configured */
+    RegionNodes(ClientSettings settings, Wire wire, RegionRouter router, int regionIndex) {
         this.settings = settings;
         this.wire = wire;
         this.router = router;
-        this.preference = preference;
+        this.regionIndex = regionIndex;
         this.lastFetchNanos = wire.nanos() - MAX_RING_AGE_NANOS;
         if (settings.regions().isEmpty()) {
             for (URI endpoint : settings.endpoints()) {
@@ -81,8 +81,8 @@ final class RegionNodes {
         return node;
     }
 
-    int preference() {
-        return preference;
+    int regionIndex() {
+        return regionIndex;
     }
 
     /**
@@ -180,7 +180,7 @@ final class RegionNodes {
     }
 
     /** Returns the number of known nodes, which is at least 1. */
-    int count() {
+    int nodeCount() {
         return Math.max(1, routes.all.size());
     }
 

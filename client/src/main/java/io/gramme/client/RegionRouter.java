@@ -79,7 +79,7 @@ final class RegionRouter implements NodeNews {
     }
 
     private String name(RegionNodes nodes) {
-        return settings.regions().get(nodes.preference());
+        return settings.regions().get(nodes.regionIndex());
     }
 
     void setCapacityListener(Runnable listener) {
@@ -105,20 +105,20 @@ final class RegionRouter implements NodeNews {
     /** Records that a request found no node or no quorum. */
     void onFailure(RegionNodes nodes) {
         if (failover != null) {
-            failover.onFailure(nodes.preference());
+            failover.onFailure(nodes.regionIndex());
         }
     }
 
     /** Records that a write was acknowledged. */
     void onWriteAcknowledged(RegionNodes nodes) {
         if (failover != null) {
-            failover.onServed(nodes.preference());
+            failover.onServed(nodes.regionIndex());
         }
     }
 
-    void activate(int preference) {
+    void activate(int regionIndex) {
         String from = name(active);
-        RegionNodes next = regions.get(preference);
+        RegionNodes next = regions.get(regionIndex);
         active = next;
         LoggerFactory.getLogger(GrammeClient.class)
                 .warn("the client now uses the region {} instead of {}", name(next), from);
@@ -126,8 +126,8 @@ final class RegionRouter implements NodeNews {
         listeners.forEach(listener -> listener.accept(from, name(next)));
     }
 
-    List<URI> addresses(int preference) {
-        return regions.get(preference).addresses();
+    List<URI> addresses(int regionIndex) {
+        return regions.get(regionIndex).addresses();
     }
 
     /**
@@ -170,11 +170,11 @@ final class RegionRouter implements NodeNews {
                     Failure.local("mixed-regions", endpoints.describeSeveralRegions(ring), Outcome.NONE, false);
             active.refuse(() -> new InvalidRequestException(failure));
             return settings.endpoints();
-        } else if (endpoints.anyOutside(ring.local())) {
+        } else if (endpoints.anyOutside(ring.localRegion())) {
             // The endpoints' names now resolve to another region.
             return settings.endpoints();
         } else {
-            active.adoptRing(ring, endpoints.endpointsIn(ring.local(), ring));
+            active.adoptRing(ring, endpoints.endpointsIn(ring.localRegion(), ring));
         }
         return ring.regions().size() == 1 ? List.of() : endpoints.unknownEndpoints();
     }
@@ -187,7 +187,7 @@ final class RegionRouter implements NodeNews {
             return;
         }
         regionIds.put(name, region.id());
-        if (region.id() == ring.local().id()) {
+        if (region.id() == ring.localRegion().id()) {
             nodes.adoptRing(ring, endpoints.endpointsIn(region, ring));
         } else {
             nodes.onListedByOtherRegion(region.endpoints(), endpoints.endpointsIn(region, ring));
@@ -222,7 +222,7 @@ final class RegionRouter implements NodeNews {
     private void reportToFailover(RingView ring) {
         List<String> names = settings.regions();
         for (int from = 0; failover != null && from < names.size(); from++) {
-            if (!ring.local().equals(findRegion(names.get(from), ring))) {
+            if (!ring.localRegion().equals(findRegion(names.get(from), ring))) {
                 continue;
             }
             if (ring.canServe()) {
@@ -294,11 +294,11 @@ final class RegionRouter implements NodeNews {
     }
 
     /** Fetches the ring from a node of a region, as a report of its health. */
-    void probe(int preference, URI node) {
+    void probe(int regionIndex, URI node) {
         fetchRing(node, (raw, failure) -> {
             // A rejected token or a rate limit is no reason to leave the region.
             if (failover != null && raw != null && raw.status() >= 400 && raw.status() < 500) {
-                failover.onServed(preference);
+                failover.onServed(regionIndex);
             }
         });
     }

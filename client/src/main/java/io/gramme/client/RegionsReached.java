@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record RegionsReached(int reached, int total, String local) {
     /** The name of this field in {@link Extras}. */
-    static final String FIELD = "regions";
+    static final String EXTRAS_KEY = "regions";
 
     private static final String LOCAL_PREFIX = "local=";
 
@@ -20,7 +20,7 @@ public record RegionsReached(int reached, int total, String local) {
      * invalid.
      */
     static Extras extras(@Nullable String header) {
-        return header == null ? Extras.NONE : Extras.NONE.with(FIELD, parse(header));
+        return header == null ? Extras.NONE : Extras.NONE.with(EXTRAS_KEY, parse(header));
     }
 
     private static @Nullable RegionsReached parse(String header) {

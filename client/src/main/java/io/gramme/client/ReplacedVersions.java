@@ -48,11 +48,11 @@ record ReplacedVersions(
             siblings.forEach(sibling -> values.add(new JsonSibling(sibling.reader()).bytes()));
             siblings.stream().findFirst().ifPresent(newest -> addMetadata(newest, metadata));
         }
-        return new ReplacedVersions(ValueDecoder.context(raw), values, metadata, ttl(raw), nowNanos);
+        return new ReplacedVersions(ValueDecoder.context(raw), values, metadata, parseTtl(raw), nowNanos);
     }
 
     /** Returns the time until the last sibling expires, or {@code null} if the node reported none. */
-    static @Nullable Duration ttl(RawAnswer raw) {
+    static @Nullable Duration parseTtl(RawAnswer raw) {
         String ttl = raw.header("gramme-ttl");
         return ttl == null || !MILLIS_PATTERN.matcher(ttl).matches()
                 ? null

@@ -110,7 +110,7 @@ final class RequestDispatcher {
     }
 
     /** Returns a future that completes after a delay, or when the client closes. Completing it cancels the timer. */
-    CompletableFuture<@Nullable Void> pause(Duration delay) {
+    CompletableFuture<@Nullable Void> completeAfter(Duration delay) {
         CompletableFuture<@Nullable Void> elapsed = new CompletableFuture<>();
         Runnable complete = () -> elapsed.complete(null);
         Runnable cancel = wire.after(delay, complete);

@@ -223,7 +223,7 @@ final class RequestExecution {
     private void send(RegionNodes nodes, Node node, long remainingMillis) {
         Attempt attempt = new Attempt(nodes, node, requests.wire().nanos());
         Key key = call.key();
-        if (key != null && call.needsSender()) {
+        if (key != null && call.needsSequenceNumber()) {
             sender = requests.senders().acquire(key);
             // The map belongs to this call alone, and no attempt has used it yet.
             call.headers().put(SenderPool.HEADER, sender.sequence());
@@ -238,7 +238,7 @@ final class RequestExecution {
         onTimeCount++;
         inFlight.add(attempt);
         Duration attemptTimeout = requests.settings().attemptTimeout();
-        if (attemptTimeout.toMillis() < remainingMillis && !call.isStep()) {
+        if (attemptTimeout.toMillis() < remainingMillis && !call.isClearOrCount()) {
             attempt.cancelTimeout = requests.wire().after(attemptTimeout, attempt);
         }
         Map<String, String> traceHeaders = attempt.attemptSpan == null ? Map.of() : attempt.attemptSpan.headers();
@@ -267,8 +267,8 @@ final class RequestExecution {
     private void scheduleHedge() {
         long p95Nanos = requests.latencies().p95Nanos();
         if (!call.isRead()
-                || call.isStep()
-                || call.isSettle()
+                || call.isClearOrCount()
+                || call.isSettlingRead()
                 || !requests.settings().hedging()
                 || p95Nanos < 0) {
             return;
@@ -313,7 +313,7 @@ final class RequestExecution {
             node.onUnavailable(startNanos, nowNanos);
             attempt.nodes.onUnavailable();
         } else {
-            if (ErrorMapper.isRetryable(status) || call.isStep()) {
+            if (ErrorMapper.isRetryable(status) || call.isClearOrCount()) {
                 node.onRetryableError();
                 if (status == ErrorMapper.INSUFFICIENT_STORAGE) {
                     node.onDiskFull(nowNanos);
@@ -323,7 +323,7 @@ final class RequestExecution {
                 node.onCompleted(nowNanos - startNanos, nowNanos);
             }
             if (call.isPatch()) {
-                node.onPatch(ErrorMapper.mayLackQuorum(status), nowNanos);
+                node.onPatchResponse(ErrorMapper.mayLackQuorum(status), nowNanos);
             }
             attempt.nodes.onEpoch(response.header("gramme-ring-epoch"));
             if (ErrorMapper.mayLackQuorum(status)) {
@@ -332,7 +332,7 @@ final class RequestExecution {
                 requests.regions().onWriteAcknowledged(attempt.nodes);
             }
         }
-        if (response != null && call.isRead() && !call.isStep()) {
+        if (response != null && call.isRead() && !call.isClearOrCount()) {
             requests.latencies().record(nowNanos - startNanos);
         }
         handleResult(attempt, response, failure);
@@ -370,7 +370,7 @@ final class RequestExecution {
                 : ErrorMapper.exception(node, response, Outcome.NONE);
         lastFailure = exception;
         if (!call.isRead()) {
-            worstOutcome = worstOutcome.and(exception.outcome());
+            worstOutcome = worstOutcome.leastCertain(exception.outcome());
         }
         if (onTimeCount == 0 && !isPaused && !isQueued) {
             retry(exception.failure());
@@ -394,7 +394,7 @@ final class RequestExecution {
         // Strong keys depend on one node at a time, so a pause after its death would be a gap in their service.
         boolean failsOver = isRefused || (cause.status() == 0 && call.isStrong());
         boolean retriesImmediately = cause.equals(ATTEMPT_TIMEOUT)
-                || (failsOver && triedNodes.size() < requests.nodes().count());
+                || (failsOver && triedNodes.size() < requests.nodes().nodeCount());
         Duration pause = retriesImmediately
                 ? Duration.ZERO
                 : requests.backoff().delayBefore(retries, requests.wire().random());
@@ -438,7 +438,7 @@ final class RequestExecution {
 
     private void fail(@Nullable GrammeException exception) {
         GrammeException cause = exception == null ? timeoutException() : exception;
-        Outcome outcome = earlierOutcome().and(worstOutcome);
+        Outcome outcome = earlierOutcome().leastCertain(worstOutcome);
         end();
         if (sender != null) {
             sender.release(outcome);

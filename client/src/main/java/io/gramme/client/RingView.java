@@ -72,16 +72,16 @@ public record RingView(
 
     /** Returns the name of the reporting node's region. */
     public String region() {
-        return local().name();
+        return localRegion().name();
     }
 
     /** Returns all regions. The cluster of an earlier release has one, named {@code default}. */
     public List<RingRegion> regions() {
         Regions stored = extras.get(REGIONS, Regions.class);
-        return stored == null ? List.of(local()) : stored.all;
+        return stored == null ? List.of(localRegion()) : stored.all;
     }
 
-    RingRegion local() {
+    RingRegion localRegion() {
         Regions stored = extras.get(REGIONS, Regions.class);
         if (stored != null) {
             return stored.local;

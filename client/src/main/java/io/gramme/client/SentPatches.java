@@ -24,18 +24,18 @@ final class SentPatches {
     }
 
     /** @param calls the calls that are in flight or may have had an effect */
-    private record Entry(long firstNanos, int calls) {}
+    private record Entry(long firstCallNanos, int calls) {}
 
     /** Returns the start of the first call that may have had an effect, or {@code null} if there is none. */
-    synchronized @Nullable Long firstNanos(Id id) {
+    synchronized @Nullable Long firstCallNanos(Id id) {
         Entry entry = patches.get(id);
-        return entry == null ? null : entry.firstNanos;
+        return entry == null ? null : entry.firstCallNanos;
     }
 
-    /** Registers a call, and returns {@link #firstNanos} of the earlier ones. */
+    /** Registers a call, and returns {@link #firstCallNanos} of the earlier ones. */
     synchronized @Nullable Long begin(Id id, long nowNanos) {
-        Long earlierNanos = firstNanos(id);
-        patches.merge(id, new Entry(nowNanos, 1), (first, next) -> new Entry(first.firstNanos, first.calls + 1));
+        Long earlierNanos = firstCallNanos(id);
+        patches.merge(id, new Entry(nowNanos, 1), (first, next) -> new Entry(first.firstCallNanos, first.calls + 1));
         if (patches.size() > MAX_ENTRIES) {
             patches.remove(patches.keySet().iterator().next());
         }
@@ -48,7 +48,7 @@ final class SentPatches {
                 && Bucket.cause(failure) instanceof GrammeException grammeFailure
                 && grammeFailure.outcome() == Outcome.NONE) {
             patches.computeIfPresent(
-                    id, (unused, entry) -> entry.calls == 1 ? null : new Entry(entry.firstNanos, entry.calls - 1));
+                    id, (unused, entry) -> entry.calls == 1 ? null : new Entry(entry.firstCallNanos, entry.calls - 1));
         }
     }
 }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param extras internal to the SDK; holds {@link #expires()}
  */
 public record Sibling<V>(V value, String tag, String contentType, Instant lastModified, Extras extras) {
-    static final String EXPIRES = "expires";
+    static final String EXPIRY_EXTRAS_KEY = "expires";
 
     /** Creates a sibling that does not expire. */
     public Sibling(V value, String tag, String contentType, Instant lastModified) {
@@ -21,6 +21,6 @@ public record Sibling<V>(V value, String tag, String contentType, Instant lastMo
 
     /** Returns the time at which the value expires, or {@code null} if it has no TTL. */
     public @Nullable Instant expires() {
-        return extras.get(EXPIRES, Instant.class);
+        return extras.get(EXPIRY_EXTRAS_KEY, Instant.class);
     }
 }

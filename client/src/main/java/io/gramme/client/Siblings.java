@@ -26,7 +26,7 @@ public record Siblings<V>(List<Sibling<V>> all, Context context, String etag, Ex
      * result of a read of one key.
      */
     public @Nullable RegionsReached regions() {
-        return extras.get(RegionsReached.FIELD, RegionsReached.class);
+        return extras.get(RegionsReached.EXTRAS_KEY, RegionsReached.class);
     }
 
     /** Returns whether the key has no value. */

@@ -48,7 +48,7 @@ final class SinceVersions {
     }
 
     /** Adopts the version that a node named in a {@code too-late} response, even if it is lower. */
-    void onCorrected(long version) {
+    void onTooLate(long version) {
         recentVersion = version;
         isClockAhead = version < versionFromClock();
     }

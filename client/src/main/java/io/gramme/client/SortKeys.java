@@ -139,8 +139,9 @@ public final class SortKeys {
     }
 
     private static IllegalArgumentException wrongCodec(byte[] bytes, String codec) {
-        return new IllegalArgumentException("the sort key '" + Paths.segment(bytes) + "' was not written by SortKeys."
-                + codec + "(); read the collection with the codec that wrote it, or with Codec.bytes()");
+        return new IllegalArgumentException(
+                "the sort key '" + Paths.encodeBytes(bytes) + "' was not written by SortKeys." + codec
+                        + "(); read the collection with the codec that wrote it, or with Codec.bytes()");
     }
 
     /** A codec that writes text without underscores, of which no encoding is a prefix of another. */

@@ -72,7 +72,7 @@ record StepRunner(
             this.operation = operation;
             this.method = method;
             this.path = runner.collection == null
-                    ? route + Paths.segment(runner.bucket)
+                    ? route + Paths.encodeBytes(runner.bucket)
                     : Paths.of(route, runner.collection);
             this.add = add;
         }

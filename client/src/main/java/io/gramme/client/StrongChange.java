@@ -89,7 +89,7 @@ final class StrongChange {
         }
         boolean wasRepeat = isRepeat || response.isRepeat();
         Failure failure = ErrorMapper.parseFailure(response.raw());
-        onEffect(response.earlierOutcome().and(failure.outcome()));
+        onEffect(response.earlierOutcome().leastCertain(failure.outcome()));
         if (failure.outcome() == Outcome.NONE && REFUSALS.contains(failure.type())) {
             versions.onSeen(response.version());
             if (wasRepeat || (outcomeSoFar == Outcome.NONE && claim == null)) {
@@ -100,7 +100,7 @@ final class StrongChange {
             return null;
         }
         if (failure.type().equals(TOO_LATE) && response.version() > 0) {
-            versions.onCorrected(response.version());
+            versions.onTooLate(response.version());
             if (outcomeSoFar == Outcome.NONE && restarts++ < MAX_RESTARTS) {
                 restart(response.version());
                 return null;

@@ -19,6 +19,6 @@ public record StrongValue<V>(V value, long version, String etag, Extras extras) 
 
     /** Returns the time at which a value that was read expires; {@code null} without a TTL and after a write. */
     public @Nullable Instant expires() {
-        return extras.get(Sibling.EXPIRES, Instant.class);
+        return extras.get(Sibling.EXPIRY_EXTRAS_KEY, Instant.class);
     }
 }

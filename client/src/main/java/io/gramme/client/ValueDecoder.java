@@ -69,7 +69,7 @@ final class ValueDecoder {
             Instant siblingExpires = sibling.expires();
             expires = siblingExpires != null && siblingExpires.isBefore(expires) ? siblingExpires : expires;
         }
-        Extras extras = siblings.extras().with(Sibling.EXPIRES, expires.equals(Instant.MAX) ? null : expires);
+        Extras extras = siblings.extras().with(Sibling.EXPIRY_EXTRAS_KEY, expires.equals(Instant.MAX) ? null : expires);
         return Optional.of(new Versioned<>(value, siblings.context(), siblings.etag(), newest, extras));
     }
 
@@ -169,7 +169,7 @@ final class ValueDecoder {
     }
 
     /** Parses a version or a fencing token; returns 0 unless the text is a positive number. */
-    static long version(String text) {
+    static long parseVersion(String text) {
         try {
             return text.isEmpty() ? 0 : Math.max(0, Long.parseLong(text));
         } catch (NumberFormatException e) {
@@ -187,10 +187,10 @@ final class ValueDecoder {
     }
 
     static Extras expiryExtras(String text) {
-        return text.isEmpty() ? Extras.NONE : Extras.NONE.with(Sibling.EXPIRES, instant(text));
+        return text.isEmpty() ? Extras.NONE : Extras.NONE.with(Sibling.EXPIRY_EXTRAS_KEY, parseInstant(text));
     }
 
-    static Instant instant(String text) {
+    static Instant parseInstant(String text) {
         try {
             return HttpDates.parseIso(text);
         } catch (DateTimeException e) {

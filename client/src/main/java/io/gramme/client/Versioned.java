@@ -18,7 +18,7 @@ public record Versioned<V>(V value, Context context, String etag, Instant lastMo
 
     /** Returns the time at which the value, or the first of its siblings, expires; {@code null} if there is no TTL. */
     public @Nullable Instant expires() {
-        return extras.get(Sibling.EXPIRES, Instant.class);
+        return extras.get(Sibling.EXPIRY_EXTRAS_KEY, Instant.class);
     }
 
     /**
@@ -26,6 +26,6 @@ public record Versioned<V>(V value, Context context, String etag, Instant lastMo
      * result of a read of one key.
      */
     public @Nullable RegionsReached regions() {
-        return extras.get(RegionsReached.FIELD, RegionsReached.class);
+        return extras.get(RegionsReached.EXTRAS_KEY, RegionsReached.class);
     }
 }

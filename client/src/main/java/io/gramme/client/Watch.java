@@ -206,7 +206,7 @@ public final class Watch implements AutoCloseable {
     }
 
     private String bucket() {
-        return Paths.segment(key.bucket());
+        return Paths.encodeBytes(key.bucket());
     }
 
     private void report(RuntimeException failure) {
@@ -255,7 +255,7 @@ public final class Watch implements AutoCloseable {
         synchronized (this) {
             failingSinceNanos = failures == 0 ? requests.wire().nanos() : failingSinceNanos;
             failures++;
-            if (failures % requests.nodes().count() == 0) {
+            if (failures % requests.nodes().nodeCount() == 0) {
                 failedNodes.clear();
             }
             pause = requests.backoff()

@@ -22,6 +22,6 @@ public record WriteResult(
 
     /** Returns the regions that had stored the write before the response; {@code null} if the cluster has only one. */
     public @Nullable RegionsReached regions() {
-        return extras.get(RegionsReached.FIELD, RegionsReached.class);
+        return extras.get(RegionsReached.EXTRAS_KEY, RegionsReached.class);
     }
 }

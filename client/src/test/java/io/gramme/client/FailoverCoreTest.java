@@ -20,7 +20,7 @@ class FailoverCoreTest {
         for (long millis = 0; millis <= 1000L * limitSeconds; millis += 500) {
             for (int region : healthyRegions) {
                 core.onHealthy(region, nowNanos);
-                core.onLag(core.active(), region, lag, nowNanos);
+                core.onLag(core.activeRegion(), region, lag, nowNanos);
             }
             if (core.decide(nowNanos)) {
                 return millis;
@@ -33,7 +33,7 @@ class FailoverCoreTest {
     private void failOver() {
         core.onFailure(0, nowNanos);
         assertThat(millisUntilMove(10, Duration.ZERO, 2, 1)).isEqualTo(3000);
-        assertThat(core.active()).isEqualTo(1);
+        assertThat(core.activeRegion()).isEqualTo(1);
     }
 
     @Test
@@ -77,7 +77,7 @@ class FailoverCoreTest {
         core.onLag(1, 0, LARGE_LAG, nowNanos);
 
         assertThat(millisUntilMove(60, FailoverCore.MAX_CAUGHT_UP_LAG, 0)).isEqualTo(5000);
-        assertThat(core.active()).isZero();
+        assertThat(core.activeRegion()).isZero();
         assertThat(core.needsTicks()).isFalse();
     }
 
@@ -87,7 +87,7 @@ class FailoverCoreTest {
         core.onFailure(1, nowNanos);
 
         assertThat(millisUntilMove(60, LARGE_LAG, 2, 0)).isEqualTo(3000);
-        assertThat(core.active()).isZero();
+        assertThat(core.activeRegion()).isZero();
     }
 
     @Test

@@ -41,7 +41,8 @@ class ForeignResponsesTest {
     @ParameterizedTest
     @ValueSource(ints = {200, 204, 301, 403, 404, 409, 412, 500})
     void aForeignResponseIsNeitherAValueNorAMissingKey(int status) {
-        VirtualWire wire = wire(sent -> ScriptedResult.foreign(1, status, HTML_HEADERS, "<html>Sign in</html>"));
+        VirtualWire wire =
+                wire(sent -> ScriptedResult.nonNodeResponse(1, status, HTML_HEADERS, "<html>Sign in</html>"));
         GrammeException failure =
                 failure(wire, bucket(wire, "http://127.0.0.1:80").get("a"));
         assertThat(failure).isInstanceOf(TransportException.class);
@@ -53,7 +54,7 @@ class ForeignResponsesTest {
 
     @Test
     void anUpdateWritesNothingAfterAProxyReturns404() {
-        VirtualWire wire = wire(request -> ScriptedResult.foreign(1, 404, HTML_HEADERS, ""));
+        VirtualWire wire = wire(request -> ScriptedResult.nonNodeResponse(1, 404, HTML_HEADERS, ""));
         CompletableFuture<String> update =
                 bucket(wire, "http://127.0.0.1:80").update("a", () -> "first", value -> value + "!");
         assertThat(failure(wire, update).outcome()).isEqualTo(Outcome.NONE);
@@ -74,7 +75,7 @@ class ForeignResponsesTest {
     @Test
     void retriesAtAnotherNode() {
         VirtualWire wire = wire(request -> request.node().getPort() == 80
-                ? ScriptedResult.foreign(1, 404, HTML_HEADERS, "")
+                ? ScriptedResult.nonNodeResponse(1, 404, HTML_HEADERS, "")
                 : ScriptedResult.response(1, 200, Map.of("gramme-context", "c"), "milk"));
         AsyncBucket<String, String> bucket = bucket(wire, "http://127.0.0.1:80", "http://127.0.0.1:7070");
         List<String> values = new ArrayList<>();
@@ -87,7 +88,7 @@ class ForeignResponsesTest {
 
     @Test
     void aWriteThatFailsAtAProxyMayHaveBeenApplied() {
-        VirtualWire wire = wire(sent -> ScriptedResult.foreign(1, 502, HTML_HEADERS, ""));
+        VirtualWire wire = wire(sent -> ScriptedResult.nonNodeResponse(1, 502, HTML_HEADERS, ""));
         GrammeException failure =
                 failure(wire, bucket(wire, "http://127.0.0.1:80").put("a", "x", Context.none()));
         assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN);

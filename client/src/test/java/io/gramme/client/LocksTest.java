@@ -5,8 +5,8 @@ import static io.gramme.client.StrongResponses.advance;
 import static io.gramme.client.StrongResponses.delayed;
 import static io.gramme.client.StrongResponses.failed;
 import static io.gramme.client.StrongResponses.failure;
-import static io.gramme.client.StrongResponses.identities;
 import static io.gramme.client.StrongResponses.result;
+import static io.gramme.client.StrongResponses.sentIdentities;
 import static io.gramme.client.StrongResponses.tooLate;
 import static io.gramme.client.StrongResponses.value;
 import static io.gramme.client.StrongResponses.written;
@@ -117,7 +117,7 @@ class LocksTest {
         respond(granted(7), delayed(500, granted(7)), ScriptedResult.silence());
         Lease lease = acquire(Duration.ZERO);
         advance(cluster, 1100);
-        cluster.wire.skip(Duration.ofSeconds(2));
+        cluster.wire.jumpClock(Duration.ofSeconds(2));
         assertThat(lease.isValid()).isFalse();
 
         advance(cluster, 1);
@@ -173,7 +173,7 @@ class LocksTest {
         assertThat(acquire(MINUTE).isValid()).isTrue();
         assertThat(cluster.requests()).containsExactly(ACQUIRE, READ, READ, READ, ACQUIRE);
         assertThat(cluster.request(2).headers()).containsKey("Prefer").containsEntry("If-None-Match", "\"e5\"");
-        assertThat(identities(cluster)).containsExactly("id-1 1", "id-2 1");
+        assertThat(sentIdentities(cluster)).containsExactly("id-1 1", "id-2 1");
     }
 
     @Test
@@ -189,7 +189,7 @@ class LocksTest {
     void repeatsAnAcquireWithAnUnknownOutcomeAndKeepsItsStart() {
         respond(ScriptedResult.reset(2000), granted(7), ScriptedResult.silence());
         Lease lease = acquire(MINUTE);
-        assertThat(identities(cluster)).containsExactly("id-1 1", "id-1 1 repeat");
+        assertThat(sentIdentities(cluster)).containsExactly("id-1 1", "id-1 1 repeat");
         advance(cluster, 1000);
         assertThat(lease.isValid()).isFalse();
     }
@@ -198,7 +198,7 @@ class LocksTest {
     void continuesWithANewChangeIfARepeatIsTooLate() {
         respond(ScriptedResult.reset(1), tooLate(40, "unknown"), granted(47));
         assertThat(acquire(MINUTE).token()).isEqualTo(47);
-        assertThat(identities(cluster)).containsExactly("id-1 1", "id-1 1 repeat", "id-2 40");
+        assertThat(sentIdentities(cluster)).containsExactly("id-1 1", "id-1 1 repeat", "id-2 40");
     }
 
     @Test

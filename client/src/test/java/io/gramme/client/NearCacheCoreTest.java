@@ -23,7 +23,7 @@ class NearCacheCoreTest {
     }
 
     private static void load(NearCacheCore<String> core, String name, int valueBytes) {
-        core.onLoaded(core.miss(key(name), 0), name, valueBytes, NearCacheCore.FOREVER);
+        core.onLoaded(core.onMiss(key(name), 0), name, valueBytes, NearCacheCore.FOREVER);
     }
 
     @Test
@@ -31,14 +31,14 @@ class NearCacheCoreTest {
         NearCacheCore<String> core = coreWithOpenFeed(NearCacheOptions.defaults());
         load(core, "a", 1);
         load(core, "b", 1);
-        assertThat(core.hit(key("a"), BOUND_NANOS)).isEqualTo("a");
-        assertThat(core.hit(key("a"), BOUND_NANOS + 1)).isNull();
-        assertThat(core.miss(key("b"), BOUND_NANOS + 1).action()).isEqualTo(Action.BYPASS);
+        assertThat(core.lookUp(key("a"), BOUND_NANOS)).isEqualTo("a");
+        assertThat(core.lookUp(key("a"), BOUND_NANOS + 1)).isNull();
+        assertThat(core.onMiss(key("b"), BOUND_NANOS + 1).action()).isEqualTo(Action.BYPASS);
 
         core.onPage(List.of(), BOUND_NANOS);
-        core.onAllLogsPassed(BOUND_NANOS);
-        assertThat(core.hit(key("a"), BOUND_NANOS + 1)).isEqualTo("a");
-        assertThat(core.hit(key("b"), BOUND_NANOS + 1))
+        core.onAllLogsDelivered(BOUND_NANOS);
+        assertThat(core.lookUp(key("a"), BOUND_NANOS + 1)).isEqualTo("a");
+        assertThat(core.lookUp(key("b"), BOUND_NANOS + 1))
                 .as("the bypass may have returned a newer value")
                 .isNull();
     }
@@ -49,7 +49,7 @@ class NearCacheCoreTest {
                 coreWithOpenFeed(NearCacheOptions.defaults().withMaxEntries(3));
         load(core, "hot", 1);
         for (int i = 0; i < 20; i++) {
-            assertThat(core.hit(key("hot"), 0)).isEqualTo("hot");
+            assertThat(core.lookUp(key("hot"), 0)).isEqualTo("hot");
             load(core, "cold" + i, 1);
         }
         assertThat(core.stats(0).entries()).isEqualTo(3);
@@ -62,11 +62,11 @@ class NearCacheCoreTest {
                 coreWithOpenFeed(NearCacheOptions.defaults().withMaxBytes(10));
         load(core, "a", 4);
         load(core, "b", 10);
-        assertThat(core.hit(key("a"), 0)).isEqualTo("a");
-        assertThat(core.hit(key("b"), 0)).isNull();
+        assertThat(core.lookUp(key("a"), 0)).isEqualTo("a");
+        assertThat(core.lookUp(key("b"), 0)).isNull();
 
         load(core, "b", 9);
-        assertThat(core.hit(key("a"), 0)).isNull();
+        assertThat(core.lookUp(key("a"), 0)).isNull();
         assertThat(core.stats(0).bytes()).isEqualTo(10);
     }
 
@@ -77,10 +77,11 @@ class NearCacheCoreTest {
         for (int i = 0; i <= NearCacheCore.MAX_OWN_WRITES; i++) {
             core.onWritten(key("k" + i), written, 0);
         }
-        assertThat(core.miss(key("k0"), 0).readAfter()).isEqualTo(Context.none());
-        assertThat(core.miss(key("k1"), NearCacheCore.OWN_WRITE_RETENTION_NANOS).readAfter())
+        assertThat(core.onMiss(key("k0"), 0).readAfter()).isEqualTo(Context.none());
+        assertThat(core.onMiss(key("k1"), NearCacheCore.OWN_WRITE_RETENTION_NANOS)
+                        .readAfter())
                 .isEqualTo(written);
-        assertThat(core.miss(key("k1"), NearCacheCore.OWN_WRITE_RETENTION_NANOS + 1)
+        assertThat(core.onMiss(key("k1"), NearCacheCore.OWN_WRITE_RETENTION_NANOS + 1)
                         .readAfter())
                 .isEqualTo(Context.none());
     }

@@ -203,7 +203,7 @@ class NearCacheModelTest {
             pages.add(() -> {
                 reveals.forEach(Runnable::run);
                 core.onPage(changed, asOfNanos);
-                core.onAllLogsPassed(asOfNanos);
+                core.onAllLogsDelivered(asOfNanos);
             });
         }
 
@@ -216,13 +216,13 @@ class NearCacheModelTest {
                     .floorEntry(nowNanos - MAX_STALENESS.toNanos())
                     .getValue();
             int oldestAllowed = Math.max(versionAtBound, Math.max(ownVersion, history.revealedVersion));
-            State hit = core.hit(history.key, nowNanos);
+            State hit = core.lookUp(history.key, nowNanos);
             if (hit != null) {
                 check(hit.version >= oldestAllowed, "the oldest version of a hit, " + oldestAllowed, hit);
                 check(hit.expiresNanos > startNanos, "expiry", hit);
                 return;
             }
-            Miss<State> miss = core.miss(history.key, nowNanos);
+            Miss<State> miss = core.onMiss(history.key, nowNanos);
             // A bypass is an ordinary read, which may miss a majority.
             int required = miss.action() == Action.BYPASS ? ownVersion : oldestAllowed;
             reads.add(miss.result()

@@ -158,7 +158,7 @@ class NearCacheTest {
     @Test
     void pagesThatWaitedDuringAPauseDoNotMakeTheCacheCurrent() {
         get();
-        cluster.wire.skip(Duration.ofSeconds(60));
+        cluster.wire.jumpClock(Duration.ofSeconds(60));
         for (int second = 1; second < 55; second++) {
             sendPage("", second * 1_000, 0);
             assertThat(cache.stats().serving()).isFalse();

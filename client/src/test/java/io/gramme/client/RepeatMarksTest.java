@@ -73,7 +73,7 @@ class RepeatMarksTest {
             sentPatches.begin(new SentPatches.Id(key, "id", i), i);
         }
 
-        assertThat(sentPatches.firstNanos(new SentPatches.Id(key, "id", 0))).isNull();
-        assertThat(sentPatches.firstNanos(new SentPatches.Id(key, "id", 1))).isEqualTo(1);
+        assertThat(sentPatches.firstCallNanos(new SentPatches.Id(key, "id", 0))).isNull();
+        assertThat(sentPatches.firstCallNanos(new SentPatches.Id(key, "id", 1))).isEqualTo(1);
     }
 }

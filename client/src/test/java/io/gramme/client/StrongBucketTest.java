@@ -4,9 +4,9 @@ import static io.gramme.client.StrongResponses.absent;
 import static io.gramme.client.StrongResponses.advance;
 import static io.gramme.client.StrongResponses.failed;
 import static io.gramme.client.StrongResponses.failure;
-import static io.gramme.client.StrongResponses.identities;
 import static io.gramme.client.StrongResponses.preconditionFailed;
 import static io.gramme.client.StrongResponses.result;
+import static io.gramme.client.StrongResponses.sentIdentities;
 import static io.gramme.client.StrongResponses.tooLate;
 import static io.gramme.client.StrongResponses.value;
 import static io.gramme.client.StrongResponses.written;
@@ -102,7 +102,7 @@ class StrongBucketTest {
         assertThat(result(cluster, increment())).isEqualTo(11);
         assertThat(cluster.request(1).headers()).containsEntry("If-None-Match", "*");
         assertThat(cluster.request(3).headers()).containsEntry("If-Match", "\"e5\"");
-        assertThat(identities(cluster)).containsExactly("id-1 1", "id-2 5");
+        assertThat(sentIdentities(cluster)).containsExactly("id-1 1", "id-2 5");
     }
 
     @Test

@@ -48,7 +48,7 @@ final class StrongResponses {
     }
 
     /** Returns the request id, the {@code since} and the repeat mark of each change that was sent. */
-    static List<String> identities(ScriptedCluster cluster) {
+    static List<String> sentIdentities(ScriptedCluster cluster) {
         return cluster.wire.dataRequests().stream()
                 .map(sent -> sent.request().headers())
                 .filter(headers -> headers.containsKey("Idempotency-Key"))

@@ -5,9 +5,9 @@ import static io.gramme.client.StrongResponses.advance;
 import static io.gramme.client.StrongResponses.delayed;
 import static io.gramme.client.StrongResponses.failed;
 import static io.gramme.client.StrongResponses.failure;
-import static io.gramme.client.StrongResponses.identities;
 import static io.gramme.client.StrongResponses.preconditionFailed;
 import static io.gramme.client.StrongResponses.result;
+import static io.gramme.client.StrongResponses.sentIdentities;
 import static io.gramme.client.StrongResponses.tooLate;
 import static io.gramme.client.StrongResponses.value;
 import static io.gramme.client.StrongResponses.written;
@@ -51,7 +51,8 @@ class StrongRetriesTest {
                 failed(503, "overloaded", "none"),
                 written(5));
         assertThat(result(cluster, bucket.put("k", "v")).version()).isEqualTo(5);
-        assertThat(identities(cluster)).containsExactly("id-1 1", "id-1 1", "id-1 1", "id-1 1 repeat", "id-1 1 repeat");
+        assertThat(sentIdentities(cluster))
+                .containsExactly("id-1 1", "id-1 1", "id-1 1", "id-1 1 repeat", "id-1 1 repeat");
     }
 
     @Test
@@ -61,7 +62,7 @@ class StrongRetriesTest {
         CompletableFuture<?> slow = bucket.put("k", "v");
         result(cluster, bucket.put("other", "v"));
         result(cluster, slow);
-        assertThat(identities(cluster)).containsExactly("id-1 7", "id-2 7", "id-1 7 repeat");
+        assertThat(sentIdentities(cluster)).containsExactly("id-1 7", "id-2 7", "id-1 7 repeat");
     }
 
     @Test
@@ -75,7 +76,7 @@ class StrongRetriesTest {
         for (int i = 0; i < 3; i++) {
             result(singleAttempt, strongBucket.put("k", "v"));
         }
-        assertThat(identities(singleAttempt)).containsExactly("id-1 1", "id-2 900", "id-2 40", "id-3 41");
+        assertThat(sentIdentities(singleAttempt)).containsExactly("id-1 1", "id-2 900", "id-2 40", "id-3 41");
         assertThat(singleAttempt.listenerEvents).containsExactly("strong-put ok", "strong-put ok", "strong-put ok");
     }
 
@@ -123,7 +124,7 @@ class StrongRetriesTest {
     void ignoresTheRefusalOfAFirstAttemptOnceASecondHasBegun() {
         respond(delayed(1100, preconditionFailed()), ScriptedResult.silence(), written(5));
         assertThat(result(cluster, bucket.create("k", "v")).version()).isEqualTo(5);
-        assertThat(identities(cluster)).containsExactly("id-1 1", "id-1 1 repeat", "id-1 1 repeat");
+        assertThat(sentIdentities(cluster)).containsExactly("id-1 1", "id-1 1 repeat", "id-1 1 repeat");
     }
 
     @Test
@@ -149,14 +150,14 @@ class StrongRetriesTest {
     void keepsSinceIfAFirstAttemptIsTooLateWhileASecondIsInFlight() {
         respond(delayed(1100, tooLate(40, "none")), ScriptedResult.silence(), value(5, "3"));
         assertThat(result(cluster, bucket.add("k", 3))).isEqualTo(3);
-        assertThat(identities(cluster)).containsExactly("id-1 1", "id-1 1 repeat", "id-1 1 repeat");
+        assertThat(sentIdentities(cluster)).containsExactly("id-1 1", "id-1 1 repeat", "id-1 1 repeat");
     }
 
     @Test
     void confirmsARefusalIfAnotherProcessMayHaveUsedTheId() {
         respond(tooLate(40, "none"), preconditionFailed(), preconditionFailed());
         assertFails(bucket.create("k", "v", OWN_ID), "precondition-failed", Outcome.NONE);
-        assertThat(identities(cluster)).containsExactly("mine 1", "mine 40", "mine 40 repeat");
+        assertThat(sentIdentities(cluster)).containsExactly("mine 1", "mine 40", "mine 40 repeat");
     }
 
     @Test
@@ -172,7 +173,7 @@ class StrongRetriesTest {
         assertFails(bucket.add("k", 1, OWN_ID), "forbidden", Outcome.UNKNOWN);
         assertFails(bucket.add("k", 1, OWN_ID), "too-late", Outcome.UNKNOWN);
         result(cluster, bucket.add("other", 1, OWN_ID));
-        assertThat(identities(cluster))
+        assertThat(sentIdentities(cluster))
                 .containsExactly("mine 1", "id-1 1", "mine 1 repeat", "mine 1 repeat", "mine 90");
     }
 
@@ -182,7 +183,7 @@ class StrongRetriesTest {
         assertFails(bucket.put("k", "v", OWN_ID), "forbidden", Outcome.NONE);
         result(cluster, bucket.put("k", "v", OWN_ID));
         result(cluster, bucket.put("k", "v", OWN_ID));
-        assertThat(identities(cluster)).containsExactly("mine 1", "mine 1", "mine 1 repeat");
+        assertThat(sentIdentities(cluster)).containsExactly("mine 1", "mine 1", "mine 1 repeat");
     }
 
     @Test
@@ -203,7 +204,7 @@ class StrongRetriesTest {
         result(cluster, bucket.put("other", "v"));
         assertFails(bucket.add("k", 1, OWN_ID), "too-late", Outcome.UNKNOWN);
         assertThat(result(cluster, first)).isEqualTo(1);
-        assertThat(identities(cluster)).containsExactly("mine 1", "id-1 1", "mine 1 repeat");
+        assertThat(sentIdentities(cluster)).containsExactly("mine 1", "id-1 1", "mine 1 repeat");
     }
 
     @Test
@@ -212,7 +213,7 @@ class StrongRetriesTest {
         CompletableFuture<Long> first = bucket.add("k", 1, OWN_ID);
         result(cluster, bucket.add("k", 1, OWN_ID));
         assertFails(first, "too-late", Outcome.UNKNOWN);
-        assertThat(identities(cluster)).containsExactly("mine 1", "mine 1 repeat", "mine 1 repeat");
+        assertThat(sentIdentities(cluster)).containsExactly("mine 1", "mine 1 repeat", "mine 1 repeat");
     }
 
     @Test
@@ -222,7 +223,7 @@ class StrongRetriesTest {
         result(cluster, bucket.add("k", 1, OWN_ID));
         assertFails(first, "forbidden", Outcome.UNKNOWN);
         result(cluster, bucket.add("k", 1, OWN_ID));
-        assertThat(identities(cluster)).containsExactly("mine 1", "mine 1 repeat", "mine 1 repeat");
+        assertThat(sentIdentities(cluster)).containsExactly("mine 1", "mine 1 repeat", "mine 1 repeat");
     }
 
     @Test
@@ -233,7 +234,7 @@ class StrongRetriesTest {
         cluster.wire.wallMillis = 5_002;
         result(cluster, bucket.put("k", "v"));
         result(cluster, bucket.put("k", "v"));
-        assertThat(identities(cluster)).containsExactly("id-1 65536", "id-2 131072", "id-2 40", "id-3 41");
+        assertThat(sentIdentities(cluster)).containsExactly("id-1 65536", "id-2 131072", "id-2 40", "id-3 41");
     }
 
     @Test

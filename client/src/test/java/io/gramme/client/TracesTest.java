@@ -139,7 +139,7 @@ class TracesTest {
     @Test
     void aProxyThatRedirectsPutsNoKeyIntoSpans() {
         Map<String, String> redirect = Map.of("location", "https://shop.test:7071/v1/kv/cart/alice?timeout=2000");
-        VirtualWire wire = wire(sent -> ScriptedResult.foreign(1, 301, redirect, ""));
+        VirtualWire wire = wire(sent -> ScriptedResult.nonNodeResponse(1, 301, redirect, ""));
         assertThat(wire.run(bucket(wire, FIRST_NODE).get("alice"))).isCompletedExceptionally();
         List<SpanData> recorded = new ArrayList<>(spans.named("get " + FIRST_NODE));
         recorded.add(spans.single("get cart"));

@@ -35,11 +35,11 @@ final class VirtualWire implements Wire {
         static ScriptedResult response(long millis, int status, Map<String, String> headers, String body) {
             Map<String, String> withRequestId = new HashMap<>(headers);
             withRequestId.putIfAbsent("gramme-request-id", "q0");
-            return foreign(millis, status, withRequestId, status == 404 && body.isEmpty() ? NOT_FOUND : body);
+            return nonNodeResponse(millis, status, withRequestId, status == 404 && body.isEmpty() ? NOT_FOUND : body);
         }
 
         /** A response from a server that is not a node. */
-        static ScriptedResult foreign(long millis, int status, Map<String, String> headers, String body) {
+        static ScriptedResult nonNodeResponse(long millis, int status, Map<String, String> headers, String body) {
             return new ScriptedResult(
                     millis, new RawAnswer(status, headers, body.getBytes(StandardCharsets.UTF_8)), null);
         }
@@ -113,7 +113,7 @@ final class VirtualWire implements Wire {
     }
 
     /** Advances the clock without running timers or delivering responses, as when the process is paused. */
-    void skip(Duration duration) {
+    void jumpClock(Duration duration) {
         nowNanos += duration.toNanos();
     }
 

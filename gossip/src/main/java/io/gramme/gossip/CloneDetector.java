@@ -50,7 +50,7 @@ final class CloneDetector {
             conflicts.remove(conflicts.keySet().iterator().next());
         }
         if (!known.isPresent()) {
-            sendVerdict(known.process, conflict, Effect.Verdict.RESTORED, now);
+            sendVerdict(known.process, conflict, Effect.CloneVerdict.RESTORED, now);
         } else if (!pingInFlight) {
             conflict.pingSequence = prober.verifyIdentity(known, now);
         }
@@ -64,17 +64,17 @@ final class CloneDetector {
             conflict.pingSequence = 0;
             // The new process itself responds if it has raised its boot counter meanwhile, as after a restore.
             if (responder.nonce() != conflict.newProcess.nonce()) {
-                sendVerdict(responder, conflict, Effect.Verdict.REFUSED, now);
+                sendVerdict(responder, conflict, Effect.CloneVerdict.REFUSED, now);
             }
         }
     }
 
     /** Refuses a new process that claims this process's own identity. */
     void refuseOwnClone(ProcessId newProcess, Address address) {
-        disseminator.send(address, new Message.Refusal(newProcess, local.process, Effect.Verdict.REFUSED), null);
+        disseminator.send(address, new Message.Refusal(newProcess, local.process, Effect.CloneVerdict.REFUSED), null);
     }
 
-    private void sendVerdict(ProcessId known, Conflict conflict, Effect.Verdict verdict, long now) {
+    private void sendVerdict(ProcessId known, Conflict conflict, Effect.CloneVerdict verdict, long now) {
         disseminator.send(conflict.address, new Message.Refusal(conflict.newProcess, known, verdict), null);
         if (now - conflict.lastAlarmMillis >= ALARM_INTERVAL_MILLIS) {
             conflict.lastAlarmMillis = now;

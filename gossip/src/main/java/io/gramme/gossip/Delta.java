@@ -16,7 +16,7 @@ record Delta(
         @Nullable Profile profile,
         NodeId accuser) {
     /** The description that a process publishes about itself. */
-    record Profile(Meta meta, Marks marks) {}
+    record Profile(MemberMetadata meta, DiskWatermarks marks) {}
 
     Delta {
         Bounds.require(incarnation >= 0, "the incarnation must not be negative");

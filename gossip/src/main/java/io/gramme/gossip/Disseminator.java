@@ -50,7 +50,7 @@ final class Disseminator {
         }
         nextRoundMillis = now + local.config.gossipIntervalMillis();
         for (Member member : recipients(now)) {
-            send(member.meta.peer(), new Message.Updates(), null);
+            send(member.meta.peerAddress(), new Message.Updates(), null);
         }
     }
 
@@ -69,13 +69,13 @@ final class Disseminator {
 
     private boolean isGossipTarget(Member member, long now) {
         boolean newlyDead =
-                member.state == MemberState.DEAD && now - member.sinceMillis <= local.config.gossipToDeadMillis();
+                member.state == MemberState.DEAD && now - member.stateSinceMillis <= local.config.gossipToDeadMillis();
         return member.isPresent() || newlyDead;
     }
 
     /** Sends a message without piggybacked changes. */
     void sendWithoutPiggyback(Address to, Message message) {
-        ByteSink out = envelope.open(Envelope.MessageType.DATAGRAM, 256);
+        ByteSink out = envelope.begin(Envelope.MessageType.DATAGRAM, 256);
         PacketCodec.writeHeader(out, local.process, local.marks, message);
         out.varint(0);
         out.varint(0);
@@ -84,9 +84,9 @@ final class Disseminator {
 
     /** Sends a message with the mandatory change {@code first}, if given, and as many pending changes as fit. */
     void send(Address to, Message message, @Nullable Delta first) {
-        ByteSink out = envelope.open(Envelope.MessageType.DATAGRAM, 256);
+        ByteSink out = envelope.begin(Envelope.MessageType.DATAGRAM, 256);
         PacketCodec.writeHeader(out, local.process, local.marks, message);
-        int limit = ClusterMath.retransmitLimit(local.config, members.size());
+        int limit = ClusterMath.retransmitLimit(local.config, members.presentCount());
         byte[] mandatory = first == null ? new byte[0] : PacketCodec.encode(first);
         int freeBytes = Bounds.MAX_DATAGRAM_BYTES - out.size() - LIST_COUNT_BYTES - mandatory.length;
         int count = first == null ? 0 : 1;

@@ -22,16 +22,16 @@ public sealed interface Effect {
         ANNOUNCEMENT_CHANGED,
         SEND_DATAGRAM,
         EXCHANGE_STATE,
-        REPLY_STATE,
+        SEND_STATE,
         TCP_PING
     }
 
     /**
      * A peer knows a higher boot counter, generation, counter range end or log sequence for this node, so this disk was
      * restored. The host must raise its generation and boot counter above the known ones, make both durable and call
-     * {@link Gossip#onIdentityRaised}. Emitted again for each peer that reports it.
+     * {@link Gossip#onNewGeneration}. Emitted again for each peer that reports it.
      */
-    record RestoredDiskDetected(HighestMarks reported, NodeId reporter) implements Effect {
+    record RestoredDiskDetected(HighestWatermarks reported, NodeId reporter) implements Effect {
         @Override
         public Kind kind() {
             return Kind.RESTORED_DISK_DETECTED;
@@ -46,7 +46,7 @@ public sealed interface Effect {
      *     RESTORED if it is dead: this disk counts as restored, so raise the generation and boot counter as for
      *     {@link RestoredDiskDetected}
      */
-    record Refused(ProcessId known, Verdict verdict, NodeId reporter) implements Effect {
+    record Refused(ProcessId known, CloneVerdict verdict, NodeId reporter) implements Effect {
         @Override
         public Kind kind() {
             return Kind.REFUSED;
@@ -54,13 +54,13 @@ public sealed interface Effect {
     }
 
     /** The decision about a process whose node id and boot counter duplicate those of another process. */
-    enum Verdict implements Coded {
+    enum CloneVerdict implements WireEnum {
         REFUSED(0),
         RESTORED(1);
 
         private final int code;
 
-        Verdict(int code) {
+        CloneVerdict(int code) {
             this.code = code;
         }
 
@@ -71,7 +71,7 @@ public sealed interface Effect {
     }
 
     /** An operator alarm: two processes have the same node id and boot counter. The new one has been notified. */
-    record IdentityConflict(ProcessId known, ProcessId newProcess, Verdict verdict) implements Effect {
+    record IdentityConflict(ProcessId known, ProcessId newProcess, CloneVerdict verdict) implements Effect {
         @Override
         public Kind kind() {
             return Kind.IDENTITY_CONFLICT;
@@ -135,11 +135,11 @@ public sealed interface Effect {
     }
 
     /** Send the response to this step's state request, on the same connection. */
-    record ReplyState(
+    record SendState(
             @SuppressWarnings("ArrayRecordComponent") byte[] bytes) implements Effect {
         @Override
         public Kind kind() {
-            return Kind.REPLY_STATE;
+            return Kind.SEND_STATE;
         }
     }
 

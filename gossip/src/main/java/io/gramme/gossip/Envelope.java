@@ -28,7 +28,7 @@ final class Envelope {
 
     /** The result of checking an envelope. */
     enum CheckResult {
-        OPENED,
+        VALID,
         OTHER_CLUSTER,
         UNSIGNED,
         MALFORMED
@@ -51,7 +51,7 @@ final class Envelope {
     }
 
     /** Returns a writer that starts with an unsigned envelope. Finish it with {@link #seal}. */
-    ByteSink open(MessageType type, int capacity) {
+    ByteSink begin(MessageType type, int capacity) {
         ByteSink out = new ByteSink(capacity);
         return out.fixed8(type.code)
                 .fixed8(VERSION)
@@ -75,7 +75,7 @@ final class Envelope {
             return CheckResult.OTHER_CLUSTER;
         }
         boolean signed = isSigned(currentMac, bytes) || (previousMac != null && isSigned(previousMac, bytes));
-        return signed ? CheckResult.OPENED : CheckResult.UNSIGNED;
+        return signed ? CheckResult.VALID : CheckResult.UNSIGNED;
     }
 
     static ClusterId clusterOf(byte[] bytes) {

@@ -22,7 +22,7 @@ final class FieldCodec {
     }
 
     /** Reads the one-byte code of a constant. */
-    static <E extends Coded> E readEnum(ByteReader<MalformedException> in, E[] constants) {
+    static <E extends WireEnum> E readEnum(ByteReader<MalformedException> in, E[] constants) {
         int code = in.fixed8();
         for (E constant : constants) {
             if (constant.code() == code) {
@@ -49,12 +49,12 @@ final class FieldCodec {
         return new ProcessId(node(in), in.varint(), in.fixed64());
     }
 
-    static void write(ByteSink out, Marks marks) {
+    static void write(ByteSink out, DiskWatermarks marks) {
         out.varint(marks.generation()).varint(marks.counterRangeEnd()).varint(marks.logSequence());
     }
 
-    static Marks readMarks(ByteReader<MalformedException> in) {
-        return new Marks(in.varint(), in.varint(), in.varint());
+    static DiskWatermarks readMarks(ByteReader<MalformedException> in) {
+        return new DiskWatermarks(in.varint(), in.varint(), in.varint());
     }
 
     static void write(ByteSink out, Address address) {
@@ -66,11 +66,11 @@ final class FieldCodec {
     }
 
     static void write(ByteSink out, Delta.Profile profile) {
-        Meta meta = profile.meta();
+        MemberMetadata meta = profile.meta();
         writeText(out, meta.name());
-        write(out, meta.peer());
-        writeRelative(out, meta.data(), meta.peer());
-        writeRelative(out, meta.admin(), meta.peer());
+        write(out, meta.peerAddress());
+        writeRelative(out, meta.dataAddress(), meta.peerAddress());
+        writeRelative(out, meta.adminAddress(), meta.peerAddress());
         writeText(out, meta.zone()).varint(meta.weight());
         out.varint(meta.ring().term())
                 .varint(meta.ring().number())
@@ -87,8 +87,8 @@ final class FieldCodec {
         String zone = readText(in);
         int weight = in.boundedInt(Bounds.MAX_WEIGHT);
         RingVersionId ring = new RingVersionId(in.varint(), in.varint(), in.fixed64());
-        Meta meta =
-                new Meta(name, peer, data, admin, zone, weight, ring, in.fixed64(), in.boundedInt(Integer.MAX_VALUE));
+        MemberMetadata meta = new MemberMetadata(
+                name, peer, data, admin, zone, weight, ring, in.fixed64(), in.boundedInt(Integer.MAX_VALUE));
         return new Delta.Profile(meta, readMarks(in));
     }
 
@@ -153,13 +153,13 @@ final class FieldCodec {
         return new Announcement(in.fixed8(), in.varint(), in.array(in.fixed8()));
     }
 
-    static void write(ByteSink out, HighestMarks highest) {
+    static void write(ByteSink out, HighestWatermarks highest) {
         write(out, highest.node());
         out.varint(highest.bootCounter());
         write(out, highest.marks());
     }
 
-    static HighestMarks readHighestMarks(ByteReader<MalformedException> in) {
-        return new HighestMarks(node(in), in.varint(), readMarks(in));
+    static HighestWatermarks readHighestMarks(ByteReader<MalformedException> in) {
+        return new HighestWatermarks(node(in), in.varint(), readMarks(in));
     }
 }

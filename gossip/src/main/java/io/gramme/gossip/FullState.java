@@ -4,7 +4,7 @@ import java.util.List;
 
 /** A process's complete view, exchanged over TCP: members with their meta, highest marks and announcements. */
 record FullState(
-        ProcessId sender, List<Entry> entries, List<HighestMarks> highestMarks, List<Announcement> announcements) {
+        ProcessId sender, List<Entry> entries, List<HighestWatermarks> highestMarks, List<Announcement> announcements) {
     /** One member. Unlike a delta, an entry includes the meta in every state. */
     record Entry(ProcessId process, long incarnation, MemberState state, Delta.Profile profile) {}
 

@@ -28,7 +28,7 @@ public final class Gossip {
     private final LocalMember local;
     private final Envelope envelope;
     private final MemberTable members;
-    private final HighestMarksTable highestMarks = new HighestMarksTable();
+    private final HighestWatermarksTable highestMarks = new HighestWatermarksTable();
     private final Announcements announcements = new Announcements();
     private final Disseminator disseminator;
     private final Refutation refutation;
@@ -106,10 +106,10 @@ public final class Gossip {
         return step(now);
     }
 
-    /** Handles a peer's full state. Emits a {@link Effect.ReplyState} unless the message is dropped. */
+    /** Handles a peer's full state. Emits a {@link Effect.SendState} unless the message is dropped. */
     public Step onStateRequested(long now, byte[] bytes) {
         detectPause(now);
-        FullState state = stateMessages.open(bytes);
+        FullState state = stateMessages.verifyAndDecode(bytes);
         if (state != null) {
             replyWithState(state, now);
         }
@@ -119,7 +119,7 @@ public final class Gossip {
     /** Handles the response to an {@link Effect.ExchangeState}. */
     public Step onStateReceived(long now, byte[] bytes) {
         detectPause(now);
-        FullState state = stateMessages.open(bytes);
+        FullState state = stateMessages.verifyAndDecode(bytes);
         if (state != null && !members.isBanned(state.sender().node()) && !isDisputed(state, now)) {
             mergeState(state, now);
         }
@@ -159,7 +159,7 @@ public final class Gossip {
     }
 
     /** Updates this member's meta. A change starts a new incarnation. */
-    public Step onMeta(long now, Meta meta) {
+    public Step onMeta(long now, MemberMetadata meta) {
         detectPause(now);
         if (!meta.equals(local.meta)) {
             local.meta = meta;
@@ -170,7 +170,7 @@ public final class Gossip {
     }
 
     /** Advances this node's marks. This causes no extra traffic, because every packet header carries them. */
-    public Step onMarks(long now, Marks marks) {
+    public Step onMarks(long now, DiskWatermarks marks) {
         detectPause(now);
         local.marks = local.marks.max(marks);
         recordOwnMarks();
@@ -201,7 +201,7 @@ public final class Gossip {
     }
 
     /** Adopts the new, already durable identity after {@link Effect.RestoredDiskDetected} or a RESTORED refusal. */
-    public Step onIdentityRaised(long now, long bootCounter, Marks marks) {
+    public Step onNewGeneration(long now, long bootCounter, DiskWatermarks marks) {
         detectPause(now);
         Bounds.require(
                 bootCounter > local.process.bootCounter(), "the new boot counter must be higher than the previous one");
@@ -245,7 +245,7 @@ public final class Gossip {
     }
 
     /** Each node's highest known boot counter and marks, by node id. The host persists those of ring members. */
-    public List<HighestMarks> highestMarks() {
+    public List<HighestWatermarks> highestMarks() {
         return highestMarks.all();
     }
 
@@ -305,7 +305,7 @@ public final class Gossip {
     private @Nullable Packet verifyAndDecode(byte[] bytes, Address from, long now) {
         Packet packet = null;
         switch (envelope.check(Envelope.MessageType.DATAGRAM, bytes)) {
-            case OPENED -> packet = PacketCodec.decode(bytes);
+            case VALID -> packet = PacketCodec.decode(bytes);
             case OTHER_CLUSTER -> {
                 local.counters.otherCluster++;
                 if (now - lastForeignAlarmMillis >= ALARM_INTERVAL_MILLIS) {
@@ -343,7 +343,7 @@ public final class Gossip {
         ProcessId sender = state.sender();
         Address address = state.entries().stream()
                 .filter(entry -> entry.process().equals(sender))
-                .map(entry -> entry.profile().meta().peer())
+                .map(entry -> entry.profile().meta().peerAddress())
                 .findFirst()
                 .orElse(null);
         if (address == null) {
@@ -361,7 +361,7 @@ public final class Gossip {
 
     /** Whether the sender duplicates this process's identity. This process refuses it only if it has peers itself. */
     private boolean isOwnClone(ProcessId sender, Address address, long now) {
-        boolean otherAddress = !address.equals(local.meta.peer());
+        boolean otherAddress = !address.equals(local.meta.peerAddress());
         boolean sameProcess = sender.nonce() == local.process.nonce();
         if (sameProcess || !(sender.isCloneOf(local.process) || otherAddress)) {
             return false;
@@ -380,12 +380,12 @@ public final class Gossip {
             Member disputed = states.merge(entry, source, now);
             if (disputed != null) {
                 cloneDetector.onClaim(
-                        disputed, entry.process(), entry.profile().meta().peer(), now);
+                        disputed, entry.process(), entry.profile().meta().peerAddress(), now);
             }
         }
-        for (HighestMarks highest : state.highestMarks()) {
+        for (HighestWatermarks highest : state.highestMarks()) {
             if (highest.node().equals(local.node())) {
-                refutation.checkMarks(highest, source);
+                refutation.checkWatermarks(highest, source);
             } else {
                 highestMarks.merge(highest);
             }
@@ -394,7 +394,7 @@ public final class Gossip {
     }
 
     private void recordOwnMarks() {
-        highestMarks.merge(new HighestMarks(local.node(), local.process.bootCounter(), local.marks));
+        highestMarks.merge(new HighestWatermarks(local.node(), local.process.bootCounter(), local.marks));
     }
 
     private void pruneDeadMembers(long now) {
@@ -404,7 +404,7 @@ public final class Gossip {
         nextForgetCheckMillis = now + FORGET_CHECK_MILLIS;
         forgetIf(member -> !member.isPresent()
                 && !members.isRingMember(member.node())
-                && now - member.sinceMillis >= local.config.forgetMillis());
+                && now - member.stateSinceMillis >= local.config.forgetMillis());
     }
 
     private void forgetIf(Predicate<Member> condition) {

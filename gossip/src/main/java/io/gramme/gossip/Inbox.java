@@ -12,7 +12,7 @@ final class Inbox {
     private final IndirectProbes indirectProbes;
     private final CloneDetector cloneDetector;
     private final Announcements announcements;
-    private final HighestMarksTable highestMarks;
+    private final HighestWatermarksTable highestMarks;
 
     /** The components of the state machine that a packet can affect. */
     record Components(
@@ -24,7 +24,7 @@ final class Inbox {
             IndirectProbes indirectProbes,
             CloneDetector cloneDetector,
             Announcements announcements,
-            HighestMarksTable highestMarks) {}
+            HighestWatermarksTable highestMarks) {}
 
     Inbox(Components components) {
         local = components.local();
@@ -55,7 +55,7 @@ final class Inbox {
             Member disputed = states.merge(delta, sender.node(), now);
             Delta.Profile profile = delta.profile();
             if (disputed != null && profile != null) {
-                cloneDetector.onClaim(disputed, delta.process(), profile.meta().peer(), now);
+                cloneDetector.onClaim(disputed, delta.process(), profile.meta().peerAddress(), now);
             }
         }
         if (member != null && sender.equals(member.process) && isSuspectOrDead(member)) {
@@ -91,7 +91,7 @@ final class Inbox {
             member.pingHistory.onPacket(now);
             if (packet.marks().exceeds(member.marks)) {
                 member.marks = packet.marks();
-                highestMarks.merge(new HighestMarks(sender.node(), sender.bootCounter(), packet.marks()));
+                highestMarks.merge(new HighestWatermarks(sender.node(), sender.bootCounter(), packet.marks()));
             }
         }
         return true;
@@ -162,7 +162,7 @@ final class Inbox {
     private void reportAckToCloneDetector(
             long sequence, @Nullable Member impersonated, ProcessId responder, @Nullable Address from, long now) {
         if (impersonated != null) {
-            Address address = from == null ? impersonated.meta.peer() : from;
+            Address address = from == null ? impersonated.meta.peerAddress() : from;
             cloneDetector.onClaim(impersonated, responder, address, now);
         } else {
             cloneDetector.onAck(sequence, responder, now);

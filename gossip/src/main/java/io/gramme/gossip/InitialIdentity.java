@@ -1,4 +1,4 @@
 package io.gramme.gossip;
 
 /** This process's identity, meta and marks at startup. */
-public record InitialIdentity(ClusterId cluster, ProcessId process, Meta meta, Marks marks) {}
+public record InitialIdentity(ClusterId cluster, ProcessId process, MemberMetadata meta, DiskWatermarks marks) {}

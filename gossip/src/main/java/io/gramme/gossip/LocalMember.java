@@ -11,8 +11,8 @@ final class LocalMember {
 
     final RegionMap regions;
     ProcessId process;
-    Meta meta;
-    Marks marks;
+    MemberMetadata meta;
+    DiskWatermarks marks;
     long incarnation;
     boolean leaving;
     /** Whether the host's event loops are making progress, which is required for acknowledging probes. */

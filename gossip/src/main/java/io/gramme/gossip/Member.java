@@ -7,9 +7,9 @@ final class Member {
     ProcessId process;
     long incarnation;
     MemberState state = MemberState.ALIVE;
-    Meta meta;
-    Marks marks;
-    long sinceMillis;
+    MemberMetadata meta;
+    DiskWatermarks marks;
+    long stateSinceMillis;
 
     @Nullable
     Suspicion suspicion;
@@ -27,7 +27,7 @@ final class Member {
         this.incarnation = incarnation;
         this.meta = profile.meta();
         this.marks = profile.marks();
-        this.sinceMillis = now;
+        this.stateSinceMillis = now;
     }
 
     NodeId node() {
@@ -55,7 +55,7 @@ final class Member {
                 state,
                 meta,
                 marks,
-                sinceMillis,
+                stateSinceMillis,
                 pingHistory.link(),
                 pingHistory.isUnresponsive());
     }
@@ -70,7 +70,7 @@ final class Member {
      * copy of its disk.
      */
     boolean isClaimedBy(ProcessId other, @Nullable Address address) {
-        boolean otherAddress = address != null && !address.equals(meta.peer());
+        boolean otherAddress = address != null && !address.equals(meta.peerAddress());
         boolean newerProcess = node().equals(other.node()) && other.bootCounter() > process.bootCounter();
         return other.isCloneOf(process) || (newerProcess && otherAddress && isPresent());
     }

@@ -15,7 +15,7 @@ public enum MemberFlag {
     /** Its clock is too far ahead to timestamp versions. */
     CLOCK_AHEAD(5),
     /** Its disk was restored under its current ring, so it may have forgotten its promises about the next one. */
-    NO_VOTE(6),
+    ABSTAINS_AS_VOTER(6),
     /** Holds keys but is not a ring member, so the keys are not served. */
     SEATLESS_DATA(7),
     /** Still presents an older certificate, because its certificate files are unusable. */

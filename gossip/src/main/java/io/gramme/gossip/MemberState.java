@@ -1,7 +1,7 @@
 package io.gramme.gossip;
 
 /** A member's state, in ascending rank. Within one incarnation, the higher rank wins. The order must never change. */
-public enum MemberState implements Coded {
+public enum MemberState implements WireEnum {
     ALIVE(0),
     SUSPECT(1),
     DEAD(2),

@@ -22,7 +22,7 @@ final class MemberStates {
     private final MemberTable members;
     private final Disseminator disseminator;
     private final Refutation refutation;
-    private final HighestMarksTable highestMarks;
+    private final HighestWatermarksTable highestMarks;
     /** The suspects, in the order in which they were suspected. */
     private final Map<NodeId, Member> suspects = new LinkedHashMap<>();
 
@@ -31,7 +31,7 @@ final class MemberStates {
             MemberTable members,
             Disseminator disseminator,
             Refutation refutation,
-            HighestMarksTable highestMarks) {
+            HighestWatermarksTable highestMarks) {
         this.local = local;
         this.members = members;
         this.disseminator = disseminator;
@@ -50,14 +50,14 @@ final class MemberStates {
             return null;
         }
         if (delta.node().equals(local.node())) {
-            refutation.checkMarks(delta, source, now);
+            refutation.checkOwnState(delta, source, now);
             return null;
         }
         Member member = members.get(delta.node());
         Delta.Profile profile = delta.state() == MemberState.ALIVE ? delta.profile() : null;
         if (member != null
                 && member.isClaimedBy(
-                        delta.process(), profile == null ? null : profile.meta().peer())) {
+                        delta.process(), profile == null ? null : profile.meta().peerAddress())) {
             return member;
         }
         boolean isAccusation = delta.state() == MemberState.SUSPECT || delta.state() == MemberState.DEAD;
@@ -86,7 +86,7 @@ final class MemberStates {
         if (isCurrent && now - member.lastCorrectionMillis >= local.config.probeIntervalMillis()) {
             member.lastCorrectionMillis = now;
             members.probeNext(member);
-            disseminator.send(member.meta.peer(), new Message.Updates(), accusation);
+            disseminator.send(member.meta.peerAddress(), new Message.Updates(), accusation);
         }
     }
 
@@ -103,8 +103,8 @@ final class MemberStates {
         }
         boolean credible = local.regions.isCredible(source, node);
         if (node.equals(local.node())) {
-            refutation.checkMarks(
-                    new HighestMarks(
+            refutation.checkWatermarks(
+                    new HighestWatermarks(
                             node, entry.process().bootCounter(), entry.profile().marks()),
                     source);
         } else {
@@ -174,7 +174,7 @@ final class MemberStates {
     }
 
     private void recordMarks(ProcessId process, Delta.Profile profile) {
-        highestMarks.merge(new HighestMarks(process.node(), process.bootCounter(), profile.marks()));
+        highestMarks.merge(new HighestWatermarks(process.node(), process.bootCounter(), profile.marks()));
     }
 
     /** Starts or confirms a suspicion. Ignores members and processes that are not known yet. */
@@ -206,7 +206,7 @@ final class MemberStates {
     /** The n of the suspicion formulas, which counts these members: those of this region, and the suspect. */
     private int suspicionClusterSize(Member suspect) {
         if (!local.regions.hasRegions()) {
-            return members.size();
+            return members.presentCount();
         }
         long others = members.all().stream()
                 .filter(member -> member == suspect || (member.isPresent() && local.regions.isLocal(member.node())))

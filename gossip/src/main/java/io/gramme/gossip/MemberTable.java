@@ -55,7 +55,7 @@ final class MemberTable {
     void changeState(Member member, MemberState state, long now) {
         presentCount += (state.isPresent() ? 1 : 0) - (member.isPresent() ? 1 : 0);
         if (member.state != state) {
-            member.sinceMillis = now;
+            member.stateSinceMillis = now;
         }
         if (!state.isPresent()) {
             member.pingHistory.reset();
@@ -68,7 +68,7 @@ final class MemberTable {
     }
 
     /** The number of present members, including this process: the n of the formulas. */
-    int size() {
+    int presentCount() {
         return presentCount + 1;
     }
 
@@ -86,7 +86,7 @@ final class MemberTable {
     }
 
     void probeNext(Member member) {
-        probeOrder.promote(member.node());
+        probeOrder.scheduleExtraProbe(member.node());
     }
 
     /** Picks up to {@code count} distinct matching members at random. In a large table, it may miss rare matches. */

@@ -8,7 +8,7 @@ package io.gramme.gossip;
  * @param state the state according to this process
  * @param meta the description that the member published in that incarnation
  * @param marks the highest observed marks
- * @param sinceMillis the time when the state began, on the clock of the {@code now} arguments
+ * @param stateSinceMillis the time when the state began, on the clock of the {@code now} arguments
  * @param link the state of the link between the member and this process
  * @param unresponsive whether a ping had no response on any route and no packet has arrived from the member after it;
  *     this can be true long before the member is suspected or declared dead
@@ -17,9 +17,9 @@ public record MemberView(
         ProcessId process,
         long incarnation,
         MemberState state,
-        Meta meta,
-        Marks marks,
-        long sinceMillis,
+        MemberMetadata meta,
+        DiskWatermarks marks,
+        long stateSinceMillis,
         LinkState link,
         boolean unresponsive) {
     /** The member's node id. */

@@ -4,7 +4,7 @@ package io.gramme.gossip;
 sealed interface Message {
     Kind kind();
 
-    enum Kind implements Coded {
+    enum Kind implements WireEnum {
         UPDATES(0),
         PING(1),
         ACK(2),
@@ -74,7 +74,7 @@ sealed interface Message {
     }
 
     /** Notifies a process that its claim to a node's identity is rejected. */
-    record Refusal(ProcessId refused, ProcessId known, Effect.Verdict verdict) implements Message {
+    record Refusal(ProcessId refused, ProcessId known, Effect.CloneVerdict verdict) implements Message {
         @Override
         public Kind kind() {
             return Kind.REFUSAL;

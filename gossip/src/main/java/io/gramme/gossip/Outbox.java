@@ -14,7 +14,7 @@ final class Outbox {
             case RESTORED_DISK_DETECTED, REFUSED, IDENTITY_CONFLICT, FOREIGN_CLUSTER_DETECTED ->
                 identityEffects.add(effect);
             case MEMBER_CHANGED, MEMBER_FORGOTTEN, ANNOUNCEMENT_CHANGED -> viewEffects.add(effect);
-            case SEND_DATAGRAM, EXCHANGE_STATE, REPLY_STATE, TCP_PING -> sendEffects.add(effect);
+            case SEND_DATAGRAM, EXCHANGE_STATE, SEND_STATE, TCP_PING -> sendEffects.add(effect);
         }
     }
 

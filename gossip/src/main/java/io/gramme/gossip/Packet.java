@@ -2,8 +2,11 @@ package io.gramme.gossip;
 
 import java.util.List;
 
-/** A decoded datagram: the sender with its {@link Marks}, the message, and the piggybacked membership updates. */
-record Packet(ProcessId sender, Marks marks, Message message, List<Delta> deltas, List<Announcement> announcements) {
+/**
+ * A decoded datagram: the sender with its {@link DiskWatermarks}, the message, and the piggybacked membership updates.
+ */
+record Packet(
+        ProcessId sender, DiskWatermarks marks, Message message, List<Delta> deltas, List<Announcement> announcements) {
     Packet {
         deltas = List.copyOf(deltas);
         announcements = List.copyOf(announcements);

@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class PacketCodec {
     private static final Message.Kind[] KINDS = Message.Kind.values();
-    private static final Effect.Verdict[] VERDICTS = Effect.Verdict.values();
+    private static final Effect.CloneVerdict[] VERDICTS = Effect.CloneVerdict.values();
 
     private PacketCodec() {}
 
     /** Writes everything that precedes the piggybacked lists. */
-    static void writeHeader(ByteSink out, ProcessId sender, Marks marks, Message message) {
+    static void writeHeader(ByteSink out, ProcessId sender, DiskWatermarks marks, Message message) {
         FieldCodec.write(out, sender);
         FieldCodec.write(out, marks);
         out.fixed8(message.kind().code());
@@ -70,7 +70,7 @@ final class PacketCodec {
             ByteReader<MalformedException> in =
                     new ByteReader<>(bytes, Envelope.HEADER_BYTES, bytes.length, MalformedException::new);
             ProcessId sender = FieldCodec.readProcess(in);
-            Marks marks = FieldCodec.readMarks(in);
+            DiskWatermarks marks = FieldCodec.readMarks(in);
             Message message = readMessage(in);
             List<Delta> deltas = new ArrayList<>();
             for (int deltaCount = in.boundedInt(Bounds.MAX_DELTAS); deltaCount > 0; deltaCount--) {

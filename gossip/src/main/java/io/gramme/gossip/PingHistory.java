@@ -13,7 +13,7 @@ final class PingHistory {
     /** This many non-consecutive losses within the window mark the link as lossy. */
     static final int LOSSY_THRESHOLD = 3;
     /** This many consecutive losses mark the link as cut. A lossy link requires {@link #WINDOW}. */
-    static final int CUT_THRESHOLD = 6;
+    static final int LINK_DOWN_LOSSES = 6;
     /** A lossy link counts as good again after this many consecutive acks. */
     static final int RECOVERY_ACKS = 20;
 
@@ -111,7 +111,7 @@ final class PingHistory {
     }
 
     private boolean isCut() {
-        return consecutiveLosses() >= (lossy ? WINDOW : CUT_THRESHOLD);
+        return consecutiveLosses() >= (lossy ? WINDOW : LINK_DOWN_LOSSES);
     }
 
     /** Whether more samples are needed to classify the link. */
@@ -127,7 +127,7 @@ final class PingHistory {
 
     LinkState link() {
         if (isCut()) {
-            if (consecutiveTcpAcks >= CUT_THRESHOLD) {
+            if (consecutiveTcpAcks >= LINK_DOWN_LOSSES) {
                 return LinkState.TCP_ONLY;
             } else if (inboundSilent) {
                 return LinkState.INBOUND_BLOCKED;

@@ -26,7 +26,7 @@ final class Probe {
     Probe(long sequence, Member member, long startMillis, long timeoutMillis, long intervalMillis) {
         this.sequence = sequence;
         this.target = member.process;
-        this.address = member.meta.peer();
+        this.address = member.meta.peerAddress();
         this.startMillis = startMillis;
         this.indirectAtMillis = startMillis + timeoutMillis;
         this.deadlineMillis = startMillis + intervalMillis;

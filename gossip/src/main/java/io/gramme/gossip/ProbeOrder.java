@@ -48,7 +48,7 @@ final class ProbeOrder {
      * Schedules an extra, early probe. The member keeps its regular position; otherwise a suspect that all members had
      * probed early would not be probed again in this pass. At most every second probe is an extra one.
      */
-    void promote(NodeId node) {
+    void scheduleExtraProbe(NodeId node) {
         if (urgent.size() < MAX_URGENT && !urgent.contains(node)) {
             urgent.addLast(node);
         }

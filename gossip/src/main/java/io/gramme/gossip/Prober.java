@@ -117,9 +117,9 @@ final class Prober {
         Message request = new Message.IndirectPing(probe.sequence, target, probe.target.bootCounter(), probe.address);
         for (Member helper : helpers) {
             if (probe.linkPingsRemaining > 0) {
-                disseminator.sendWithoutPiggyback(helper.meta.peer(), request);
+                disseminator.sendWithoutPiggyback(helper.meta.peerAddress(), request);
             } else {
-                disseminator.send(helper.meta.peer(), request, null);
+                disseminator.send(helper.meta.peerAddress(), request, null);
             }
         }
         local.outbox.add(new Effect.TcpPing(probe.sequence, target, probe.address));
@@ -152,7 +152,7 @@ final class Prober {
      * detect it late, because failures lengthen this process's probe interval.
      */
     private void probeAllLinks(long now) {
-        if (members.size() > MAX_PROBES) {
+        if (members.presentCount() > MAX_PROBES) {
             return;
         }
         for (Member member : members.all()) {
@@ -232,7 +232,7 @@ final class Prober {
         Member member = members.get(responder.node());
         if (member != null && member.process.equals(responder) && responder.equals(probe.target)) {
             // Every other member pings this process within two passes over the member list.
-            long passMillis = 2L * (members.size() - 1) * local.config.probeIntervalMillis();
+            long passMillis = 2L * (members.presentCount() - 1) * local.config.probeIntervalMillis();
             member.pingHistory.onIndirectAck(probe.sequence, overTcp, now, passMillis);
             scheduleLinkProbe(probe, member, now);
         }
@@ -264,7 +264,7 @@ final class Prober {
         Member member = members.get(probe.target.node());
         if (member == null
                 || !member.process.equals(probe.target)
-                || !member.meta.peer().equals(probe.address)) {
+                || !member.meta.peerAddress().equals(probe.address)) {
             return null;
         }
         boolean olderProcess =

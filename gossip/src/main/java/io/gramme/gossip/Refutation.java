@@ -19,10 +19,11 @@ final class Refutation {
         this.disseminator = disseminator;
     }
 
-    void checkMarks(Delta delta, NodeId source, long now) {
+    void checkOwnState(Delta delta, NodeId source, long now) {
         Delta.Profile profile = delta.profile();
         if (profile != null) {
-            checkMarks(new HighestMarks(delta.node(), delta.process().bootCounter(), profile.marks()), source);
+            checkWatermarks(
+                    new HighestWatermarks(delta.node(), delta.process().bootCounter(), profile.marks()), source);
         }
         if (delta.process().isCloneOf(local.process)) {
             reportConflict(delta.process(), now);
@@ -32,7 +33,7 @@ final class Refutation {
     }
 
     /** Checks a peer's highest known marks for this node, to detect a restored disk. */
-    void checkMarks(HighestMarks known, NodeId source) {
+    void checkWatermarks(HighestWatermarks known, NodeId source) {
         boolean restored = known.bootCounter() > local.process.bootCounter()
                 || known.marks().exceeds(local.marks);
         if (restored) {
@@ -78,7 +79,7 @@ final class Refutation {
     void reportConflict(ProcessId other, long now) {
         if (now - lastConflictMillis >= ALARM_INTERVAL_MILLIS) {
             lastConflictMillis = now;
-            local.outbox.add(new Effect.IdentityConflict(local.process, other, Effect.Verdict.REFUSED));
+            local.outbox.add(new Effect.IdentityConflict(local.process, other, Effect.CloneVerdict.REFUSED));
         }
     }
 }

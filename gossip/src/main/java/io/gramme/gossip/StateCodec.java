@@ -33,7 +33,7 @@ final class StateCodec {
             for (int entryCount = in.boundedInt(Bounds.MAX_MEMBERS + 1); entryCount > 0; entryCount--) {
                 entries.add(FieldCodec.readEntry(in));
             }
-            List<HighestMarks> highestMarks = new ArrayList<>();
+            List<HighestWatermarks> highestMarks = new ArrayList<>();
             for (int marksCount = in.boundedInt(Bounds.MAX_MEMBERS + 1); marksCount > 0; marksCount--) {
                 highestMarks.add(FieldCodec.readHighestMarks(in));
             }

@@ -40,7 +40,7 @@ final class StateExchange {
         for (RememberedMember member : known) {
             if (remembered.size() < Bounds.MAX_MEMBERS
                     && !member.highestMarks().node().equals(local.node())) {
-                remembered.put(member.highestMarks().node(), member.peer());
+                remembered.put(member.highestMarks().node(), member.peerAddress());
             }
         }
         int maxDelayMillis = Math.min(FIRST_PUSH_PULL_MILLIS, local.config.pushPullMillis());
@@ -59,9 +59,9 @@ final class StateExchange {
 
     void onTick(long now) {
         if (nextPushPullMillis <= now) {
-            nextPushPullMillis = now + ClusterMath.pushPullMillis(local.config, members.size());
+            nextPushPullMillis = now + ClusterMath.pushPullMillis(local.config, members.presentCount());
             members.pickRandom(1, member -> member.state == MemberState.ALIVE)
-                    .forEach(member -> messages.exchange(member.meta.peer()));
+                    .forEach(member -> messages.startExchange(member.meta.peerAddress()));
         }
         if (nextReconnectMillis <= now) {
             reconnect();
@@ -95,14 +95,14 @@ final class StateExchange {
     }
 
     private void reconnect() {
-        members.pickRandom(1, this::shouldRetry).forEach(member -> messages.exchange(member.meta.peer()));
+        members.pickRandom(1, this::shouldRetry).forEach(member -> messages.startExchange(member.meta.peerAddress()));
         remembered.keySet().removeIf(node -> members.get(node) != null || members.isBanned(node));
         exchangeWithRandom(new ArrayList<>(remembered.values()), 1);
         List<Address> absentSeeds = new ArrayList<>(seeds);
-        absentSeeds.remove(local.meta.peer());
+        absentSeeds.remove(local.meta.peerAddress());
         for (Member member : members.all()) {
             if (member.isPresent()) {
-                absentSeeds.remove(member.meta.peer());
+                absentSeeds.remove(member.meta.peerAddress());
             }
         }
         exchangeWithRandom(absentSeeds, members.isAlone() ? PARALLEL_SEEDS : 1);
@@ -115,7 +115,7 @@ final class StateExchange {
 
     private void exchangeWithRandom(List<Address> candidates, int count) {
         for (int remaining = Math.min(count, candidates.size()); remaining > 0; remaining--) {
-            messages.exchange(candidates.remove(local.random.nextInt(candidates.size())));
+            messages.startExchange(candidates.remove(local.random.nextInt(candidates.size())));
         }
     }
 }

@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
 final class StateMessages {
     private final LocalMember local;
     private final MemberTable members;
-    private final HighestMarksTable highestMarks;
+    private final HighestWatermarksTable highestMarks;
     private final Announcements announcements;
     private final Envelope envelope;
 
     StateMessages(
             LocalMember local,
             MemberTable members,
-            HighestMarksTable highestMarks,
+            HighestWatermarksTable highestMarks,
             Announcements announcements,
             Envelope envelope) {
         this.local = local;
@@ -26,20 +26,20 @@ final class StateMessages {
         this.envelope = envelope;
     }
 
-    void exchange(Address to) {
+    void startExchange(Address to) {
         local.outbox.add(new Effect.ExchangeState(to, encode(fullState())));
     }
 
     void reply() {
-        local.outbox.add(new Effect.ReplyState(encode(fullState())));
+        local.outbox.add(new Effect.SendState(encode(fullState())));
     }
 
     /** Replies to a process whose identity is disputed, with only its own highest marks and no members. */
     void replyWithMarksOnly(NodeId to) {
-        List<HighestMarks> recipientMarks = new ArrayList<>(highestMarks.all());
+        List<HighestWatermarks> recipientMarks = new ArrayList<>(highestMarks.all());
         recipientMarks.removeIf(marks -> !marks.node().equals(to));
         local.outbox.add(
-                new Effect.ReplyState(encode(new FullState(local.process, List.of(), recipientMarks, List.of()))));
+                new Effect.SendState(encode(new FullState(local.process, List.of(), recipientMarks, List.of()))));
     }
 
     private FullState fullState() {
@@ -52,7 +52,7 @@ final class StateMessages {
     }
 
     private byte[] encode(FullState state) {
-        ByteSink out = envelope.open(
+        ByteSink out = envelope.begin(
                 Envelope.MessageType.STATE, 128 + 160 * state.entries().size());
         StateCodec.write(out, state);
         return envelope.seal(out);
@@ -60,10 +60,10 @@ final class StateMessages {
 
     /** Verifies and decodes a state. Counts an invalid message and returns null. */
     @Nullable
-    FullState open(byte[] bytes) {
+    FullState verifyAndDecode(byte[] bytes) {
         FullState state = null;
         switch (envelope.check(Envelope.MessageType.STATE, bytes)) {
-            case OPENED -> state = StateCodec.decode(bytes);
+            case VALID -> state = StateCodec.decode(bytes);
             case OTHER_CLUSTER -> {
                 local.counters.otherCluster++;
                 return null;

@@ -31,7 +31,7 @@ class CodecTest {
             new Secrets("0123456789abcdef".getBytes(java.nio.charset.StandardCharsets.US_ASCII)));
 
     private byte[] encodeSigned(Packet packet) {
-        ByteSink out = envelope.open(Envelope.MessageType.DATAGRAM, 64);
+        ByteSink out = envelope.begin(Envelope.MessageType.DATAGRAM, 64);
         PacketCodec.writeHeader(out, packet.sender(), packet.marks(), packet.message());
         out.varint(packet.deltas().size());
         packet.deltas().forEach(delta -> FieldCodec.write(out, delta));
@@ -41,7 +41,7 @@ class CodecTest {
     }
 
     private byte[] encodeSigned(FullState state) {
-        ByteSink out = envelope.open(Envelope.MessageType.STATE, 64);
+        ByteSink out = envelope.begin(Envelope.MessageType.STATE, 64);
         StateCodec.write(out, state);
         return envelope.seal(out);
     }
@@ -50,7 +50,7 @@ class CodecTest {
     void thePacketFormatIsFrozen() {
         Packet packet = new Packet(
                 SingleNodeFixture.process(1),
-                new Marks(2, 300, 70_000),
+                new DiskWatermarks(2, 300, 70_000),
                 new Message.Ping(300, SingleNodeFixture.process(2).node(), 1),
                 List.of(
                         SingleNodeFixture.alive(3, 5),
@@ -67,7 +67,7 @@ class CodecTest {
 
     @Test
     void theStateFormatIsFrozen() {
-        Meta meta = new Meta(
+        MemberMetadata meta = new MemberMetadata(
                 "né",
                 new Address("::1", 1),
                 new Address("data.example", 2),
@@ -80,8 +80,11 @@ class CodecTest {
         FullState state = new FullState(
                 SingleNodeFixture.process(1),
                 List.of(new FullState.Entry(
-                        SingleNodeFixture.process(2), 7, MemberState.DEAD, new Delta.Profile(meta, Marks.NONE))),
-                List.of(new HighestMarks(SingleNodeFixture.process(2).node(), 3, new Marks(1, 2, 3))),
+                        SingleNodeFixture.process(2),
+                        7,
+                        MemberState.DEAD,
+                        new Delta.Profile(meta, DiskWatermarks.NONE))),
+                List.of(new HighestWatermarks(SingleNodeFixture.process(2).node(), 3, new DiskWatermarks(1, 2, 3))),
                 List.of(new Announcement(31, 0, new byte[0])));
         assertThat(HexFormat.of().formatHex(encodeSigned(state))).isEqualTo(GOLDEN_STATE);
         assertThat(StateCodec.decode(HexFormat.of().parseHex(GOLDEN_STATE))).isEqualTo(state);
@@ -93,7 +96,7 @@ class CodecTest {
         for (int round = 0; round < ROUNDS; round++) {
             Packet packet = randomPacket(random);
             byte[] bytes = encodeSigned(packet);
-            assertThat(envelope.check(Envelope.MessageType.DATAGRAM, bytes)).isEqualTo(Envelope.CheckResult.OPENED);
+            assertThat(envelope.check(Envelope.MessageType.DATAGRAM, bytes)).isEqualTo(Envelope.CheckResult.VALID);
             assertThat(PacketCodec.decode(bytes)).isEqualTo(packet);
         }
     }
@@ -114,7 +117,7 @@ class CodecTest {
             }
             if (!Arrays.equals(bytes, damaged)) {
                 assertThat(envelope.check(Envelope.MessageType.DATAGRAM, damaged))
-                        .isNotEqualTo(Envelope.CheckResult.OPENED);
+                        .isNotEqualTo(Envelope.CheckResult.VALID);
             }
         }
     }
@@ -134,7 +137,8 @@ class CodecTest {
             FullState state = new FullState(
                     randomProcess(random),
                     entries,
-                    List.of(new HighestMarks(randomProcess(random).node(), 1 + random.nextInt(9), randomMarks(random))),
+                    List.of(new HighestWatermarks(
+                            randomProcess(random).node(), 1 + random.nextInt(9), randomMarks(random))),
                     List.of());
             byte[] bytes = encodeSigned(state);
             assertThat(StateCodec.decode(bytes)).isEqualTo(state);
@@ -175,7 +179,7 @@ class CodecTest {
     @Test
     void theLargestMemberFitsInADatagramAndNoDatagramExceedsTheLimit() {
         String host = "h".repeat(Bounds.MAX_HOST_BYTES - 1);
-        Meta largestMeta = new Meta(
+        MemberMetadata largestMeta = new MemberMetadata(
                 "n".repeat(Bounds.MAX_NAME_BYTES),
                 new Address(host + "a", 65_535),
                 new Address(host + "b", 65_535),
@@ -185,10 +189,11 @@ class CodecTest {
                 new RingVersionId(Long.MAX_VALUE, Long.MAX_VALUE, -1),
                 -1,
                 Integer.MAX_VALUE);
-        Marks marks = new Marks(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
+        DiskWatermarks marks = new DiskWatermarks(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
         SingleNodeFixture fixture = new SingleNodeFixture();
         ProcessId process = new ProcessId(new NodeId(-1, -1), Long.MAX_VALUE, -1);
-        fixture.recordStep(fixture.gossip.onMarks(0, new Marks(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE)));
+        fixture.recordStep(
+                fixture.gossip.onMarks(0, new DiskWatermarks(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE)));
         fixture.receiveDeltas(1, SingleNodeFixture.alive(1, 0));
         fixture.clearRecorded();
         Delta delta = Delta.alive(process, Long.MAX_VALUE, new Delta.Profile(largestMeta, marks));
@@ -245,7 +250,7 @@ class CodecTest {
                 new Message.Refusal(
                         randomProcess(random),
                         randomProcess(random),
-                        random.nextBoolean() ? Effect.Verdict.REFUSED : Effect.Verdict.RESTORED);
+                        random.nextBoolean() ? Effect.CloneVerdict.REFUSED : Effect.CloneVerdict.RESTORED);
         };
     }
 
@@ -266,7 +271,7 @@ class CodecTest {
 
     private static Delta.Profile randomProfile(Random random) {
         return new Delta.Profile(
-                new Meta(
+                new MemberMetadata(
                         "n" + "ö".repeat(random.nextInt(9)),
                         randomAddress(random),
                         randomAddress(random),
@@ -283,8 +288,8 @@ class CodecTest {
         return new Address("10.0.0." + random.nextInt(3), 1 + random.nextInt(65_535));
     }
 
-    private static Marks randomMarks(Random random) {
-        return new Marks(randomNumber(random), randomNumber(random), randomNumber(random));
+    private static DiskWatermarks randomMarks(Random random) {
+        return new DiskWatermarks(randomNumber(random), randomNumber(random), randomNumber(random));
     }
 
     private static ProcessId randomProcess(Random random) {

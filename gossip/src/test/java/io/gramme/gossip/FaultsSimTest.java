@@ -204,7 +204,7 @@ class FaultsSimTest {
         assertThat(copy.identityEffects)
                 .anySatisfy(effect -> assertThat(effect).isInstanceOfSatisfying(Effect.Refused.class, refused -> {
                     assertThat(refused.known()).isEqualTo(original.process);
-                    assertThat(refused.verdict()).isEqualTo(Effect.Verdict.REFUSED);
+                    assertThat(refused.verdict()).isEqualTo(Effect.CloneVerdict.REFUSED);
                 }));
         assertThat(original.identityEffects).noneMatch(effect -> effect instanceof Effect.Refused);
         assertThat(cluster.nodes)
@@ -226,7 +226,7 @@ class FaultsSimTest {
         assertThat(copy.identityEffects)
                 .anySatisfy(effect -> assertThat(effect).isInstanceOfSatisfying(Effect.Refused.class, refused -> {
                     assertThat(refused.known()).isEqualTo(original.process);
-                    assertThat(refused.verdict()).isEqualTo(Effect.Verdict.REFUSED);
+                    assertThat(refused.verdict()).isEqualTo(Effect.CloneVerdict.REFUSED);
                 }));
         assertThat(original.identityEffects)
                 .noneMatch(effect -> effect instanceof Effect.Refused || effect instanceof Effect.RestoredDiskDetected);
@@ -264,7 +264,7 @@ class FaultsSimTest {
             cluster.network.run(raiseAfterMillis);
 
             node.bootCounter++;
-            node.applyEffects(node.gossip.onIdentityRaised(cluster.network.now(), node.bootCounter, node.marks), null);
+            node.applyEffects(node.gossip.onNewGeneration(cluster.network.now(), node.bootCounter, node.marks), null);
             cluster.network.run(8_000);
 
             assertThat(cluster.nodes.stream().flatMap(each -> each.identityEffects.stream()))
@@ -287,10 +287,10 @@ class FaultsSimTest {
                 .map(Effect.Refused.class::cast)
                 .findFirst()
                 .orElseThrow();
-        assertThat(refused.verdict()).isEqualTo(Effect.Verdict.RESTORED);
+        assertThat(refused.verdict()).isEqualTo(Effect.CloneVerdict.RESTORED);
         copy.bootCounter++;
-        copy.marks = new Marks(copy.marks.generation() + 1, 0, 0);
-        copy.applyEffects(copy.gossip.onIdentityRaised(cluster.network.now(), copy.bootCounter, copy.marks), null);
+        copy.marks = new DiskWatermarks(copy.marks.generation() + 1, 0, 0);
+        copy.applyEffects(copy.gossip.onNewGeneration(cluster.network.now(), copy.bootCounter, copy.marks), null);
         long rejoinMillis = cluster.runUntil(
                 20_000,
                 () -> cluster.running().stream()
@@ -308,10 +308,10 @@ class FaultsSimTest {
     void aNodeRestoredFromABackupLearnsOfItsHigherMarks() {
         SimCluster cluster = new SimCluster(31, 3).start();
         SimNode node = cluster.nodes.get(2);
-        node.applyEffects(node.gossip.onMarks(cluster.network.now(), new Marks(1, 20, 5_000)), null);
+        node.applyEffects(node.gossip.onMarks(cluster.network.now(), new DiskWatermarks(1, 20, 5_000)), null);
         cluster.network.run(40_000);
         node.kill();
-        node.marks = new Marks(1, 10, 100);
+        node.marks = new DiskWatermarks(1, 10, 100);
         node.start(cluster.seeds);
         cluster.network.run(3_000);
         assertThat(node.identityEffects)

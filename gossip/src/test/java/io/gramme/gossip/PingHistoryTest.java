@@ -8,7 +8,7 @@ class PingHistoryTest {
     private final PingHistory history = new PingHistory();
 
     private void ackOverTcp(boolean lateUdpAck) {
-        for (long sequence = 1; sequence <= PingHistory.CUT_THRESHOLD; sequence++) {
+        for (long sequence = 1; sequence <= PingHistory.LINK_DOWN_LOSSES; sequence++) {
             history.onIndirectAck(sequence, true, 1_000, 4_000);
             if (lateUdpAck) {
                 history.onPacket(1_000);

@@ -24,7 +24,7 @@ class RegionsSimTest {
         cluster = new SimCluster(seed, 3 * REGION_SIZE).start();
         cluster.nodes.forEach(this::assignRegions);
         cluster.network.observer = (now, observer, change) -> {
-            SimNode other = cluster.network.byAddress(change.after().meta().peer());
+            SimNode other = cluster.network.byAddress(change.after().meta().peerAddress());
             if (region(other) == region(observer)
                     && other.running
                     && change.after().state() != MemberState.ALIVE) {

@@ -110,7 +110,7 @@ final class ScriptedCluster {
         String text = switch (effect.kind()) {
             case SEND_DATAGRAM -> describeDatagram((Effect.SendDatagram) effect);
             case EXCHANGE_STATE -> "exchange state with " + name(((Effect.ExchangeState) effect).to());
-            case REPLY_STATE -> "reply with state";
+            case SEND_STATE -> "reply with state";
             case TCP_PING -> "tcp ping " + name(((Effect.TcpPing) effect).to());
             case MEMBER_CHANGED -> changed((Effect.MemberChanged) effect);
             case MEMBER_FORGOTTEN ->

@@ -17,7 +17,7 @@ final class SimNode {
     boolean acksTcp = true;
 
     long bootCounter;
-    Marks marks = new Marks(1, 10, 100);
+    DiskWatermarks marks = new DiskWatermarks(1, 10, 100);
     long udpBytesSent;
     long udpPacketsSent;
     long stateBytesSent;
@@ -36,8 +36,8 @@ final class SimNode {
         return id;
     }
 
-    Meta meta() {
-        return new Meta(
+    MemberMetadata meta() {
+        return new MemberMetadata(
                 "n" + number,
                 address,
                 new Address(address.host(), 8080),
@@ -108,7 +108,7 @@ final class SimNode {
     /** Applies the effects. {@code replyTo} receives the reply to a state request. */
     void applyEffects(Step step, SimNode replyTo) {
         for (Effect effect : step.effects()) {
-            applyEffects(effect, replyTo);
+            applyEffect(effect, replyTo);
         }
         long token = ++wakeToken;
         int expectedRunId = runId;
@@ -123,12 +123,12 @@ final class SimNode {
         });
     }
 
-    private void applyEffects(Effect effect, SimNode replyTo) {
+    private void applyEffect(Effect effect, SimNode replyTo) {
         network.listener.accept(this, effect);
         switch (effect.kind()) {
             case SEND_DATAGRAM -> send((Effect.SendDatagram) effect);
             case EXCHANGE_STATE -> exchange((Effect.ExchangeState) effect);
-            case REPLY_STATE -> reply((Effect.ReplyState) effect, replyTo);
+            case SEND_STATE -> reply((Effect.SendState) effect, replyTo);
             case TCP_PING -> tcpPing((Effect.TcpPing) effect);
             case MEMBER_CHANGED -> network.observer.changed(network.now(), this, (Effect.MemberChanged) effect);
             case MEMBER_FORGOTTEN, ANNOUNCEMENT_CHANGED -> {}
@@ -158,7 +158,7 @@ final class SimNode {
         });
     }
 
-    private void reply(Effect.ReplyState reply, SimNode to) {
+    private void reply(Effect.SendState reply, SimNode to) {
         stateBytesSent += reply.bytes().length;
         int expectedRunId = to.runId;
         network.transmit(this, to.address, true, receiver -> {

@@ -36,17 +36,17 @@ final class SingleNodeFixture {
         recordStep(gossip.onStart(now, List.of(), List.of()));
     }
 
-    static Marks marks() {
-        return new Marks(1, 10, 100);
+    static DiskWatermarks marks() {
+        return new DiskWatermarks(1, 10, 100);
     }
 
     static Address address(int number) {
         return new Address("10.0.0." + (number + 1), 7000);
     }
 
-    static Meta meta(int number) {
+    static MemberMetadata meta(int number) {
         Address peer = address(number);
-        return new Meta(
+        return new MemberMetadata(
                 "n" + number,
                 peer,
                 new Address(peer.host(), 8080),
@@ -110,7 +110,7 @@ final class SingleNodeFixture {
     }
 
     static byte[] bytes(Envelope signer, ProcessId sender, Message message, Delta... deltas) {
-        ByteSink out = signer.open(Envelope.MessageType.DATAGRAM, 256);
+        ByteSink out = signer.begin(Envelope.MessageType.DATAGRAM, 256);
         PacketCodec.writeHeader(out, sender, marks(), message);
         out.varint(deltas.length);
         for (Delta delta : deltas) {

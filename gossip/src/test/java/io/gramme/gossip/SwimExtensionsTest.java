@@ -80,7 +80,7 @@ class SwimExtensionsTest {
         Envelope otherKey = new Envelope(SimNetwork.CLUSTER, new Secrets(new byte[32]));
         Envelope otherCluster = new Envelope(new ClusterId(1, 1), SimNetwork.SECRETS);
         for (Envelope envelope : List.of(otherKey, otherCluster)) {
-            ByteSink out = envelope.open(Envelope.MessageType.DATAGRAM, 64);
+            ByteSink out = envelope.begin(Envelope.MessageType.DATAGRAM, 64);
             PacketCodec.writeHeader(
                     out, SingleNodeFixture.process(4), SingleNodeFixture.marks(), new Message.Updates());
             out.varint(1);
@@ -157,7 +157,9 @@ class SwimExtensionsTest {
         SingleNodeFixture fixture = new SingleNodeFixture();
         ProcessId oldProcess = new ProcessId(SingleNodeFixture.process(1).node(), 9, 4);
         fixture.receiveDeltas(
-                2, Delta.alive(oldProcess, 0, new Delta.Profile(SingleNodeFixture.meta(1), new Marks(3, 70, 900))));
+                2,
+                Delta.alive(
+                        oldProcess, 0, new Delta.Profile(SingleNodeFixture.meta(1), new DiskWatermarks(3, 70, 900))));
         fixture.clearRecorded();
         // The node comes back with an older disk.
         fixture.receiveDeltas(1, SingleNodeFixture.alive(1, 0));
@@ -167,7 +169,7 @@ class SwimExtensionsTest {
                     .anyMatch(delta -> delta.process().equals(oldProcess));
         });
         assertThat(fixture.gossip.highestMarks())
-                .contains(new HighestMarks(oldProcess.node(), 9, new Marks(3, 70, 900)));
+                .contains(new HighestWatermarks(oldProcess.node(), 9, new DiskWatermarks(3, 70, 900)));
     }
 
     @Test
@@ -180,11 +182,11 @@ class SwimExtensionsTest {
                 Delta.alive(laterProcess, 0, new Delta.Profile(SingleNodeFixture.meta(0), SingleNodeFixture.marks())));
         assertThat(fixture.effects.get(0))
                 .isEqualTo(new Effect.RestoredDiskDetected(
-                        new HighestMarks(laterProcess.node(), 4, SingleNodeFixture.marks()),
+                        new HighestWatermarks(laterProcess.node(), 4, SingleNodeFixture.marks()),
                         SingleNodeFixture.process(1).node()));
-        fixture.recordStep(fixture.gossip.onIdentityRaised(fixture.now, 5, new Marks(2, 0, 0)));
+        fixture.recordStep(fixture.gossip.onNewGeneration(fixture.now, 5, new DiskWatermarks(2, 0, 0)));
         assertThat(fixture.gossip.self().process().bootCounter()).isEqualTo(5);
-        assertThat(fixture.gossip.self().marks()).isEqualTo(new Marks(2, 0, 0));
+        assertThat(fixture.gossip.self().marks()).isEqualTo(new DiskWatermarks(2, 0, 0));
     }
 
     @Test
@@ -226,7 +228,7 @@ class SwimExtensionsTest {
         java.util.stream.IntStream.rangeClosed(1, 6)
                 .forEach(number -> order.add(SingleNodeFixture.process(number).node()));
         order.next(node -> true);
-        order.promote(SingleNodeFixture.process(4).node());
+        order.scheduleExtraProbe(SingleNodeFixture.process(4).node());
         assertThat(order.next(node -> true))
                 .isEqualTo(SingleNodeFixture.process(4).node());
         java.util.Set<NodeId> probedInPass = new java.util.HashSet<>();
@@ -290,7 +292,7 @@ class SwimExtensionsTest {
     }
 
     private static byte[] announcementPacket(SingleNodeFixture fixture, Announcement announcement) {
-        ByteSink out = fixture.envelope.open(Envelope.MessageType.DATAGRAM, 64);
+        ByteSink out = fixture.envelope.begin(Envelope.MessageType.DATAGRAM, 64);
         PacketCodec.writeHeader(out, SingleNodeFixture.process(1), SingleNodeFixture.marks(), new Message.Updates());
         out.varint(0).varint(1);
         FieldCodec.write(out, announcement);

@@ -11,9 +11,10 @@ import org.jspecify.annotations.Nullable;
  * @param amount the amount of an add. The search is fast only if the pending adds of a key have few different amounts
  * @param expected the condition: {@link #ANY}, {@link #ABSENT}, {@link #PRESENT} or a version
  * @param token the fencing token of a write, or the token of a renewal or release; 0 for none
- * @param expiresFrom the earliest time at which the value or lease may expire, or {@link #NEVER}
+ * @param earliestExpiry the earliest time at which the value or lease may expire, or {@link #NEVER}
  */
-public record StrongCall(Kind kind, @Nullable String value, long amount, long expected, long token, long expiresFrom) {
+public record StrongCall(
+        Kind kind, @Nullable String value, long amount, long expected, long token, long earliestExpiry) {
     public static final long ANY = 0;
     public static final long ABSENT = -1;
     public static final long PRESENT = -2;
@@ -51,12 +52,12 @@ public record StrongCall(Kind kind, @Nullable String value, long amount, long ex
         return new StrongCall(Kind.ADD, null, amount, ANY, 0, NEVER);
     }
 
-    public static StrongCall acquire(String owner, long expiresFrom) {
-        return new StrongCall(Kind.ACQUIRE, owner, 0, ANY, 0, expiresFrom);
+    public static StrongCall acquire(String owner, long earliestExpiry) {
+        return new StrongCall(Kind.ACQUIRE, owner, 0, ANY, 0, earliestExpiry);
     }
 
-    public static StrongCall renew(long token, long expiresFrom) {
-        return new StrongCall(Kind.RENEW, null, 0, ANY, token, expiresFrom);
+    public static StrongCall renew(long token, long earliestExpiry) {
+        return new StrongCall(Kind.RENEW, null, 0, ANY, token, earliestExpiry);
     }
 
     public static StrongCall release(long token) {
@@ -78,12 +79,12 @@ public record StrongCall(Kind kind, @Nullable String value, long amount, long ex
      * reported the version must be part of the history.
      */
     public StrongCall ifVersion(long version) {
-        return new StrongCall(kind, value, amount, version, token, expiresFrom);
+        return new StrongCall(kind, value, amount, version, token, earliestExpiry);
     }
 
     /** Adds a fencing token. */
     public StrongCall withFencingToken(long fencingToken) {
-        return new StrongCall(kind, value, amount, expected, fencingToken, expiresFrom);
+        return new StrongCall(kind, value, amount, expected, fencingToken, earliestExpiry);
     }
 
     /** Adds a TTL, as the earliest time at which the value may expire. */
@@ -92,7 +93,7 @@ public record StrongCall(Kind kind, @Nullable String value, long amount, long ex
     }
 
     StrongCall withValue(String newValue) {
-        return new StrongCall(kind, newValue, amount, expected, token, expiresFrom);
+        return new StrongCall(kind, newValue, amount, expected, token, earliestExpiry);
     }
 
     @Override
@@ -110,7 +111,7 @@ public record StrongCall(Kind kind, @Nullable String value, long amount, long ex
         if (token != 0) {
             text.append(" with token ").append(token);
         }
-        if (expiresFrom != NEVER && (kind == Kind.PUT || kind == Kind.ADD)) {
+        if (earliestExpiry != NEVER && (kind == Kind.PUT || kind == Kind.ADD)) {
             text.append(" with a TTL");
         }
         return text.toString();

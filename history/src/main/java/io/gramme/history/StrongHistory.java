@@ -125,8 +125,8 @@ public final class StrongHistory {
         if (call.token() != 0) {
             fields.put("token", new ExactLong(call.token()));
         }
-        if (call.expiresFrom() != StrongCall.NEVER) {
-            fields.put("expiresFrom", call.expiresFrom());
+        if (call.earliestExpiry() != StrongCall.NEVER) {
+            fields.put("expiresFrom", call.earliestExpiry());
         }
         return fields;
     }

@@ -149,7 +149,7 @@ public final class StrongModel implements Model<StrongModel.State, StrongAction>
     private static State changed(State state, StrongCall call) {
         long highestVersion = state.highestVersion();
         long highestFencingToken = Math.max(state.highestFencingToken(), call.token());
-        long expiresFrom = call.expiresFrom();
+        long expiresFrom = call.earliestExpiry();
         return switch (call.kind()) {
             case GET -> state;
             case PUT ->
@@ -216,8 +216,8 @@ public final class StrongModel implements Model<StrongModel.State, StrongAction>
     /** A value that may expire earlier can also stay as long as the other. */
     @Override
     public boolean canReplace(StrongAction action, StrongAction other) {
-        long otherExpiry = other.call().expiresFrom();
-        return action.call().expiresFrom() <= otherExpiry
+        long otherExpiry = other.call().earliestExpiry();
+        return action.call().earliestExpiry() <= otherExpiry
                 && action.call().expiringFrom(otherExpiry).equals(other.call());
     }
 
@@ -238,7 +238,7 @@ public final class StrongModel implements Model<StrongModel.State, StrongAction>
             if (call.value() != null && !observableValues.contains(call.value())) {
                 call = call.withValue(NEVER_READ);
             }
-            return new StrongAction(call.expiresFrom() <= now ? call.expiringFrom(Long.MIN_VALUE) : call, null);
+            return new StrongAction(call.earliestExpiry() <= now ? call.expiringFrom(Long.MIN_VALUE) : call, null);
         };
     }
 }

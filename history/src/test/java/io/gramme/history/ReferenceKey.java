@@ -107,14 +107,14 @@ final class ReferenceKey {
                     yield StrongReply.refused(locked ? Status.LOCK_HELD : Status.CONFLICT);
                 }
                 token = now;
-                yield store(call.value(), true, call.expiresFrom(), now);
+                yield store(call.value(), true, call.earliestExpiry(), now);
             }
             case RENEW, RELEASE -> {
                 if (!locked || token != call.token()) {
                     yield StrongReply.refused(Status.LOCK_LOST);
                 }
                 boolean isRenewal = call.kind() == Kind.RENEW;
-                yield store(isRenewal ? value : null, isRenewal, call.expiresFrom(), now);
+                yield store(isRenewal ? value : null, isRenewal, call.earliestExpiry(), now);
             }
         };
     }
@@ -131,7 +131,7 @@ final class ReferenceKey {
         }
         fence = Math.max(fence, call.token());
         if (call.kind() == Kind.PUT) {
-            return store(call.value(), false, call.expiresFrom(), now);
+            return store(call.value(), false, call.earliestExpiry(), now);
         }
         if (value != null && value.startsWith("v")) {
             return StrongReply.refused(Status.NOT_A_NUMBER);

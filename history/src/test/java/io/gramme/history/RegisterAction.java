@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /** An action on a register that holds at most one value. */
 public sealed interface RegisterAction {
     /** A read that returned a value, or {@code null} for none. Pending reads can be omitted from a history. */
-    record Read(@Nullable String seen) implements RegisterAction {}
+    record Read(@Nullable String value) implements RegisterAction {}
 
     /** A write that succeeded or is pending. */
     record Write(String value) implements RegisterAction {}

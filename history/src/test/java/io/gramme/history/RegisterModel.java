@@ -19,7 +19,7 @@ public final class RegisterModel implements Model<RegisterModel.State, RegisterA
     @Override
     public @Nullable State nextState(State state, RegisterAction action) {
         if (action instanceof Read read) {
-            return Objects.equals(read.seen(), state.value()) ? state : null;
+            return Objects.equals(read.value(), state.value()) ? state : null;
         }
         if (action instanceof Write write) {
             return new State(write.value());

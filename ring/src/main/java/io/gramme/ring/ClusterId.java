@@ -4,6 +4,6 @@ package io.gramme.ring;
 public record ClusterId(long high, long low) {
     @Override
     public String toString() {
-        return HexPair.format(high, low);
+        return HexId.format(high, low);
     }
 }

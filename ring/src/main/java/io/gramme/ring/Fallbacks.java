@@ -52,7 +52,7 @@ final class Fallbacks {
      * computes the same order.
      */
     private static double distance(int partition, Member member) {
-        long mixed = Mix.of(member.id().high(), member.id().low(), partition);
+        long mixed = NumberHash.of(member.id().high(), member.id().low(), partition);
         double uniform = ((mixed >>> 11) + 0.5) * 0x1.0p-53;
         return -StrictMath.log(uniform) / member.weight();
     }

@@ -79,12 +79,12 @@ public record FeatureLevel(int number, String release, long strongSince) {
     }
 
     /** Decodes the level that a member announces. Bit 0 is level 2, bit 1 is level 3, and a gap ends the count. */
-    public static int ofFeatures(long features) {
-        return Math.min(MAX, 1 + Long.numberOfTrailingZeros(~features));
+    public static int fromFeatureBits(long featureBits) {
+        return Math.min(MAX, 1 + Long.numberOfTrailingZeros(~featureBits));
     }
 
-    /** The inverse of {@link #ofFeatures}. */
-    public long features() {
+    /** The inverse of {@link #fromFeatureBits}. */
+    public long featureBits() {
         return (1L << (number - 1)) - 1;
     }
 

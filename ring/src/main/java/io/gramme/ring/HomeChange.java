@@ -5,19 +5,21 @@ package io.gramme.ring;
  * new home region have taken over the strong keys.
  *
  * @param since the packed epoch of the change; 0 if there was none
- * @param from the id of the former home region while the change is pending, even if it is lost; otherwise -1
- * @param fromSince the {@code since} of the change before this one while this one is pending; otherwise 0
+ * @param formerHomeId the id of the former home region while the change is pending, even if it is lost; otherwise -1
+ * @param formerHomeSince the {@code since} of the change before this one while this one is pending; otherwise 0
  */
-public record HomeChange(long since, int from, long fromSince) {
+public record HomeChange(long since, int formerHomeId, long formerHomeSince) {
     private static final int ENDED = -1;
 
     public static final HomeChange NONE = ended(0);
 
     public HomeChange {
-        boolean valid = from == ENDED ? since >= 0 && fromSince == 0 : from >= 0 && fromSince >= 0 && fromSince < since;
+        boolean valid = formerHomeId == ENDED
+                ? since >= 0 && formerHomeSince == 0
+                : formerHomeId >= 0 && formerHomeSince >= 0 && formerHomeSince < since;
         if (!valid) {
             throw new IllegalArgumentException(
-                    "invalid change of the home region: " + since + ", " + from + ", " + fromSince);
+                    "invalid change of the home region: " + since + ", " + formerHomeId + ", " + formerHomeSince);
         }
     }
 
@@ -27,6 +29,6 @@ public record HomeChange(long since, int from, long fromSince) {
     }
 
     public boolean isPending() {
-        return from != ENDED;
+        return formerHomeId != ENDED;
     }
 }

@@ -7,7 +7,7 @@ package io.gramme.ring;
 public record NodeId(long high, long low) implements Comparable<NodeId> {
     /** Parses the text form. Throws {@link IllegalArgumentException} if it is invalid. */
     public static NodeId parse(String text) {
-        return new NodeId(HexPair.parseHalf(text, 0), HexPair.parseHalf(text, HexPair.DIGITS / 2));
+        return new NodeId(HexId.parseHalf(text, 0), HexId.parseHalf(text, HexId.DIGITS / 2));
     }
 
     /** The first four digits, used in the provisional name of a node that has not joined ({@code n1~ab12}). */
@@ -23,6 +23,6 @@ public record NodeId(long high, long low) implements Comparable<NodeId> {
 
     @Override
     public String toString() {
-        return HexPair.format(high, low);
+        return HexId.format(high, low);
     }
 }

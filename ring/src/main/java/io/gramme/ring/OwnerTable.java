@@ -27,7 +27,7 @@ public final class OwnerTable {
         return of(partitions, partition -> ReplicaSet.EMPTY);
     }
 
-    public int partitions() {
+    public int partitionCount() {
         return replicaSets.length;
     }
 

@@ -15,23 +15,23 @@ public final class Ownership {
     private final OwnerTable current;
     private final OwnerTable targets;
     private final long[] changedAt;
-    private final int pendingCount;
+    private final int movingCount;
 
     private Ownership(OwnerTable current, OwnerTable targets, long[] changedAt) {
         this.current = current;
         this.targets = targets;
         this.changedAt = changedAt;
         int count = 0;
-        for (int p = 0; p < targets.partitions(); p++) {
+        for (int p = 0; p < targets.partitionCount(); p++) {
             count += targets.replicaSet(p).isEmpty() ? 0 : 1;
         }
-        this.pendingCount = count;
+        this.movingCount = count;
     }
 
     /** Wraps existing tables. {@code changedAt} holds packed epochs and is copied. */
     public static Ownership of(OwnerTable current, OwnerTable targets, long[] changedAt) {
-        if (current.partitions() != targets.partitions() || current.partitions() != changedAt.length) {
-            throw new IllegalArgumentException("tables of " + current.partitions() + ", " + targets.partitions()
+        if (current.partitionCount() != targets.partitionCount() || current.partitionCount() != changedAt.length) {
+            throw new IllegalArgumentException("tables of " + current.partitionCount() + ", " + targets.partitionCount()
                     + " and " + changedAt.length + " partitions");
         }
         return new Ownership(current, targets, changedAt.clone());
@@ -39,9 +39,9 @@ public final class Ownership {
 
     /** The ownership of a first ring, which has no target replica sets. */
     public static Ownership initial(OwnerTable current, Epoch epoch) {
-        long[] changed = new long[current.partitions()];
+        long[] changed = new long[current.partitionCount()];
         Arrays.fill(changed, epoch.packed());
-        return new Ownership(current, OwnerTable.empty(current.partitions()), changed);
+        return new Ownership(current, OwnerTable.empty(current.partitionCount()), changed);
     }
 
     public OwnerTable current() {
@@ -59,12 +59,12 @@ public final class Ownership {
     }
 
     /** The number of partitions that have a target replica set. */
-    public int pendingCount() {
-        return pendingCount;
+    public int movingCount() {
+        return movingCount;
     }
 
     /** The partition's target replica set if it has one, or else its current one. Allocates nothing. */
-    public ReplicaSet intended(int partition) {
+    public ReplicaSet targetOrCurrent(int partition) {
         ReplicaSet target = targets.replicaSet(partition);
         return target.isEmpty() ? current.replicaSet(partition) : target;
     }
@@ -108,6 +108,6 @@ public final class Ownership {
 
     @Override
     public String toString() {
-        return current.partitions() + " partitions, " + pendingCount + " pending";
+        return current.partitionCount() + " partitions, " + movingCount + " pending";
     }
 }

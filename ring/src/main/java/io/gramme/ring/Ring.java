@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param epoch the identifier of this version
  * @param members the members of all regions
  * @param ownership the local region's current and target replica sets
- * @param group the voters for the next ring version
+ * @param voters the voters for the next ring version
  * @param level the feature level that all members use
  * @param regions all regions, including the local one
  */
@@ -24,7 +24,7 @@ public record Ring(
         Epoch epoch,
         Members members,
         Ownership ownership,
-        VoterGroup group,
+        VoterGroup voters,
         FeatureLevel level,
         Regions regions) {
 
@@ -39,7 +39,7 @@ public record Ring(
         if (!regions.isSingleDefault() && !level.allows(FeatureLevel.REGIONS)) {
             throw new IllegalArgumentException("regions need feature level " + FeatureLevel.REGIONS + ", not " + level);
         }
-        for (int node : group.nodes()) {
+        for (int node : voters.nodes()) {
             if (members.at(node) == null) {
                 throw new IllegalArgumentException("voter " + node + " is not a member");
             }
@@ -56,15 +56,16 @@ public record Ring(
 
     /** A ring with a single region that has no name. */
     public Ring(
-            RingShape shape, Epoch epoch, Members members, Ownership ownership, VoterGroup group, FeatureLevel level) {
-        this(shape, epoch, members, ownership, group, level, Regions.singleDefault(shape, ownership));
+            RingShape shape, Epoch epoch, Members members, Ownership ownership, VoterGroup voters, FeatureLevel level) {
+        this(shape, epoch, members, ownership, voters, level, Regions.singleDefault(shape, ownership));
     }
 
     private static void checkRegion(Region region, int partitions, Epoch epoch, Members members, FeatureLevel level) {
         Ownership ownership = region.ownership();
-        if (ownership.current().partitions() != partitions) {
-            throw new IllegalArgumentException("tables of "
-                    + ownership.current().partitions() + " replica sets in a ring of " + partitions + " partitions");
+        if (ownership.current().partitionCount() != partitions) {
+            throw new IllegalArgumentException(
+                    "tables of " + ownership.current().partitionCount() + " replica sets in a ring of " + partitions
+                            + " partitions");
         }
         if (region.since() > epoch.packed()) {
             throw new IllegalArgumentException("region " + region + " changed after epoch " + epoch);
@@ -100,7 +101,7 @@ public record Ring(
 
     /** The same ring at another feature level. */
     public Ring with(FeatureLevel newLevel) {
-        return new Ring(shape, epoch, members, ownership, group, newLevel, regions);
+        return new Ring(shape, epoch, members, ownership, voters, newLevel, regions);
     }
 
     /** A version of this cluster's ring with other contents, seen from the local region of {@code newRegions}. */
@@ -116,7 +117,7 @@ public record Ring(
 
     /** The same ring, seen from the region with this id. Validates the whole ring, so cache the result. */
     public Ring seenFromRegion(int regionId) {
-        return regionId == region().id() ? this : with(epoch, members, regions.seenFrom(regionId), group);
+        return regionId == region().id() ? this : with(epoch, members, regions.seenFrom(regionId), voters);
     }
 
     /** The same ring, seen from the home region. */
@@ -186,7 +187,7 @@ public record Ring(
     }
 
     /** The current owners of a key. Allocates nothing. */
-    public ReplicaSet lookup(Key key) {
+    public ReplicaSet ownersOf(Key key) {
         return ownership.current().replicaSet(partition(key));
     }
 
@@ -215,7 +216,7 @@ public record Ring(
      * The {@link ReplicaSet#majorityOverlapSize} of the current owners, or the number that were not declared lost if
      * that is lower.
      */
-    public int survivingOverlapSize(int partition) {
+    public int survivorsToIntersectMajority(int partition) {
         long surviving = Arrays.stream(current(partition).toArray())
                 .filter(node -> !isLost(node))
                 .count();

@@ -47,8 +47,8 @@ class FallbacksTest {
     @Test
     void nodesOfTheTargetReplicaSetComeLast() {
         Ring ring = RingFixture.commit(ring(64, 3, 5, 1), RingFixture.join(5, "z0"));
-        assertThat(ring.ownership().pendingCount()).isPositive();
-        for (int p : RingFixture.pending(ring)) {
+        assertThat(ring.ownership().movingCount()).isPositive();
+        for (int p : RingFixture.movingPartitions(ring)) {
             int[] fallbacks = ring.fallbacks(p);
             assertThat(fallbacks[fallbacks.length - 1]).isEqualTo(5);
         }

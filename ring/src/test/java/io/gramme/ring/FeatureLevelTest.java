@@ -8,18 +8,18 @@ import org.junit.jupiter.api.Test;
 class FeatureLevelTest {
     @Test
     void membersThatAdvertiseNothingSupportTheFirstLevel() {
-        assertThat(FeatureLevel.ofFeatures(0)).isEqualTo(1);
-        assertThat(FeatureLevel.FIRST.features()).isZero();
+        assertThat(FeatureLevel.fromFeatureBits(0)).isEqualTo(1);
+        assertThat(FeatureLevel.FIRST.featureBits()).isZero();
     }
 
     @Test
     void everyLevelIsReadBackFromItsBits() {
         for (int number = 2; number <= FeatureLevel.MAX; number++) {
-            assertThat(FeatureLevel.ofFeatures(new FeatureLevel(number, "x").features()))
+            assertThat(FeatureLevel.fromFeatureBits(new FeatureLevel(number, "x").featureBits()))
                     .isEqualTo(number);
         }
-        assertThat(FeatureLevel.ofFeatures(-1)).isEqualTo(FeatureLevel.MAX);
-        assertThat(FeatureLevel.ofFeatures(0b101)).isEqualTo(2);
+        assertThat(FeatureLevel.fromFeatureBits(-1)).isEqualTo(FeatureLevel.MAX);
+        assertThat(FeatureLevel.fromFeatureBits(0b101)).isEqualTo(2);
     }
 
     @Test

@@ -41,7 +41,7 @@ public final class RegionFixture {
     /** The number of voters in each region, by region id. */
     public static List<Long> voterCounts(Ring ring) {
         return ring.regions().all().stream()
-                .map(region -> ring.group().nodes().stream()
+                .map(region -> ring.voters().nodes().stream()
                         .filter(nodesOf(ring, region.id())::contains)
                         .count())
                 .toList();

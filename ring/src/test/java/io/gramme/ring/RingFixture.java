@@ -20,7 +20,7 @@ public final class RingFixture {
     private RingFixture() {}
 
     public static JoiningNode node(int number, String zone, int weight) {
-        NodeId id = new NodeId(Mix.of(number, 1), Mix.of(number, 2));
+        NodeId id = new NodeId(NumberHash.of(number, 1), NumberHash.of(number, 2));
         return new JoiningNode(id, "n" + number, zone, weight, addresses(number));
     }
 
@@ -73,11 +73,11 @@ public final class RingFixture {
 
     /** Switches every partition that has a target. */
     public static Ring switchAll(Ring ring) {
-        List<Integer> pending = pending(ring);
+        List<Integer> pending = movingPartitions(ring);
         return pending.isEmpty() ? ring : changed(RingChanges.switchPartitions(ring, pending, Set.of()));
     }
 
-    public static List<Integer> pending(Ring ring) {
+    public static List<Integer> movingPartitions(Ring ring) {
         List<Integer> pending = new ArrayList<>();
         for (int p = 0; p < ring.shape().partitions().count(); p++) {
             if (!ring.target(p).isEmpty()) {

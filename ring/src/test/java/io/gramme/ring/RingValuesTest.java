@@ -102,8 +102,8 @@ class RingValuesTest {
                 .with(
                         Map.of(3, new Ownership.ReplicaSets(replicaSet, ReplicaSet.EMPTY)),
                         ring.epoch().next());
-        assertThatThrownBy(() ->
-                        new Ring(ring.shape(), ring.epoch().next(), ring.members(), broken, ring.group(), ring.level()))
+        assertThatThrownBy(() -> new Ring(
+                        ring.shape(), ring.epoch().next(), ring.members(), broken, ring.voters(), ring.level()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("partition 3");
     }
@@ -115,10 +115,10 @@ class RingValuesTest {
             Key key = Key.of("users", "user" + i);
             int partition = ring.partition(key);
             assertThat(partition).isEqualTo((int) (key.hash() >>> 56));
-            assertThat(ring.lookup(key)).isSameAs(ring.current(partition));
+            assertThat(ring.ownersOf(key)).isSameAs(ring.current(partition));
             for (int node = 0; node < 5; node++) {
                 boolean isOwner = ring.isOwner(partition, node);
-                assertThat(isOwner).isEqualTo(ring.lookup(key).slotOf(node) >= 0);
+                assertThat(isOwner).isEqualTo(ring.ownersOf(key).slotOf(node) >= 0);
                 assertThat(ring.isOwnerOrTarget(partition, node)).isEqualTo(isOwner);
             }
         }

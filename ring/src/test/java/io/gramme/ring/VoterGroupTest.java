@@ -15,13 +15,13 @@ class VoterGroupTest {
     @ParameterizedTest
     @CsvSource({"1,1", "2,1", "3,3", "6,3", "7,5", "20,5"})
     void hasOneThreeOrFiveVotersDependingOnClusterSize(int nodes, int size) {
-        assertThat(ring(8, 3, nodes, 3).group().nodes()).hasSize(size);
+        assertThat(ring(8, 3, nodes, 3).voters().nodes()).hasSize(size);
     }
 
     @Test
     void spreadsOverZones() {
         Ring ring = ring(8, 3, 9, 3);
-        assertThat(ring.group().nodes().stream()
+        assertThat(ring.voters().nodes().stream()
                         .limit(3)
                         .map(node -> ring.members().at(node).zone()))
                 .doesNotHaveDuplicates();

@@ -69,7 +69,7 @@ final class ComparedStore {
     }
 
     /** Returns a workload that overwrites {@code --keys} keys in turn. */
-    Load.Workload puts(BiFunction<String, byte[], CompletableFuture<?>> put) {
+    Load.Workload putWorkload(BiFunction<String, byte[], CompletableFuture<?>> put) {
         ValueGenerator values = new ValueGenerator(run.intOption("value-bytes"));
         AtomicLong sent = new AtomicLong();
         int keys = run.intOption("keys");
@@ -112,7 +112,7 @@ final class ComparedStore {
     }
 
     /** Returns the {@link #turn} of a workload as one side of a comparison. */
-    Comparison.Side side(String workload) {
+    Comparison.Side comparisonSide(String workload) {
         return new Comparison.Side(this, workload, turn(workload));
     }
 
@@ -140,7 +140,7 @@ final class ComparedStore {
     double measure(String row, Trial trial, List<Long> idlePids) throws IOException, InterruptedException {
         long successesBefore = outcomes.successes.sum();
         long failuresBefore = outcomes.failures.sum();
-        long unknownBefore = outcomes.unknown.sum();
+        long unknownBefore = outcomes.unknownOutcomes.sum();
         long clientCpuBefore = CpuNanos.totalOf(CLIENT_PIDS);
         long idleCpuBefore = CpuNanos.totalOf(idlePids);
         CpuNanos nodeCpuBefore = CpuNanos.of(pids());
@@ -149,9 +149,9 @@ final class ComparedStore {
         double idlePercent = 100.0 * (CpuNanos.totalOf(idlePids) - idleCpuBefore) / (System.nanoTime() - startNanos);
         long clientCpuNanos = CpuNanos.totalOf(CLIENT_PIDS) - clientCpuBefore;
         awaitQuiet();
-        CpuNanos nodeCpu = CpuNanos.of(pids()).since(nodeCpuBefore);
+        CpuNanos nodeCpu = CpuNanos.of(pids()).minus(nodeCpuBefore);
         double successes = outcomes.successes.sum() - successesBefore;
-        long unknown = outcomes.unknown.sum() - unknownBefore;
+        long unknown = outcomes.unknownOutcomes.sum() - unknownBefore;
         run.report.add("successes/s", row, result.perSecond);
         run.report.add("p99, ms", row, result.phase.percentileMillis(99));
         run.report.add("nodes' CPU, us", row, nodeCpu.total() / 1e3 / successes);

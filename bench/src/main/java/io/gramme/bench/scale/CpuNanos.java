@@ -24,7 +24,7 @@ record CpuNanos(long total, long jit) {
     }
 
     /** The compilers' time drops when one of their threads exits, so their difference is a lower bound. */
-    CpuNanos since(CpuNanos before) {
+    CpuNanos minus(CpuNanos before) {
         return new CpuNanos(total - before.total, Math.max(0, jit - before.jit));
     }
 

@@ -37,7 +37,8 @@ final class DiskUsageScenarios {
         KeyRange.Throughput total = new KeyRange.Throughput(0, 0, 0);
         long startNanos = System.nanoTime();
         long diskBytes = 0;
-        try (Load load = Load.closedLoop(KeyRange.CONCURRENCY, keys.uniform(0)).start()) {
+        try (Load load =
+                Load.closedLoop(KeyRange.CONCURRENCY, keys.uniformWorkload(0)).start()) {
             while (BenchmarkRun.secondsSince(startNanos) < run.intOption("seconds")
                     && diskBytes < run.intOption("max-mb") * BenchmarkRun.MB) {
                 KeyRange.Throughput lastSecond = keys.measureThroughput(1_000);

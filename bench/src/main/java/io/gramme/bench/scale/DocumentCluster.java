@@ -29,7 +29,7 @@ final class DocumentCluster {
         this.client = cluster.longTimeoutClient();
         this.plainBucket = bytes(MeasuredCluster.BUCKET);
         this.store = new ComparedStore(run, "Gramme", outcomes, cluster::pids);
-        store.addWorkload(PUTS, store.puts((key, value) -> plainBucket.put(key, value, Context.none())));
+        store.addWorkload(PUTS, store.putWorkload((key, value) -> plainBucket.put(key, value, Context.none())));
         workloads.forEach(name -> store.addWorkload(name, prepare(name)));
     }
 

@@ -29,7 +29,8 @@ final class DocumentsScenario {
         store.warmUp(Stream.concat(baselines, workloads.stream()).distinct().toList(), warmUpEndNanos);
         cluster.awaitQuiet();
         for (String name : workloads) {
-            new Comparison(store.side(name), store.side(DocumentCluster.baseline(name))).measure(run);
+            new Comparison(store.comparisonSide(name), store.comparisonSide(DocumentCluster.baseline(name)))
+                    .measure(run);
         }
         gramme.verifyCounters();
     }

@@ -66,8 +66,8 @@ final class FailoverTimer {
         }
         victim.restart();
         report.add("longest gap, ms", row, gapMillis);
-        report.addToTotal("unknown outcomes", row, outcomes.unknown.sum());
-        report.addToTotal("other failures", row, outcomes.failures.sum() - outcomes.unknown.sum());
+        report.addToTotal("unknown outcomes", row, outcomes.unknownOutcomes.sum());
+        report.addToTotal("other failures", row, outcomes.failures.sum() - outcomes.unknownOutcomes.sum());
         System.err.println(row + ": errors: " + phase.describeErrors());
         return gapMillis;
     }

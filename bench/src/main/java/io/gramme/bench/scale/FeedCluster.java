@@ -59,7 +59,7 @@ final class FeedCluster {
 
     /** Writes what a workload reads, and returns its trials. They are valid until the next call. */
     Comparison prepare(String workload) {
-        Side puts = store.side(PUTS);
+        Side puts = store.comparisonSide(PUTS);
         return switch (workload) {
             case "consumer" -> comparison(puts, workload, () -> withConsumer(workload, puts.turn()));
             case "idle" -> comparison(puts, workload, () -> withIdleFeeds(puts.turn()));
@@ -72,11 +72,13 @@ final class FeedCluster {
             case "catch-up" -> {
                 From beforeWrites = From.cursor(currentCursor());
                 long firstWrite = overwriteAll();
-                yield comparison(store.side(GETS), workload, () -> readAll(workload, beforeWrites, firstWrite));
+                yield comparison(
+                        store.comparisonSide(GETS), workload, () -> readAll(workload, beforeWrites, firstWrite));
             }
             case "copy" -> {
                 long firstWrite = overwriteAll();
-                yield comparison(store.side(GETS), workload, () -> readAll(workload, From.start(), firstWrite));
+                yield comparison(
+                        store.comparisonSide(GETS), workload, () -> readAll(workload, From.start(), firstWrite));
             }
             default -> throw new IllegalStateException("no workload " + workload);
         };

@@ -56,12 +56,12 @@ final class KeyRange {
     }
 
     /** Returns requests for uniformly chosen keys. */
-    Load.Workload uniform(int readPercent) {
+    Load.Workload uniformWorkload(int readPercent) {
         return requests(readPercent, 1);
     }
 
     /** Returns requests of which half go to an eighth of the keys. */
-    Load.Workload skewed(int readPercent) {
+    Load.Workload skewedWorkload(int readPercent) {
         return requests(readPercent, 3);
     }
 

@@ -86,14 +86,14 @@ final class LatestItemsScenario {
         }
         long reads = phase.requestCount();
         double perSecond = reads / BenchmarkRun.secondsSince(phase.startNanos());
-        CpuNanos nodeCpu = CpuNanos.of(store.pids).since(nodeCpuBefore);
+        CpuNanos nodeCpu = CpuNanos.of(store.pids).minus(nodeCpuBefore);
         report(store, "reads per second", perSecond);
         report(store, "p50, ms", phase.percentileMillis(50));
         report(store, "p99, ms", phase.percentileMillis(99));
         report(
                 store,
                 "CPU time of the client per read, us",
-                CpuNanos.of(clientPids).since(clientCpuBefore).total() / 1e3 / reads);
+                CpuNanos.of(clientPids).minus(clientCpuBefore).total() / 1e3 / reads);
         report(store, "CPU time of all nodes per read, us", nodeCpu.total() / 1e3 / reads);
         report(store, "JIT share of the nodes' CPU time, %", nodeCpu.jitPercent());
         return perSecond;

@@ -13,7 +13,7 @@ final class OutcomeCounts {
     final LongAdder successes = new LongAdder();
     final LongAdder failures = new LongAdder();
     /** The failures of changes that may have been applied. */
-    final LongAdder unknown = new LongAdder();
+    final LongAdder unknownOutcomes = new LongAdder();
 
     private final Predicate<Throwable> mayHaveApplied;
     private final AtomicReference<String> firstWrongResult = new AtomicReference<>();
@@ -43,7 +43,7 @@ final class OutcomeCounts {
     <T> CompletableFuture<T> countUnknown(CompletableFuture<T> change) {
         return change.whenComplete((result, failure) -> {
             if (isUnknown(failure)) {
-                unknown.increment();
+                unknownOutcomes.increment();
             }
         });
     }

@@ -54,9 +54,9 @@ final class RegionsScenario {
     /** Delayed relays and paced requests take other paths, which the JIT compilers must also compile. */
     private void warmUp() throws IOException, InterruptedException {
         keys.fill(WriteOptions.defaults());
-        KeyRange.runAtRate(eachRegionKeys.uniform(0), EACH_REGION_RATE, 2);
+        KeyRange.runAtRate(eachRegionKeys.uniformWorkload(0), EACH_REGION_RATE, 2);
         regions.configureWan(wanRoundTripMillis, false);
-        keys.saturate(keys.uniform(50), run.intOption("warm"));
+        keys.saturate(keys.uniformWorkload(50), run.intOption("warm"));
         turn(wanRoundTripMillis, false);
         turn(0, false);
     }
@@ -88,8 +88,8 @@ final class RegionsScenario {
             regions.configureWan(roundTripMillis, true);
         }
         int rate = Math.max(1, run.intOption("rate") / 2);
-        try (Load reads = Load.atMeanRate(rate, keys.uniform(100)).start();
-                Load writes = Load.atMeanRate(rate, keys.uniform(0)).start()) {
+        try (Load reads = Load.atMeanRate(rate, keys.uniformWorkload(100)).start();
+                Load writes = Load.atMeanRate(rate, keys.uniformWorkload(0)).start()) {
             TimeUnit.SECONDS.sleep(run.intOption("seconds"));
             return new TrialLatencies(reads.phase(), writes.phase());
         }
@@ -130,10 +130,10 @@ final class RegionsScenario {
     private void measureLag() throws IOException, InterruptedException {
         settle(wanRoundTripMillis);
         Load backgroundLoad =
-                Load.atRate(run.intOption("rate"), keys.uniform(50)).start();
+                Load.atRate(run.intOption("rate"), keys.uniformWorkload(50)).start();
         try (backgroundLoad) {
             PhaseStats writes =
-                    KeyRange.runAtRate(eachRegionKeys.uniform(0), EACH_REGION_RATE, run.intOption("seconds"));
+                    KeyRange.runAtRate(eachRegionKeys.uniformWorkload(0), EACH_REGION_RATE, run.intOption("seconds"));
             run.report.add(
                     wanRoundTripMillis + " ms", "lag (a write to each region), p50, ms", writes.percentileMillis(50));
             run.report.add(
@@ -151,9 +151,11 @@ final class RegionsScenario {
         run.report.add(
                 build,
                 "wide-area bytes per local read, above that",
-                bytesPerRequest(keys.uniform(100), idleBytesPerSecond));
+                bytesPerRequest(keys.uniformWorkload(100), idleBytesPerSecond));
         run.report.add(
-                build, "wide-area bytes per write, above that", bytesPerRequest(keys.uniform(0), idleBytesPerSecond));
+                build,
+                "wide-area bytes per write, above that",
+                bytesPerRequest(keys.uniformWorkload(0), idleBytesPerSecond));
         run.report.add(build, "bytes of a record", recordBytes());
     }
 

@@ -43,19 +43,20 @@ final class ReplaceScenario {
     private void measure() throws IOException, InterruptedException {
         long diskBytes = NodeUsage.diskBytes(cluster.first());
         run.report.add(cluster.build, "disk use of one node, MB", diskBytes / BenchmarkRun.MB);
-        KeyRange.runAtRate(keys.uniform(50), run.intOption("rate"), run.intOption("warm"));
+        KeyRange.runAtRate(keys.uniformWorkload(50), run.intOption("rate"), run.intOption("warm"));
         RealNode target = prepare(cluster.nodes.node(3), "n4");
-        PhaseStats beforeMove = KeyRange.runAtRate(keys.uniform(50), run.intOption("rate"), run.intOption("seconds"));
+        PhaseStats beforeMove =
+                KeyRange.runAtRate(keys.uniformWorkload(50), run.intOption("rate"), run.intOption("seconds"));
         cluster.awaitQuiet();
         commit(cluster.nodes.node(3), target);
         if (monitorMove(target, "idle")) {
             verify(target);
             RealNode dead = target;
             target = prepare(dead, "n5");
-            beforeMove = KeyRange.runAtRate(keys.uniform(50), run.intOption("rate"), run.intOption("seconds"));
+            beforeMove = KeyRange.runAtRate(keys.uniformWorkload(50), run.intOption("rate"), run.intOption("seconds"));
             commit(dead, target);
         }
-        Load load = Load.atRate(run.intOption("rate"), keys.uniform(50)).start();
+        Load load = Load.atRate(run.intOption("rate"), keys.uniformWorkload(50)).start();
         boolean finished;
         try (load) {
             finished = monitorMove(target, "under load");

@@ -32,7 +32,7 @@ final class SpeedScenarios {
                         new WarmCluster(small, small.fill("key", smallKeyCount)),
                         new WarmCluster(large, large.fill("key", largeKeyCount)));
                 for (WarmCluster target : pair) {
-                    target.keys.saturate(target.keys.uniform(READ_PERCENT), run.intOption("warm"));
+                    target.keys.saturate(target.keys.uniformWorkload(READ_PERCENT), run.intOption("warm"));
                     target.cluster.awaitQuiet();
                 }
                 for (int round = 0; round < run.intOption("rounds"); round++) {
@@ -46,7 +46,8 @@ final class SpeedScenarios {
     private static double measureThroughput(BenchmarkRun run, WarmCluster target, int keyCount)
             throws InterruptedException {
         long readBefore = bytesReadFromDisk(target.cluster.first());
-        KeyRange.Throughput result = target.keys.saturate(target.keys.uniform(READ_PERCENT), run.intOption("seconds"));
+        KeyRange.Throughput result =
+                target.keys.saturate(target.keys.uniformWorkload(READ_PERCENT), run.intOption("seconds"));
         run.report.add(target.cluster.build, keyCount + " keys, op/s", result.perSecond());
         run.report.add(target.cluster.build, "failed requests", result.failed());
         run.report.add(
@@ -74,7 +75,7 @@ final class SpeedScenarios {
         for (BenchmarkRun.Build build : run.builds) {
             MeasuredCluster cluster = run.cluster(build, 3).start();
             KeyRange keys = cluster.fill("key", run.intOption("keys"));
-            keys.saturate(keys.skewed(READ_PERCENT), run.intOption("warm"));
+            keys.saturate(keys.skewedWorkload(READ_PERCENT), run.intOption("warm"));
             cluster.awaitQuiet();
             clusters.add(new WarmCluster(cluster, keys));
         }
@@ -95,7 +96,7 @@ final class SpeedScenarios {
                 long allocatedBefore = allocatedBytes(target.cluster);
                 long cpuBefore = target.cluster.cpuNanos();
                 KeyRange.Throughput result =
-                        target.keys.saturate(target.keys.skewed(READ_PERCENT), run.intOption("seconds"));
+                        target.keys.saturate(target.keys.skewedWorkload(READ_PERCENT), run.intOption("seconds"));
                 long cpuNanos = target.cluster.cpuNanos() - cpuBefore;
                 double allocated = allocatedBytes(target.cluster) - allocatedBefore;
                 run.report.add(
@@ -126,10 +127,10 @@ final class SpeedScenarios {
         for (int round = 0; round < run.intOption("rounds"); round++) {
             for (WarmCluster target : clusters) {
                 System.gc();
-                Load reads = Load.atRate(rate, target.keys.skewed(100)).start();
+                Load reads = Load.atRate(rate, target.keys.skewedWorkload(100)).start();
                 PhaseStats writes;
                 try (reads) {
-                    writes = KeyRange.runAtRate(target.keys.skewed(0), rate, run.intOption("seconds"));
+                    writes = KeyRange.runAtRate(target.keys.skewedWorkload(0), rate, run.intOption("seconds"));
                 }
                 reportLatency(run, target.cluster.build, "reads", reads.phase());
                 reportLatency(run, target.cluster.build, "writes", writes);

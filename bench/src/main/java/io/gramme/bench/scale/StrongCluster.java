@@ -34,8 +34,8 @@ final class StrongCluster {
         this.increments = new IncrementWorkload(
                 registers::increment, key -> readNumber(registers, key), store.outcomes, "add-", 1);
         AsyncBucket<String, byte[]> plainBucket = cluster.bucket().async();
-        store.addWorkload("plain", store.puts((key, value) -> plainBucket.put(key, value, Context.none())));
-        store.addWorkload("put", store.puts(registers::put));
+        store.addWorkload("plain", store.putWorkload((key, value) -> plainBucket.put(key, value, Context.none())));
+        store.addWorkload("put", store.putWorkload(registers::put));
         store.addWorkload("add", increments);
     }
 

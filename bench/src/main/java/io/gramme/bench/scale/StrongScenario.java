@@ -84,7 +84,7 @@ final class StrongScenario {
         return gramme;
     }
 
-    /** Without the baseline {@code plainRate}, this measures the workloads alone. */
+    /** Without the baseline {@code plain}, this measures the workloads alone. */
     private void compareWithPlainPuts(StrongCluster gramme, List<String> names)
             throws IOException, InterruptedException {
         boolean hasBaseline = baselines.contains("plain");

@@ -70,8 +70,8 @@ final class UncachedScenario {
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         try {
-            cachedKeys.saturate(cachedKeys.uniform(READS_ONLY), run.intOption("warm"));
-            uncachedKeys.saturate(uncachedKeys.uniform(READS_ONLY), run.intOption("warm"));
+            cachedKeys.saturate(cachedKeys.uniformWorkload(READS_ONLY), run.intOption("warm"));
+            uncachedKeys.saturate(uncachedKeys.uniformWorkload(READS_ONLY), run.intOption("warm"));
             if (delayedReads() == 0) {
                 throw new IllegalArgumentException(
                         "no read missed the page cache; set WORK to a directory on a disk, not in memory");
@@ -90,7 +90,8 @@ final class UncachedScenario {
     private void round() throws IOException, InterruptedException {
         int seconds = run.intOption("seconds");
         long delayedBefore = delayedReads();
-        KeyRange.Throughput uncachedThroughput = uncachedKeys.saturate(uncachedKeys.uniform(READS_ONLY), seconds);
+        KeyRange.Throughput uncachedThroughput =
+                uncachedKeys.saturate(uncachedKeys.uniformWorkload(READS_ONLY), seconds);
         run.report.add(build, "uncached reads/s", uncachedThroughput.perSecond());
         run.report.add(build, "failed uncached reads", uncachedThroughput.failed());
         run.report.add(
@@ -100,11 +101,11 @@ final class UncachedScenario {
         double p99AloneMillis = cachedP99Millis("alone");
         int rate = run.intOption("rate");
         measureUnderLoad(
-                Load.atRate(rate, uncachedKeys.uniform(READS_ONLY)),
+                Load.atRate(rate, uncachedKeys.uniformWorkload(READS_ONLY)),
                 "beside " + rate + " uncached reads/s",
                 p99AloneMillis);
         measureUnderLoad(
-                Load.closedLoop(KeyRange.CONCURRENCY, uncachedKeys.uniform(READS_ONLY)),
+                Load.closedLoop(KeyRange.CONCURRENCY, uncachedKeys.uniformWorkload(READS_ONLY)),
                 "beside uncached reads at full speed",
                 p99AloneMillis);
     }
@@ -118,8 +119,8 @@ final class UncachedScenario {
     }
 
     private double cachedP99Millis(String label) throws InterruptedException {
-        PhaseStats phase =
-                KeyRange.runAtRate(cachedKeys.uniform(READS_ONLY), run.intOption("rate"), run.intOption("seconds"));
+        PhaseStats phase = KeyRange.runAtRate(
+                cachedKeys.uniformWorkload(READS_ONLY), run.intOption("rate"), run.intOption("seconds"));
         run.report.add(build, "p99 of cached reads " + label + ", ms", phase.percentileMillis(99));
         run.report.add(build, "errors of cached reads", phase.describeErrors());
         return phase.percentileMillis(99);

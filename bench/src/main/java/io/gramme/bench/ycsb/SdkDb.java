@@ -18,8 +18,8 @@ import site.ycsb.Status;
 
 /**
  * A YCSB binding for the SDK, with one client for all threads. Properties: {@code urls}, {@code bucket}, and
- * {@code usesContexts=true} for a bucket that keeps siblings. With contexts, an update reads the key first and writes with
- * the returned causal context.
+ * {@code contexts=true} for a bucket that keeps siblings. With contexts, an update reads the key first and writes
+ * with the returned causal context.
  */
 public final class SdkDb extends PutGetDb {
     private static @Nullable GrammeClient sharedClient;

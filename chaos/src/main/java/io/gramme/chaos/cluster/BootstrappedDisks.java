@@ -28,7 +28,7 @@ public final class BootstrappedDisks {
     record BootstrappedCluster(List<SimFiles> disks, long stoppedNanos) {
         /** A copy of one machine's disk. */
         SimFiles copyDisk(int machine) {
-            return disks.get(machine).image(Crash.syncedOnly());
+            return disks.get(machine).crashImage(Crash.syncedOnly());
         }
     }
 

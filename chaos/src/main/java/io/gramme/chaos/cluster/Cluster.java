@@ -126,8 +126,8 @@ public final class Cluster {
         }
 
         @Override
-        public void onRefused() {
-            messageTap.onRefused();
+        public void onHandshakeRejected() {
+            messageTap.onHandshakeRejected();
         }
 
         @Override
@@ -282,7 +282,7 @@ public final class Cluster {
         return machines.stream()
                 .allMatch(machine -> machine.isRunning()
                         && machine.process().isServing()
-                        && machine.process().isDiskConfirmed());
+                        && machine.process().isRestoreRuledOut());
     }
 
     /** Writes a string with the default options. */

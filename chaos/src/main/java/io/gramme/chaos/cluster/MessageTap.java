@@ -16,7 +16,7 @@ public interface MessageTap {
     default void onDisconnected() {}
 
     /** Called when either side rejects a handshake. */
-    default void onRefused() {}
+    default void onHandshakeRejected() {}
 
     /** Wraps the disk of a starting process, to observe its file operations. */
     default Files wrapDisk(Files disk) {

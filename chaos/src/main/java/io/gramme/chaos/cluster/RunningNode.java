@@ -89,8 +89,8 @@ public final class RunningNode {
     }
 
     /** Whether the node has confirmed that its disk was not restored. Until then it cannot report a key as absent. */
-    public boolean isDiskConfirmed() {
-        return node.views(0).current().isDiskConfirmed();
+    public boolean isRestoreRuledOut() {
+        return node.views(0).current().isRestoreRuledOut();
     }
 
     /** The newest ring that the node has. */

@@ -15,7 +15,7 @@ import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.WriteRequest;
-import io.gramme.node.replication.coordinator.WriteRequest.Attempt;
+import io.gramme.node.replication.coordinator.WriteRequest.RetryStatus;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.Content;
@@ -83,8 +83,8 @@ record StreamRequestCheck(Object request, Key key, String method, String target,
             boolean sequenced = request.mutation() instanceof Mutation.Patch patch && patch.sequenced();
             fields.add(sequenced ? "gramme-sequence" : "idempotency-key", idHeader);
         }
-        if (options.attempt() != Attempt.FIRST) {
-            fields.add("gramme-repeat", options.attempt() == Attempt.LATE ? "late" : "true");
+        if (options.retryStatus() != RetryStatus.FIRST) {
+            fields.add("gramme-repeat", options.retryStatus() == RetryStatus.LATE ? "late" : "true");
         }
         options.preconditions().ifMatch().forEach(etag -> fields.add("if-match", '"' + etag + '"'));
         if (options.preconditions().ifNoneMatchAny()) {
@@ -100,7 +100,7 @@ record StreamRequestCheck(Object request, Key key, String method, String target,
     }
 
     private static StringBuilder target(Key key, int budgetMillis) {
-        return new StringBuilder(key.isItem() ? KvPath.ITEMS : KvPath.VALUES)
+        return new StringBuilder(key.isItem() ? KvPath.ITEMS_PREFIX : KvPath.KV_PREFIX)
                 .append(PercentEncoding.segment(key.bucket()))
                 .append('/')
                 .append(PercentEncoding.segment(key.name()))
@@ -142,13 +142,13 @@ record StreamRequestCheck(Object request, Key key, String method, String target,
                     response,
                     failure);
         } else if (result instanceof ReadResult.NotFound notFound) {
-            check(response.status() == 404 && reports(response, notFound.achieved()), response, notFound);
+            check(response.status() == 404 && reports(response, notFound.achievedQuorum()), response, notFound);
             check(
                     notFound.context() == null || reports(response, notFound.context(), contextCodec),
                     response,
                     notFound);
         } else if (result instanceof ReadResult.Found found) {
-            check(hasBody(response, found.view()) && reports(response, found.achieved()), response, found);
+            check(hasBody(response, found.view()) && reports(response, found.achievedQuorum()), response, found);
             check(reports(response, found.view().context(), contextCodec), response, found);
         } else {
             WriteResult.Written written = (WriteResult.Written) result;
@@ -157,7 +157,7 @@ record StreamRequestCheck(Object request, Key key, String method, String target,
             boolean bodyMatches = expectsNoBody
                     ? response.status() == 204
                     : hasBody(response, Invariants.checkNotNull(view, "the write's result has no view"));
-            check(bodyMatches && reports(response, written.achieved()), response, written);
+            check(bodyMatches && reports(response, written.achievedQuorum()), response, written);
             check(reports(response, written.context(), contextCodec), response, written);
         }
         return result;
@@ -235,7 +235,7 @@ record StreamRequestCheck(Object request, Key key, String method, String target,
     }
 
     private static boolean isForced(WriteRequest request) {
-        return request.mutation() instanceof Mutation.Delete delete && delete.force();
+        return request.mutation() instanceof Mutation.Delete delete && delete.deleteWithoutContext();
     }
 
     private static boolean isSameContext(@Nullable CausalContext one, @Nullable CausalContext other) {

@@ -54,9 +54,9 @@ record StrongStreamRequest(
         String argument = switch (command.kind()) {
             case GET, PUT, DELETE -> "";
             case SETTLE -> "&settle";
-            case ADD -> "&add=" + command.number();
+            case ADD -> "&add=" + command.amountOrToken();
             case ACQUIRE -> "&owner=" + Leases.owner(command.content());
-            case RENEW, RELEASE -> "&token=" + command.number();
+            case RENEW, RELEASE -> "&token=" + command.amountOrToken();
         };
         return (command.kind().operation() == Operation.LOCK ? "/v1/locks/" : "/v1/strong/")
                 + PercentEncoding.segment(request.key().bucket()) + "/"
@@ -73,8 +73,8 @@ record StrongStreamRequest(
         if (command.conditions().ifNoneMatchAny()) {
             fields.add("if-none-match", "*");
         }
-        if (command.fence() != 0) {
-            fields.add("gramme-fence", Long.toString(command.fence()));
+        if (command.fencingToken() != 0) {
+            fields.add("gramme-fence", Long.toString(command.fencingToken()));
         }
         if (idempotencyKey != null) {
             fields.add("idempotency-key", idempotencyKey);
@@ -125,14 +125,14 @@ record StrongStreamRequest(
                 command.content().value(),
                 command.content().contentType(),
                 command.ttlMillis(),
-                command.number(),
+                command.amountOrToken(),
                 command.conditions(),
-                command.fence());
+                command.fencingToken());
     }
 
     private boolean matchesResult(Frame.Response response, StrongResult result) {
         if (result instanceof StrongResult.Applied applied) {
-            String number = Long.toString(applied.number());
+            String number = Long.toString(applied.sumOrToken());
             return response.status() < 300
                     && hasVersion(response, applied.version())
                     && switch (request.command().kind()) {
@@ -144,7 +144,7 @@ record StrongStreamRequest(
             return matchesValue(response, read.value());
         } else if (result instanceof StrongResult.Refused refused) {
             return isProblem(response, refused.reason().text(), Outcome.NONE);
-        } else if (result instanceof StrongResult.TooLate late) {
+        } else if (result instanceof StrongResult.OutsideReceiptWindow late) {
             return isProblem(response, "too-late", late.outcome()) && hasVersion(response, late.since());
         }
         RequestFailure failure = (RequestFailure) result;

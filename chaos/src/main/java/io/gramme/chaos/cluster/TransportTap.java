@@ -18,7 +18,7 @@ final class TransportTap implements TransportMetrics {
 
     @Override
     public void handshakeRefused(String verdict) {
-        tap.onRefused();
+        tap.onHandshakeRejected();
     }
 
     @Override

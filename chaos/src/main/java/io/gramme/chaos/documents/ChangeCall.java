@@ -6,7 +6,7 @@ import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.WriteRequest;
-import io.gramme.node.replication.coordinator.WriteRequest.Attempt;
+import io.gramme.node.replication.coordinator.WriteRequest.RetryStatus;
 import io.gramme.node.replication.coordinator.WriteResult;
 import java.util.List;
 import java.util.function.Consumer;
@@ -22,7 +22,7 @@ final class ChangeCall {
     private static final int TIMEOUT_MARGIN_MILLIS = 300;
 
     private final DocumentClients clients;
-    private final Change change;
+    private final DocumentChange change;
     private final WriteRequest request;
     private final Behavior behavior;
     private final ClientTransport transport;
@@ -103,7 +103,7 @@ final class ChangeCall {
 
     ChangeCall(
             DocumentClients clients,
-            Change change,
+            DocumentChange change,
             WriteRequest request,
             Behavior behavior,
             ClientTransport transport,
@@ -135,9 +135,9 @@ final class ChangeCall {
         int attempt = ++change.attempts;
         int budgetMillis = random.nextInt(8) == 0 ? 30 + random.nextInt(400) : Cluster.BUDGET_MILLIS;
         awaitedAttempt = attempt;
-        Attempt mark = !behavior.marksRetries || (unknownOutcomes == 0 && !late)
-                ? Attempt.FIRST
-                : late ? Attempt.LATE : Attempt.REPEAT;
+        RetryStatus mark = !behavior.marksRetries || (unknownOutcomes == 0 && !late)
+                ? RetryStatus.FIRST
+                : late ? RetryStatus.LATE : RetryStatus.REPEAT;
         unknownOutcomes++;
         int machine = chooseMachine(attempt);
         WriteRequest sent = attemptRequest(budgetMillis, mark);
@@ -154,13 +154,13 @@ final class ChangeCall {
     }
 
     /** Each attempt has its own timings, in which its coordinator also records how it was admitted. */
-    private WriteRequest attemptRequest(int budgetMillis, Attempt mark) {
+    private WriteRequest attemptRequest(int budgetMillis, RetryStatus mark) {
         return new WriteRequest(
                 request.key(),
                 request.mutation(),
                 request.context(),
                 request.id(),
-                request.options().withAttempt(mark),
+                request.options().withRetryStatus(mark),
                 budgetMillis,
                 request.requestId());
     }

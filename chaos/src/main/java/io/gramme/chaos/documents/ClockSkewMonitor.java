@@ -15,7 +15,7 @@ final class ClockSkewMonitor {
     private static final long MARGIN_MILLIS = PatchReceipts.RETENTION_MILLIS - WINDOW_MILLIS;
 
     private final Cluster cluster;
-    private final List<Change> unmarked = new ArrayList<>();
+    private final List<DocumentChange> unmarked = new ArrayList<>();
 
     /** The differences between the nodes' clocks and the true time, in the last sample. */
     private LongSummaryStatistics lastOffsetsMillis = new LongSummaryStatistics();
@@ -27,7 +27,7 @@ final class ClockSkewMonitor {
         this.cluster = cluster;
     }
 
-    void track(Change change) {
+    void track(DocumentChange change) {
         sample();
         unmarked.add(change);
     }

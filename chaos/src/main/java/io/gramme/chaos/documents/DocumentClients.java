@@ -54,13 +54,13 @@ public final class DocumentClients {
     private final ResponderTracker responderTracker;
 
     private final Observers observers;
-    private final ClockSkewMonitor clocks;
+    private final ClockSkewMonitor clockSkew;
     private final WriteChecks writeChecks;
     private final ClientTransport direct;
     private final ClientTransport streams;
     private final Map<Key, DocumentHistory> histories = new LinkedHashMap<>();
-    private final Map<String, Change> changes = new HashMap<>();
-    private final Map<@Nullable RequestId, Change> changesById = new HashMap<>();
+    private final Map<String, DocumentChange> changes = new HashMap<>();
+    private final Map<@Nullable RequestId, DocumentChange> changesById = new HashMap<>();
 
     /** A stack, which all keys share. */
     private final Deque<Sender> idleSenders = new ArrayDeque<>();
@@ -89,7 +89,7 @@ public final class DocumentClients {
         this.cluster = cluster;
 
         this.observers = observers;
-        this.clocks = new ClockSkewMonitor(cluster);
+        this.clockSkew = new ClockSkewMonitor(cluster);
         this.writeChecks = new WriteChecks(cluster, this, responderTracker, conditions.fixedOwners);
         this.direct = ClientTransport.direct(cluster);
         this.streams = conditions.streams
@@ -158,35 +158,36 @@ public final class DocumentClients {
         return cluster.shape().featureLevel() >= RETRIES_LEVEL;
     }
 
-    ClockSkewMonitor clocks() {
-        return clocks;
+    ClockSkewMonitor clockSkew() {
+        return clockSkew;
     }
 
     DocumentHistory history(Key key) {
-        return histories.computeIfAbsent(key, unused -> new DocumentHistory(key, clocks, observers.problems));
+        return histories.computeIfAbsent(key, unused -> new DocumentHistory(key, clockSkew, observers.problems));
     }
 
     /** Returns the change of a request. Over a client stream, the node chooses the id for its logs. */
     @Nullable
-    Change changeOf(WriteRequest request) {
+    DocumentChange changeOf(WriteRequest request) {
         return changesById.getOrDefault(request.id(), changes.get(request.requestId()));
     }
 
     /** Starts to build a change. Some machine must be running. */
     PatchBuilder newChange(Key key, @Nullable DocumentView base) {
-        Change change = new Change(changes.size() + 1, key, base, wallMillis(), nowNanos());
+        DocumentChange change = new DocumentChange(changes.size() + 1, key, base, wallMillis(), nowNanos());
         changes.put(change.requestId(), change);
-        clocks.track(change);
+        clockSkew.track(change);
         return new PatchBuilder(change);
     }
 
     void write(PatchBuilder patch, long expiryMillis, ChangeCall.Behavior behavior, Randomness random) {
-        Change change = patch.change;
-        Sender sender =
-                behavior.retryMode() == ChangeCall.RetryMode.SEQUENCE && !patch.replaces() ? acquireSender() : null;
+        DocumentChange change = patch.change;
+        Sender sender = behavior.retryMode() == ChangeCall.RetryMode.SEQUENCE && !patch.isPutOrDelete()
+                ? acquireSender()
+                : null;
         // A stream carries a TTL instead of the expiry time, and only a request id links its forwards to the change.
         boolean mayStream =
-                expiryMillis == 0 && (behavior.retryMode() != ChangeCall.RetryMode.NEVER || !patch.replaces());
+                expiryMillis == 0 && (behavior.retryMode() != ChangeCall.RetryMode.NEVER || !patch.isPutOrDelete());
         ClientTransport transport = mayStream && random.nextInt(2) == 0 ? streams : direct;
         RequestId id = null;
         if (sender != null) {
@@ -198,7 +199,7 @@ public final class DocumentClients {
             changesById.put(id, change);
         }
         Integer w = random.nextInt(4) == 0 ? 1 + random.nextInt(3) : null;
-        DocumentView base = change.base;
+        DocumentView base = change.contextView;
         WriteRequest request = new WriteRequest(
                 change.key,
                 patch.mutation(expiryMillis, sender != null),
@@ -247,7 +248,7 @@ public final class DocumentClients {
     }
 
     /** Registers a single attempt that the caller sends, and returns the observer of its result. */
-    Consumer<WriteResult> registerAttempt(Change change, WriteRequest request, int machine) {
+    Consumer<WriteResult> registerAttempt(DocumentChange change, WriteRequest request, int machine) {
         change.attempts++;
         history(change.key).begin(change, 0);
         return result -> {
@@ -287,7 +288,7 @@ public final class DocumentClients {
     }
 
     /** Whether a read must include a change. */
-    boolean mustSee(Responders responders, long startNanos, Change change) {
+    boolean mustSee(Responders responders, long startNanos, DocumentChange change) {
         return change.ackResponders.stream().anyMatch(ack -> responderTracker.mustSee(responders, startNanos, ack));
     }
 
@@ -305,8 +306,8 @@ public final class DocumentClients {
      */
     public void checkConverged(Key key, @Nullable KeyRecord record, int durableNeeded) {
         long wallMillis = wallMillis();
-        Predicate<Change> mustSurvive = change -> IntStream.range(0, change.acks.size())
-                .anyMatch(i -> change.acks.get(i).achieved().durable() >= durableNeeded
+        Predicate<DocumentChange> mustSurvive = change -> IntStream.range(0, change.acks.size())
+                .anyMatch(i -> change.acks.get(i).achievedQuorum().durable() >= durableNeeded
                         && !responderTracker.mayBeLost(change.ackResponders.get(i)));
         LiveView view = record == null
                 ? new LiveView(List.of(), CausalContext.EMPTY)
@@ -336,7 +337,7 @@ public final class DocumentClients {
             reportProblem(
                     conditions.name() + ": " + key + " shows " + live.siblings().size() + " siblings");
         }
-        clocks.sample();
+        clockSkew.sample();
         DocumentView view = DocumentView.of(live, nowNanos());
         history(key).check(view, conditions);
         return view;
@@ -357,7 +358,7 @@ public final class DocumentClients {
             Ring ring = cluster.machine(i).isRunning() ? cluster.node(i).ring() : null;
             int slot = ring == null
                     ? -1
-                    : ring.lookup(key)
+                    : ring.ownersOf(key)
                             .slotOf(cluster.node(i).node().views(0).current().selfIndex());
             if (slot >= 0 && slot < firstSlot) {
                 first = i;

@@ -29,8 +29,8 @@ final class DocumentHistory {
     private final Key key;
     private final ClockSkewMonitor clocks;
     private final Consumer<String> problems;
-    private final List<Change> changes = new ArrayList<>();
-    private final List<Change> removers = new ArrayList<>();
+    private final List<DocumentChange> changes = new ArrayList<>();
+    private final List<DocumentChange> removers = new ArrayList<>();
     private final Map<String, Fact> facts = new HashMap<>();
     private long latestExpiryMillis;
     private long lastFoldNanos = Long.MIN_VALUE;
@@ -41,7 +41,7 @@ final class DocumentHistory {
      * @param mustInclude the changes that it must include, whatever its context covers
      * @param expiredMillis a time that the clock of the node that rendered it had reached
      */
-    record ViewConditions(Object name, Predicate<Change> mustInclude, long expiredMillis) {}
+    record ViewConditions(Object name, Predicate<DocumentChange> mustInclude, long expiredMillis) {}
 
     DocumentHistory(Key key, ClockSkewMonitor clocks, Consumer<String> problems) {
         this.key = key;
@@ -50,10 +50,10 @@ final class DocumentHistory {
     }
 
     /** @param expiryMillis its expiry, which either all changes of a key have or none */
-    void begin(Change change, long expiryMillis) {
+    void begin(DocumentChange change, long expiryMillis) {
         latestExpiryMillis = Math.max(latestExpiryMillis, expiryMillis);
         if (!change.removals.isEmpty()) {
-            DocumentView base = change.base;
+            DocumentView base = change.contextView;
             change.mayFollowFold = base != null && base.endedNanos() - READ_TIMEOUT_NANOS <= lastFoldNanos;
             removers.add(change);
             if (base != null) {
@@ -65,7 +65,7 @@ final class DocumentHistory {
     }
 
     /** Records the facts that a change has certainly seen, and therefore removes if it names them. */
-    void recordSeen(Change change, Predicate<Fact> seen) {
+    void recordSeen(DocumentChange change, Predicate<Fact> seen) {
         for (Fact fact : facts.values()) {
             if (change.removes(fact) && seen.test(fact)) {
                 fact.removers.add(change);
@@ -74,7 +74,7 @@ final class DocumentHistory {
     }
 
     /** Records that a change has received a response, or that its client has given up. */
-    void onProgress(Change change) {
+    void onProgress(DocumentChange change) {
         if (!change.mayBeInFlight()) {
             change.latestExpiryMillis = latestExpiryMillis;
         }
@@ -82,7 +82,7 @@ final class DocumentHistory {
             problems.accept(key + ": " + change + " increments a string, but was acknowledged");
         }
         for (Fact fact : change.facts) {
-            if (change.isRefused() && fact.seen && fact.kind != Fact.Kind.COMMON_ELEMENT) {
+            if (change.isRefused() && fact.wasVisible && fact.kind != Fact.Kind.COMMON_ELEMENT) {
                 problems.accept(key + ": a read showed " + fact + ", which was refused later");
             }
         }
@@ -91,7 +91,7 @@ final class DocumentHistory {
     /** Records that the owners have agreed to fold the document. */
     void onFold(long nowNanos) {
         lastFoldNanos = nowNanos;
-        removers.forEach(remover -> remover.mayFollowFold |= remover.base != null && remover.mayBeInFlight());
+        removers.forEach(remover -> remover.mayFollowFold |= remover.contextView != null && remover.mayBeInFlight());
     }
 
     /** Returns the fact with this name, or {@code null}. */
@@ -101,7 +101,7 @@ final class DocumentHistory {
     }
 
     void check(DocumentView view, ViewConditions conditions) {
-        Set<Change> visible = new HashSet<>();
+        Set<DocumentChange> visible = new HashSet<>();
         view.counts().forEach((name, count) -> {
             Fact fact = facts.get(name);
             if (fact == null) {
@@ -113,7 +113,7 @@ final class DocumentHistory {
                 checkVisible(fact, view, conditions);
             }
         });
-        for (Change change : changes) {
+        for (DocumentChange change : changes) {
             boolean covered = view.covers(change);
             if (covered || visible.contains(change) || conditions.mustInclude.test(change)) {
                 for (Fact fact : change.facts) {
@@ -127,8 +127,8 @@ final class DocumentHistory {
     }
 
     private void checkVisible(Fact fact, DocumentView view, ViewConditions conditions) {
-        fact.seen = true;
-        Change change = fact.change;
+        fact.wasVisible = true;
+        DocumentChange change = fact.change;
         if (change.invalid || change.isRefused()) {
             report(conditions, fact + ", which was refused");
         }
@@ -136,17 +136,17 @@ final class DocumentHistory {
                 && conditions.expiredMillis >= Math.min(latestExpiryMillis, change.latestExpiryMillis)) {
             report(conditions, fact + ", which has expired");
         }
-        if (change.mayApplyTwice() || (change.plainValue && mayBeConvertedConcurrently())) {
+        if (change.mayApplyTwice() || (change.wrotePlainValue && mayBeConvertedConcurrently())) {
             return;
         }
-        for (Change remover : fact.removers) {
+        for (DocumentChange remover : fact.removers) {
             // Folding forgets which entries were copies, so an older context removes only the one that it covers.
             boolean mayMissACopy = remover.mayFollowFold && change.wasDuplicated() && fact.kind != Fact.Kind.INCREMENT;
             if (!mayMissACopy && (view.covers(remover) || conditions.mustInclude.test(remover))) {
                 report(conditions, fact + ", which " + remover + " has removed");
             }
         }
-        CausalContext removedIn = fact.removedIn;
+        CausalContext removedIn = fact.removalContext;
         if (removedIn != null && view.context().covers(removedIn)) {
             report(conditions, fact + " again, which was removed in " + removedIn);
         }
@@ -154,12 +154,12 @@ final class DocumentHistory {
 
     /** Conversion gives the fields of a plain value new dots, which a concurrent removal or an older context misses. */
     private boolean mayBeConvertedConcurrently() {
-        List<Change> converters = removers.stream()
-                .filter(change -> !change.plainValue && !change.isRefused())
+        List<DocumentChange> converters = removers.stream()
+                .filter(change -> !change.wrotePlainValue && !change.isRefused())
                 .toList();
         for (int i = 0; i < converters.size(); i++) {
-            Change later = converters.get(i);
-            DocumentView base = later.base;
+            DocumentChange later = converters.get(i);
+            DocumentView base = later.contextView;
             if (later.wasDuplicated()
                     || !converters.subList(0, i).stream()
                             .allMatch(earlier -> base == null ? later.follows(earlier) : base.covers(earlier))) {
@@ -182,8 +182,8 @@ final class DocumentHistory {
                                 && remover.mayHaveSeen(fact));
         if (!fact.mayBeRemoved) {
             problems.accept(conditions.name + ": " + key + " lacks " + fact + ", which no client has removed");
-        } else if (covered && fact.removedIn == null) {
-            fact.removedIn = view.context();
+        } else if (covered && fact.removalContext == null) {
+            fact.removalContext = view.context();
         }
     }
 
@@ -191,7 +191,7 @@ final class DocumentHistory {
      * Below feature level 5, two duplicated patches of a field or element can overwrite each other and what they saw.
      */
     private boolean mayBeLostInACycle(Fact fact) {
-        List<Change> duplicated = changes.stream()
+        List<DocumentChange> duplicated = changes.stream()
                 .filter(change -> change.wasDuplicated() && !change.isRefused())
                 .filter(change -> change.facts.stream().anyMatch(written -> written.overwrites(fact)))
                 .toList();

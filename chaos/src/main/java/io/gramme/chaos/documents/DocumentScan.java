@@ -7,7 +7,7 @@ import io.gramme.chaos.oracle.PagedQuery;
 import io.gramme.chaos.oracle.ResponderTracker;
 import io.gramme.chaos.oracle.Responders;
 import io.gramme.chaos.reach.CoverageEvent;
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.replication.coordinator.AchievedQuorum;
 import io.gramme.node.replication.coordinator.Coordinator;
 import io.gramme.node.replication.coordinator.Explanation;
@@ -61,7 +61,7 @@ final class DocumentScan implements Coordinator {
                 R,
                 Cluster.BUDGET_MILLIS,
                 "documents",
-                new Phases());
+                new RequestTimeline());
     }
 
     void read() {

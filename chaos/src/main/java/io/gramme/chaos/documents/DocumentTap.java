@@ -4,7 +4,7 @@ import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.MessageTap;
 import io.gramme.chaos.oracle.ReplicaInspector;
 import io.gramme.chaos.reach.CoverageEvent;
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.cluster.transport.ForwardMessage.Forward;
 import io.gramme.node.cluster.transport.Message;
@@ -69,7 +69,7 @@ public final class DocumentTap implements MessageTap {
                 onWrite(machine, write);
                 return;
             } else if (message instanceof Forward forward) {
-                Change change = clients.changeOf(ForwardCodec.decode(forward.body(), 1, new Phases()));
+                DocumentChange change = clients.changeOf(ForwardCodec.decode(forward.body(), 1, new RequestTimeline()));
                 if (change != null) {
                     change.forwards++;
                 }
@@ -87,16 +87,16 @@ public final class DocumentTap implements MessageTap {
         if (!DocumentClients.isDocument(key)) {
             return;
         }
-        clients.clocks().sample();
+        clients.clockSkew().sample();
         strayCopies.inspect(key);
         if (item.trim()) {
             clients.history(key).onFold(clients.nowNanos());
         }
         if (!clients.isStopped() && remainingRaces > 0 && random.nextInt(3) == 0) {
             remainingRaces--;
-            clients.count(CoverageEvent.PATCH_RACED_A_ROUND);
+            clients.count(CoverageEvent.PATCH_RACED_PURGE_OR_FOLD);
             Randomness raceRandom = random.fork("race " + remainingRaces);
-            clients.after(0, () -> workload.race(key, raceRandom));
+            clients.after(0, () -> workload.racePurgeOrFold(key, raceRandom));
         }
     }
 
@@ -107,7 +107,7 @@ public final class DocumentTap implements MessageTap {
         }
         lastRecordBytes = write.record();
         KeyRecord record = RecordCodec.decode(lastRecordBytes);
-        clients.clocks().sample();
+        clients.clockSkew().sample();
         strayCopies.recordCopies(write.key(), record);
         strayCopies.inspect(write.key());
         Map<Long, Sibling> bySender = new HashMap<>();
@@ -135,7 +135,7 @@ public final class DocumentTap implements MessageTap {
             return;
         }
         if (Objects.equals(tagOf(earlier), tagOf(later))) {
-            countOnce(CoverageEvent.PATCH_DOUBLED, earlier.dot());
+            countOnce(CoverageEvent.PATCH_ON_TWO_COORDINATORS, earlier.dot());
         } else if (earlier.dot().actor() == later.dot().actor()) {
             clients.reportProblem(
                     key + " holds the receipt " + earlier.dot() + ", which " + later.dot() + " must release");

@@ -81,7 +81,7 @@ record DocumentView(
     }
 
     /** Whether its context covers an acknowledged copy of the change. */
-    boolean covers(Change change) {
+    boolean covers(DocumentChange change) {
         return change.acks.stream().anyMatch(ack -> context.covers(ack.dot()));
     }
 }

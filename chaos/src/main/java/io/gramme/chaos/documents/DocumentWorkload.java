@@ -75,8 +75,8 @@ public final class DocumentWorkload {
         PatchBuilder patch = clients.newChange(random.nextInt(2) == 0 ? PLAIN : pick(ITEMS, random), null);
         PARENTS.forEach(parent -> patch.set(parent + "/field"));
         patch.replace();
-        Change change = patch.change;
-        change.plainValue = true;
+        DocumentChange change = patch.change;
+        change.wrotePlainValue = true;
         WriteRequest request = new WriteRequest(
                 change.key,
                 patch.mutation(0, false),
@@ -146,7 +146,7 @@ public final class DocumentWorkload {
     }
 
     /** Sends many patches to the hot key within a moment, most of which leave a receipt that no sender releases. */
-    public void burst(Randomness random) {
+    public void sendPatchBurst(Randomness random) {
         for (int i = 0; i < BURST_SIZE; i++) {
             Randomness forked = random.fork("patch " + i);
             RetryMode retryMode = forked.nextInt(8) == 0 ? RetryMode.SEQUENCE : RetryMode.IDEMPOTENCY_KEY;
@@ -159,7 +159,7 @@ public final class DocumentWorkload {
     }
 
     /** Increments all of a document's current counters, or removes something, to overlap a purge or a fold of it. */
-    void race(Key key, Randomness random) {
+    void racePurgeOrFold(Key key, Randomness random) {
         if (key.equals(RetryPatterns.CROSSED_KEY)) {
             patterns.sendCrossedRetries(random);
             return;
@@ -177,8 +177,8 @@ public final class DocumentWorkload {
     }
 
     /** Increments a counter of each object. Returns a supplier of the keys that lack an acknowledgement. */
-    public Supplier<List<Key>> probe(Randomness random) {
-        List<Change> probes = new ArrayList<>();
+    public Supplier<List<Key>> sendProbePatches(Randomness random) {
+        List<DocumentChange> probes = new ArrayList<>();
         for (Key key : OBJECTS) {
             PatchBuilder patch = clients.newChange(key, null);
             increment(patch, 0);
@@ -280,7 +280,7 @@ public final class DocumentWorkload {
 
     /** Returns the path of a counter, which changes whenever its digits are exhausted. */
     private String counterPath(Key key, int counter, int generationsBack) {
-        int generation = increments.getOrDefault(key + " " + counter, 0) / Fact.DIGITS;
+        int generation = increments.getOrDefault(key + " " + counter, 0) / Fact.MAX_INCREMENTS;
         return PARENTS.get(counter % PARENTS.size()) + "/n" + counter + "-" + Math.max(0, generation - generationsBack);
     }
 
@@ -291,7 +291,7 @@ public final class DocumentWorkload {
     }
 
     private Key rootCounter() {
-        return Key.of(DocumentClients.BUCKET, "counter" + rootIncrements / Fact.DIGITS);
+        return Key.of(DocumentClients.BUCKET, "counter" + rootIncrements / Fact.MAX_INCREMENTS);
     }
 
     /** A counter whose digits are used up is incremented by zero. */
@@ -305,7 +305,7 @@ public final class DocumentWorkload {
     }
 
     private static long amount(int incrementsBefore) {
-        return 1L << (2 * (incrementsBefore % Fact.DIGITS));
+        return 1L << (2 * (incrementsBefore % Fact.MAX_INCREMENTS));
     }
 
     private void add(PatchBuilder patch, String path, Randomness random) {

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Fact {
     /** The number of increments whose digits fit into a counter. */
-    static final int DIGITS = 29;
+    static final int MAX_INCREMENTS = 29;
 
-    final Change change;
+    final DocumentChange change;
     final Kind kind;
 
     /** A JSON pointer. */
@@ -23,13 +23,13 @@ final class Fact {
     final String json;
 
     /** The changes that have certainly seen this fact and remove it. */
-    final List<Change> removers = new ArrayList<>(0);
+    final List<DocumentChange> removers = new ArrayList<>(0);
 
     /** The context of a view that showed it to be removed. */
     @Nullable
-    CausalContext removedIn;
+    CausalContext removalContext;
 
-    boolean seen;
+    boolean wasVisible;
     boolean mayBeRemoved;
 
     enum Kind {
@@ -40,7 +40,7 @@ final class Fact {
         FIELD
     }
 
-    Fact(Change change, Kind kind, String path, String json) {
+    Fact(DocumentChange change, Kind kind, String path, String json) {
         this.change = change;
         this.kind = kind;
         this.path = path;

@@ -13,11 +13,11 @@ import java.util.List;
 
 /** Builds the body of a change, and records its facts and removals. Paths need no escaping. */
 final class PatchBuilder {
-    final Change change;
+    final DocumentChange change;
     private final ObjectNode body = JsonNodeFactory.instance.objectNode();
-    private boolean replaces;
+    private boolean isPutOrDelete;
 
-    PatchBuilder(Change change) {
+    PatchBuilder(DocumentChange change) {
         this.change = change;
     }
 
@@ -33,7 +33,7 @@ final class PatchBuilder {
 
     void remove(String path, String element) {
         body.withObjectProperty("remove").withArrayProperty(path).add(element);
-        change.removals.add(new Change.Removal(path, quoted(element)));
+        change.removals.add(new DocumentChange.Removal(path, quoted(element)));
     }
 
     /** Sets a field to a unique string. */
@@ -54,7 +54,7 @@ final class PatchBuilder {
     private void merge(String path, JsonNode value) {
         int slash = path.lastIndexOf('/');
         body.withObject("/merge" + path.substring(0, slash)).set(path.substring(slash + 1), value);
-        change.removals.add(new Change.Removal(path, null));
+        change.removals.add(new DocumentChange.Removal(path, null));
     }
 
     /** Adds operations for which the whole patch must be refused. */
@@ -66,17 +66,17 @@ final class PatchBuilder {
 
     /** Makes the change a put of the fields that it sets, or a delete if there are none. */
     void replace() {
-        replaces = true;
-        change.removals.add(new Change.Removal("", null));
+        isPutOrDelete = true;
+        change.removals.add(new DocumentChange.Removal("", null));
     }
 
     /** Whether the change is a put or a delete, which no sender can number. */
-    boolean replaces() {
-        return replaces;
+    boolean isPutOrDelete() {
+        return isPutOrDelete;
     }
 
     boolean deletes() {
-        return replaces && !body.has("merge");
+        return isPutOrDelete && !body.has("merge");
     }
 
     Preconditions preconditions() {
@@ -90,10 +90,10 @@ final class PatchBuilder {
 
     Mutation mutation(long expiryMillis, boolean sequenced) {
         JsonNode merge = body.get("merge");
-        if (replaces && merge == null) {
-            return new Mutation.Delete(change.wallMillis, change.base == null);
+        if (isPutOrDelete && merge == null) {
+            return new Mutation.Delete(change.wallMillis, change.contextView == null);
         }
-        if (replaces) {
+        if (isPutOrDelete) {
             Content json = Content.value(ValueBytes.of(merge.toString()), "application/json", change.wallMillis);
             return Mutation.of(json.expiringAt(expiryMillis), false);
         }

@@ -38,9 +38,9 @@ final class StrayCopies {
     private final Map<Key, Set<Dot>> seenDots = new HashMap<>();
 
     /** The dot of one entry of each copy, by actor. */
-    private final Map<Change, Map<Long, Dot>> copies = new HashMap<>();
+    private final Map<DocumentChange, Map<Long, Dot>> copies = new HashMap<>();
 
-    private final Map<Key, Set<Change>> duplicated = new HashMap<>();
+    private final Map<Key, Set<DocumentChange>> duplicated = new HashMap<>();
 
     StrayCopies(ReplicaInspector replicas, DocumentClients clients) {
         this.replicas = replicas;
@@ -83,7 +83,7 @@ final class StrayCopies {
 
     /** Examines a key at a moment at which its receipts may have been dropped. */
     void inspect(Key key) {
-        List<Change> oldChanges = duplicated.getOrDefault(key, Set.of()).stream()
+        List<DocumentChange> oldChanges = duplicated.getOrDefault(key, Set.of()).stream()
                 .filter(change -> !change.hasStrayCopy && clients.nowNanos() - change.startNanos >= DROPPABLE_AGE_NANOS)
                 .toList();
         Collection<ReplicaInspector.Copy> owners =
@@ -96,7 +96,7 @@ final class StrayCopies {
                 .filter(Objects::nonNull)
                 .map(KeyRecord::context)
                 .reduce(CausalContext.EMPTY, CausalContext::union);
-        for (Change change : oldChanges) {
+        for (DocumentChange change : oldChanges) {
             Collection<Dot> dots = copies.getOrDefault(change, Map.of()).values();
             if (dots.size() > 1
                     && dots.stream().anyMatch(ownersContext::covers)

@@ -8,7 +8,7 @@ import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.WriteRequest;
-import io.gramme.node.replication.coordinator.WriteRequest.Attempt;
+import io.gramme.node.replication.coordinator.WriteRequest.RetryStatus;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.store.causality.LiveView;
 import java.util.function.Predicate;
@@ -28,21 +28,22 @@ final class WriteChecks {
         this.fixedOwners = fixedOwners;
     }
 
-    void onResult(Change change, WriteRequest request, int machine, WriteResult result) {
+    void onResult(DocumentChange change, WriteRequest request, int machine, WriteResult result) {
         if (result instanceof WriteResult.Written written) {
             String region = cluster.shape().topology().regionOf(machine);
             change.acks.add(written);
-            change.ackResponders.add(
-                    responderTracker.of(region, ResponderTracker.RequestedQuorum.of(request), written.achieved()));
+            change.ackResponders.add(responderTracker.of(
+                    region, ResponderTracker.RequestedQuorum.of(request), written.achievedQuorum()));
             // A marked retry at a coordinator that had the first attempt finds its receipt or the eviction mark.
-            change.mayLoseReceipt &= !(request.options().attempt() == Attempt.REPEAT
+            change.mayLoseReceipt &= !(request.options().retryStatus() == RetryStatus.REPEAT
                     && change.forwards < 2
                     && change.acks.size() == 2
                     && written.context().covers(change.acks.get(0).dot()));
-            if (!change.plainValue && (change.conditionView != null || !change.removals.isEmpty())) {
+            if (!change.wrotePlainValue && (change.conditionView != null || !change.removals.isEmpty())) {
                 checkPrecedingRead(
                         change,
-                        responderTracker.ofPrecedingRead(region, change.key, written.achieved(), change.startNanos));
+                        responderTracker.ofPrecedingRead(
+                                region, change.key, written.achievedQuorum(), change.startNanos));
             }
             LiveView body = written.view();
             if (body != null) {
@@ -56,9 +57,9 @@ final class WriteChecks {
     }
 
     /** A condition, and a removal without a context, apply to the coordinator's record after a read at R. */
-    private void checkPrecedingRead(Change change, Responders responders) {
+    private void checkPrecedingRead(DocumentChange change, Responders responders) {
         boolean readWasApplied = !change.wasDuplicated() || fixedOwners;
-        Predicate<Change> seen = other -> (change.follows(other) && other.endedNanos < change.startNanos)
+        Predicate<DocumentChange> seen = other -> (change.follows(other) && other.endedNanos < change.startNanos)
                 || (readWasApplied && clients.mustSee(responders, change.startNanos, other));
         DocumentHistory history = clients.history(change.key);
         DocumentView conditionView = change.conditionView;
@@ -66,19 +67,19 @@ final class WriteChecks {
             clients.count(CoverageEvent.DOCUMENT_CONDITION_MET);
             history.check(conditionView.withoutContext(), new ViewConditions("the condition of " + change, seen, 0));
         }
-        if (change.base == null) {
+        if (change.contextView == null) {
             history.recordSeen(change, fact -> seen.test(fact.change));
         }
     }
 
-    private void checkRefusal(Change change, WriteRequest request, RequestFailure failure) {
+    private void checkRefusal(DocumentChange change, WriteRequest request, RequestFailure failure) {
         boolean justified = switch (failure.reason()) {
             case WRONG_TYPE -> change.invalid;
-            case CONFLICT -> change.base != null;
+            case CONFLICT -> change.contextView != null;
             case PRECONDITION_FAILED -> change.conditionView != null;
             case TOO_LATE ->
                 failure.outcome() == Outcome.UNKNOWN
-                        && (request.options().attempt() == Attempt.LATE
+                        && (request.options().retryStatus() == RetryStatus.LATE
                                 || change.key.equals(RetryPatterns.FLOODED_KEY));
             case INVALID_PATCH, COUNTER_OVERFLOW, DOCUMENT_TOO_LARGE, TOO_MANY_SIBLINGS -> false;
             default -> true;

@@ -17,7 +17,7 @@ final class ConsumerState {
     final Map<Key, Change> events = new LinkedHashMap<>();
 
     /** The keys from before the consumer started again, which it has not been sent since. */
-    final Set<Key> unconfirmed = new HashSet<>();
+    final Set<Key> keysNotResent = new HashSet<>();
 
     @Nullable
     SavedCursor cursor;
@@ -25,25 +25,25 @@ final class ConsumerState {
     /**
      * An encoded cursor.
      *
-     * @param completeNanos the true time of its page, less the page's {@code behindMillis}
+     * @param completeUntilNanos the true time of its page, less the page's {@code behindMillis}
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record SavedCursor(byte[] bytes, long completeNanos) {}
+    record SavedCursor(byte[] bytes, long completeUntilNanos) {}
 
     /** Applies a page, and returns the number of values that it discarded because the initial copy lacked them. */
     int apply(FeedPage page, long nowNanos) {
         for (Change change : page.changes()) {
             events.put(change.key(), change);
-            unconfirmed.remove(change.key());
+            keysNotResent.remove(change.key());
         }
         cursor = new SavedCursor(FeedCursorCodec.encode(page.cursor()), nowNanos - page.behindMillis() * 1_000_000);
-        if (!page.synced()) {
+        if (!page.endsInitialCopy()) {
             return 0;
         }
         int discarded =
-                (int) unconfirmed.stream().filter(key -> view(key) != null).count();
-        events.keySet().removeAll(unconfirmed);
-        unconfirmed.clear();
+                (int) keysNotResent.stream().filter(key -> view(key) != null).count();
+        events.keySet().removeAll(keysNotResent);
+        keysNotResent.clear();
         return discarded;
     }
 
@@ -57,7 +57,7 @@ final class ConsumerState {
     ConsumerState snapshot() {
         ConsumerState copy = new ConsumerState();
         copy.events.putAll(events);
-        copy.unconfirmed.addAll(unconfirmed);
+        copy.keysNotResent.addAll(keysNotResent);
         copy.cursor = cursor;
         return copy;
     }

@@ -45,7 +45,7 @@ final class FeedConsumer {
     private long hiddenUntilMillis;
 
     private ConsumerState state = new ConsumerState();
-    private @Nullable Connection connection;
+    private @Nullable FeedConnection connection;
     private long offlineUntilNanos;
     private boolean faultsStopped;
     private int refusedCursors;
@@ -63,7 +63,7 @@ final class FeedConsumer {
     }
 
     @Nullable
-    Connection connection() {
+    FeedConnection connection() {
         return connection;
     }
 
@@ -88,12 +88,12 @@ final class FeedConsumer {
     /** @param tickMillis the time since the last call */
     void onTick(int tickMillis) {
         long nowNanos = oracle.nowNanos();
-        Connection current = connection;
+        FeedConnection current = connection;
         if (current == null) {
             if (nowNanos >= offlineUntilNanos) {
                 connect();
             }
-        } else if (!current.isAlive() || current.idleNanos() > timeoutNanos() || current.isCutOff(timeoutNanos())) {
+        } else if (!current.isAlive() || current.idleNanos() > timeoutNanos() || current.isStalledFor(timeoutNanos())) {
             lastFailure = "the connection broke";
             disconnect();
         } else if (!faultsStopped
@@ -137,27 +137,27 @@ final class FeedConsumer {
         }
         RunningNode node = nodes.get(random.nextInt(nodes.size()));
         ConsumerState.SavedCursor saved = state.cursor;
-        FeedStart start = behavior.initialCopy() ? FeedStart.Fresh.COPY : FeedStart.Fresh.NOW;
+        FeedStart start = behavior.initialCopy() ? FeedStart.Initial.COPY : FeedStart.Initial.NOW;
         if (saved != null) {
             FeedCursor cursor = Objects.requireNonNull(FeedCursorCodec.decode(saved.bytes()), "a malformed cursor");
             if (cursor.isCopying()) {
-                oracle.count(CoverageEvent.COPY_RESUMED);
+                oracle.count(CoverageEvent.INITIAL_COPY_RESUMED);
             }
             start = cursor;
         }
         FeedRequest request = new FeedRequest(behavior.selection(), start, behavior.heartbeatMillis());
-        Connection opened =
-                new Connection(this, oracle, node, random.nextInt(node.loops().size()), request);
+        FeedConnection opened = new FeedConnection(
+                this, oracle, node, random.nextInt(node.loops().size()), request);
         connection = opened;
         opened.open();
     }
 
-    void onPage(Connection from, FeedPage page) {
+    void onPage(FeedConnection from, FeedPage page) {
         if (state.cursor == null && !behavior.initialCopy()) {
-            oracle.store.keys().stream()
+            oracle.storeSampler.keys().stream()
                     .filter(oracle.selector(behavior))
-                    .forEach(key -> preexisting.put(key, oracle.store.contextUnion(key)));
-            hiddenUntilMillis = oracle.store.allMembersRunning() ? 0 : oracle.clocks.latestMillis();
+                    .forEach(key -> preexisting.put(key, oracle.storeSampler.contextUnion(key)));
+            hiddenUntilMillis = oracle.storeSampler.allMembersRunning() ? 0 : oracle.clockSkew.latestMillis();
         }
         if (state.apply(page, oracle.nowNanos()) > 0) {
             oracle.count(CoverageEvent.STALE_KEY_DISCARDED);
@@ -169,7 +169,7 @@ final class FeedConsumer {
             checkpoints.add(state.snapshot());
         }
         if (!faultsStopped && behavior.slow() && random.nextInt(3) == 0) {
-            from.markFullFor(random.nextInt(random.nextInt(8) == 0 ? 6_000 : 300));
+            from.applyBackpressure(random.nextInt(random.nextInt(8) == 0 ? 6_000 : 300));
         }
     }
 
@@ -188,7 +188,7 @@ final class FeedConsumer {
         checkpoints.clear();
         state.cursor = null;
         if (behavior.initialCopy()) {
-            state.unconfirmed.addAll(state.events.keySet());
+            state.keysNotResent.addAll(state.events.keySet());
         } else {
             state.events.clear();
         }

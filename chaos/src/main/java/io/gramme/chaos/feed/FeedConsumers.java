@@ -94,8 +94,8 @@ public final class FeedConsumers {
             int millis = faultsStopped ? FAULTLESS_TICK_MILLIS : TICK_MILLIS;
             oracle.after(millis, this::tick);
             consumers.forEach(consumer -> consumer.onTick(millis));
-            cluster.running().forEach(oracle.clocks::sample);
-            oracle.store.sample();
+            cluster.running().forEach(oracle.clockSkew::sample);
+            oracle.storeSampler.sample();
         }
     }
 
@@ -118,7 +118,7 @@ public final class FeedConsumers {
      * @param agreedRecord returns the record on which a key's owners agree
      */
     public void compareWithStore(Function<Key, @Nullable KeyRecord> agreedRecord) {
-        Ring ring = oracle.store.ring();
+        Ring ring = oracle.storeSampler.ring();
         // A member that died before its upgrade keeps the cluster below the level that feeds need.
         if (consumers.isEmpty() || (ring != null && !ring.level().allows(FeatureLevel.CHANGE_FEEDS))) {
             return;
@@ -137,7 +137,7 @@ public final class FeedConsumers {
     /** A key that is purged while the consumers catch up is left out. */
     private void compare(Function<Key, @Nullable KeyRecord> agreedRecord) {
         Map<Key, @Nullable KeyRecord> before = new HashMap<>();
-        oracle.store.keys().forEach(key -> before.put(key, agreedRecord.apply(key)));
+        oracle.storeSampler.keys().forEach(key -> before.put(key, agreedRecord.apply(key)));
         cluster.run(MAX_SYNC_DELAY);
         long startNanos = oracle.nowNanos();
         cluster.runUntil(
@@ -161,7 +161,7 @@ public final class FeedConsumers {
     }
 
     private List<Key> keysOf(FeedConsumer consumer) {
-        return oracle.store.keys().stream()
+        return oracle.storeSampler.keys().stream()
                 .filter(oracle.selector(consumer.behavior))
                 .toList();
     }
@@ -171,8 +171,8 @@ public final class FeedConsumers {
     }
 
     private static boolean isComplete(FeedConsumer consumer, long nanos) {
-        Connection connection = consumer.connection();
-        return connection != null && connection.completeNanos() >= nanos;
+        FeedConnection connection = consumer.connection();
+        return connection != null && connection.completeUntilNanos() >= nanos;
     }
 
     private int reportedExpiries(Key key) {
@@ -180,7 +180,7 @@ public final class FeedConsumers {
                         .reads()
                         .responderTracker()
                         .buckets()
-                        .allTime(key)
+                        .allSettings(key)
                         .any(bucket -> Boolean.TRUE.equals(bucket.expiryEvents()))
                 ? observers.oracle().expiryCount(key)
                 : 0;
@@ -188,7 +188,7 @@ public final class FeedConsumers {
 
     /** Checks the consumer that has stayed connected through a run without faults. */
     private void checkSteady(FeedConsumer consumer) {
-        Connection connection = consumer.connection();
+        FeedConnection connection = consumer.connection();
         FeedPage page = connection == null ? null : connection.caughtUpPage();
         if (connection == null || page == null || consumer.refusedCursors() > 0) {
             oracle.reportProblem(consumer + " was interrupted without any fault: " + consumer.status());
@@ -223,7 +223,7 @@ public final class FeedConsumers {
                 consumer.onTick(FAULTLESS_TICK_MILLIS);
                 cluster.run(Duration.ofMillis(FAULTLESS_TICK_MILLIS));
                 if (consumer.refusedCursors() > refusedBefore) {
-                    oracle.count(CoverageEvent.CURSOR_RECOVERED);
+                    oracle.count(CoverageEvent.CURSOR_PREDATED_RECOVERY);
                 } else if (!oracle.cursorPredatesRecovery(consumer) || oracle.nowNanos() >= deadlineNanos) {
                     oracle.reportProblem(consumer + " was not refused after a recovery: " + consumer.status());
                 }

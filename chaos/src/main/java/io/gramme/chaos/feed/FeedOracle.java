@@ -33,8 +33,8 @@ final class FeedOracle {
 
     final Cluster cluster;
     final FeedConsumers.Conditions conditions;
-    final StoreSampler store;
-    final ClockSkewTracker clocks;
+    final StoreSampler storeSampler;
+    final ClockSkewTracker clockSkew;
 
     private final FeedConsumers.Observers observers;
 
@@ -42,8 +42,8 @@ final class FeedOracle {
         this.cluster = cluster;
         this.conditions = conditions;
         this.observers = observers;
-        this.store = new StoreSampler(cluster, conditions.region(), observers.keys());
-        this.clocks = new ClockSkewTracker(this::nowNanos);
+        this.storeSampler = new StoreSampler(cluster, conditions.region(), observers.keys());
+        this.clockSkew = new ClockSkewTracker(this::nowNanos);
     }
 
     /** Returns a test for the keys that a consumer follows. The parts are consecutive runs of partitions. */
@@ -60,7 +60,7 @@ final class FeedOracle {
     }
 
     private int partOf(Key key, int parts) {
-        Ring ring = Objects.requireNonNull(store.ring(), "no node has a ring");
+        Ring ring = Objects.requireNonNull(storeSampler.ring(), "no node has a ring");
         return ((ring.partition(key) + 1) * parts - 1)
                         / ring.shape().partitions().count()
                 + 1;
@@ -90,7 +90,7 @@ final class FeedOracle {
 
     private ReadCheck.IssuedRead issuedRead(Key key, long earliestMillis) {
         return new ReadCheck.IssuedRead(
-                key, nowNanos(), null, 0, earliestMillis, clocks.latestMillis(), Responders.NONE);
+                key, nowNanos(), null, 0, earliestMillis, clockSkew.latestMillis(), Responders.NONE);
     }
 
     private void checkReason(Change change, Object source) {
@@ -120,9 +120,9 @@ final class FeedOracle {
                 && view.siblings().stream()
                         .map(Sibling::dot)
                         .anyMatch(dot -> record.context().covers(dot) && record.sibling(dot) == null);
-        if ((hasReplacedVersion || store.isStillCurrent(state)) && !store.mayBeLost(state)) {
-            reportProblem(source + " claims to be complete beyond " + state.nanos() / NANOS_PER_MILLI + " ms, but "
-                    + describeDifference(consumer, key, record));
+        if ((hasReplacedVersion || storeSampler.isStillCurrent(state)) && !storeSampler.mayBeLost(state)) {
+            reportProblem(source + " claims to be complete beyond " + state.sampledNanos() / NANOS_PER_MILLI
+                    + " ms, but " + describeDifference(consumer, key, record));
         }
     }
 
@@ -147,7 +147,7 @@ final class FeedOracle {
                 : view.siblings().stream().map(Sibling::dot).toList();
         return versions.stream().map(Sibling::dot).toList().containsAll(viewDots)
                 && versions.stream()
-                        .filter(version -> version.content().isLiveAt(clocks.latestMillis()))
+                        .filter(version -> version.content().isLiveAt(clockSkew.latestMillis()))
                         .allMatch(version -> viewDots.contains(version.dot()));
     }
 
@@ -156,7 +156,7 @@ final class FeedOracle {
                         LongStream.of(0),
                         record.siblings().stream()
                                 .mapToLong(entry -> entry.content().expiryMillis()))
-                .filter(millis -> millis <= clocks.latestMillis())
+                .filter(millis -> millis <= clockSkew.latestMillis())
                 .distinct()
                 .mapToObj(millis -> DocumentRenderer.view(record, millis))
                 .anyMatch(rendered ->
@@ -188,8 +188,8 @@ final class FeedOracle {
     void checkTooOld(FeedConsumer consumer, RequestFailure failure) {
         count(CoverageEvent.CURSOR_TOO_OLD);
         ConsumerState.SavedCursor saved = consumer.state().cursor;
-        long ageMillis = saved == null ? 0 : (nowNanos() - saved.completeNanos()) / NANOS_PER_MILLI;
-        boolean expired = ageMillis + ageMillis / 500 + clocks.maxSkewMillis() + 2 >= conditions.ledgerKeepMillis();
+        long ageMillis = saved == null ? 0 : (nowNanos() - saved.completeUntilNanos()) / NANOS_PER_MILLI;
+        boolean expired = ageMillis + ageMillis / 500 + clockSkew.maxSkewMillis() + 2 >= conditions.ledgerKeepMillis();
         if (conditions.clocksAgree() && !expired && !anyNodeInOtherTerm(saved) && !predatesMostDisks(saved)) {
             reportProblem(consumer + " was refused at " + nowNanos() / NANOS_PER_MILLI + " ms with a cursor that is "
                     + ageMillis + " ms old: " + failure.detail());
@@ -198,7 +198,7 @@ final class FeedOracle {
 
     private boolean predatesMostDisks(ConsumerState.@Nullable SavedCursor saved) {
         FeedCursor cursor = saved == null ? null : FeedCursorCodec.decode(saved.bytes());
-        return cursor != null && store.predatesMostDisks(cursor);
+        return cursor != null && storeSampler.predatesMostDisks(cursor);
     }
 
     /** A node that has not received the ring of a recovery yet also refuses the cursors from after it. */
@@ -216,7 +216,7 @@ final class FeedOracle {
     boolean cursorPredatesRecovery(FeedConsumer consumer) {
         ConsumerState.SavedCursor saved = consumer.state().cursor;
         FeedCursor cursor = saved == null ? null : FeedCursorCodec.decode(saved.bytes());
-        Ring ring = store.ring();
+        Ring ring = storeSampler.ring();
         return cursor != null
                 && ring != null
                 && cursor.epoch().term() != ring.epoch().term();

@@ -42,7 +42,7 @@ final class StoreSampler {
     private final Cluster cluster;
     private final String region;
     private final Supplier<List<Key>> keys;
-    private final List<DurableRecord> states = new ArrayList<>();
+    private final List<DurableRecord> majorityStates = new ArrayList<>();
     private final Map<Key, DurableRecord> newest = new HashMap<>();
     private final Map<Key, DurableRecord> onMinority = new LinkedHashMap<>();
     private final Map<NodeId, Generation> generations = new HashMap<>();
@@ -53,7 +53,7 @@ final class StoreSampler {
     private int nextKeyIndex;
 
     /** A record that the key's owners had fsynced at that time. */
-    record DurableRecord(Key key, KeyRecord record, long nanos) {}
+    record DurableRecord(Key key, KeyRecord record, long sampledNanos) {}
 
     private record Generation(long number, long sinceNanos) {}
 
@@ -75,8 +75,8 @@ final class StoreSampler {
     }
 
     /** All states that were found on a majority, oldest first. */
-    List<DurableRecord> states() {
-        return states;
+    List<DurableRecord> majorityStates() {
+        return majorityStates;
     }
 
     /** Samples the next few keys. */
@@ -93,7 +93,7 @@ final class StoreSampler {
             if (record != null && (previous == null || !previous.record.hasSameVersions(record))) {
                 DurableRecord state = new DurableRecord(
                         key, record, cluster.simulation().loop().nowNanos());
-                states.add(state);
+                majorityStates.add(state);
                 newest.put(key, state);
             }
         }
@@ -144,14 +144,14 @@ final class StoreSampler {
     boolean movedWithoutMajority(DurableRecord state) {
         sampleSwitches();
         int partition = Objects.requireNonNull(ring()).partition(state.key);
-        return minoritySwitchNanos.getOrDefault(partition, Long.MIN_VALUE) >= state.nanos;
+        return minoritySwitchNanos.getOrDefault(partition, Long.MIN_VALUE) >= state.sampledNanos;
     }
 
     /** Whether the disks of most owners of the key were restored or damaged after the state was found. */
     boolean mayBeLost(DurableRecord state) {
         Ring ring = Objects.requireNonNull(ring());
         return mostOwnersMatch(
-                ring, ring.partition(state.key), (owner, generation) -> generation.sinceNanos > state.nanos);
+                ring, ring.partition(state.key), (owner, generation) -> generation.sinceNanos > state.sampledNanos);
     }
 
     /** Whether the disks of most owners of some partition were restored or damaged after the cursor's positions. */

@@ -201,7 +201,7 @@ final class DiskScenarios {
         faults.failForceAfter(0);
         fixture.machine(fixture.owner(1)).disk().inject(faults);
         Written written = fixture.put(fixture.owner(0), "during").mustSucceed();
-        fixture.check(written.achieved().durable() >= 2, "acknowledged with %s", written.achieved());
+        fixture.check(written.achievedQuorum().durable() >= 2, "acknowledged with %s", written.achievedQuorum());
         fixture.eventually(
                 "the node stops",
                 Duration.ofSeconds(30),

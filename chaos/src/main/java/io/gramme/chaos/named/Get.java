@@ -71,11 +71,11 @@ final class Get {
             return new Result(
                     ScenarioFixture.sortedValues(found.view().siblings()),
                     found.view().context(),
-                    found.achieved());
+                    found.achievedQuorum());
         }
         fixture.check(result instanceof ReadResult.NotFound, "get at n%s ended with %s", machine + 1, result);
         ReadResult.NotFound notFound = (ReadResult.NotFound) result;
-        return new Result(List.of(), notFound.context(), notFound.achieved());
+        return new Result(List.of(), notFound.context(), notFound.achievedQuorum());
     }
 
     /** Executes the read, which must return exactly these values, in any order. */

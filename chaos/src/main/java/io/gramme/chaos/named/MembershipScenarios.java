@@ -62,7 +62,7 @@ final class MembershipScenarios {
         fixture.runSeconds(60);
         int ownerAcks = fixture.put(fixture.owner(0), "meanwhile")
                 .mustSucceed()
-                .achieved()
+                .achievedQuorum()
                 .owners();
         fixture.check(ownerAcks >= 1, "no owner stored the write");
         fixture.machine(fixture.owner(1)).resume();

@@ -32,7 +32,7 @@ final class QuorumScenarios {
     static void hintCountsTowardsQuorum(ScenarioFixture fixture) throws IOException {
         fixture.cutOffUntilDead(fixture.fallback(0), fixture.fallback(1));
         Written written = fixture.put(fixture.fallback(0), "kept").mustSucceed();
-        AchievedQuorum achieved = written.achieved();
+        AchievedQuorum achieved = written.achievedQuorum();
         fixture.check(
                 achieved.owners() == 0 && achieved.hinted() == 2, "expected two fallbacks to store it: %s", achieved);
         fixture.get(fixture.fallback(1)).mustReturn("kept");
@@ -71,7 +71,7 @@ final class QuorumScenarios {
         Call<WriteResult> call = fixture.put(fixture.owner(0), "three").w(3).send();
         WriteResult result = fixture.cluster().await(call);
         if (result instanceof Written written) {
-            AchievedQuorum achieved = written.achieved();
+            AchievedQuorum achieved = written.achievedQuorum();
             fixture.check(achieved.replies() >= 3, "W=3 with %s", achieved);
             int thirdOwnerIndex = fixture.cluster()
                     .node(fixture.owner(2))
@@ -91,7 +91,7 @@ final class QuorumScenarios {
         fixture.cutOffUntilDead(fixture.owner(0));
         fixture.put(fixture.owner(0), "alone").mustFail();
         AchievedQuorum achieved =
-                fixture.put(fixture.owner(0), "one").w(1).mustSucceed().achieved();
+                fixture.put(fixture.owner(0), "one").w(1).mustSucceed().achievedQuorum();
         fixture.check(
                 achieved.replies() == 1 && achieved.hinted() == 0, "an isolated coordinator reported %s", achieved);
         fixture.converge();

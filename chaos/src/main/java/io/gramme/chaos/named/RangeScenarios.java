@@ -5,7 +5,7 @@ import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.oracle.PagedQuery;
 import io.gramme.chaos.oracle.ReplicaInspector;
 import io.gramme.chaos.sim.SimNode;
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaRead;
 import io.gramme.node.replication.coordinator.ListPosition;
 import io.gramme.node.replication.coordinator.ListRequest;
@@ -168,7 +168,7 @@ final class RangeScenarios {
                 null,
                 Cluster.BUDGET_MILLIS,
                 "range",
-                new Phases());
+                new RequestTimeline());
         return fixture.cluster().await(fixture.cluster().node(fixture.owner(0)).list(request, result -> {}));
     }
 }

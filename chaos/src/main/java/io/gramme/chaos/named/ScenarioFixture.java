@@ -201,7 +201,7 @@ final class ScenarioFixture {
 
     /** Takes a backup: the machine's disk as it would be after a power failure now. */
     SimFiles backup(int machine) {
-        return machine(machine).disk().image(Crash.syncedOnly());
+        return machine(machine).disk().crashImage(Crash.syncedOnly());
     }
 
     /** Kills a machine, gives it an older disk, and starts it. */
@@ -278,7 +278,7 @@ final class ScenarioFixture {
     /** Whether a running machine still withholds the key's partition as untrusted. */
     boolean isUntrusted(int machine) {
         int partition = Objects.requireNonNull(cluster.node(machine).ring()).partition(key);
-        return cluster.node(machine).inspector().withholds(partition);
+        return cluster.node(machine).inspector().withholdsPartition(partition);
     }
 
     /** Returns the values of the live siblings on a machine. */

@@ -49,7 +49,7 @@ public final class AckCheck {
             ResponderTracker.RequestedQuorum requested,
             int replicas,
             StartCounts before) {
-        AchievedQuorum achieved = written.achieved();
+        AchievedQuorum achieved = written.achievedQuorum();
         int w = Math.min(Objects.requireNonNullElse(requested.count(), 1), replicas);
         int pw = Math.min(Objects.requireNonNullElse(requested.owners(), 0), replicas);
         boolean tooFew = achieved.replies() < w || (durable && achieved.durable() < w) || achieved.owners() < pw;
@@ -71,15 +71,15 @@ public final class AckCheck {
             if (!machine.isRunning()
                     || i >= before.starts().size()
                     || machine.startCount() != before.starts().get(i)
-                    || !isAtEpoch(machine.process(), written.achieved().epoch())) {
+                    || !isAtEpoch(machine.process(), written.achievedQuorum().epoch())) {
                 holders++;
             } else if (coversDot(machine.process(), key, written.dot())) {
                 holders++;
             }
         }
-        if (holders < written.achieved().owners()) {
-            oracle.reportProblem(write + " of " + key + " was acknowledged by " + written.achieved() + ", " + holders
-                    + " owners hold " + written.dot());
+        if (holders < written.achievedQuorum().owners()) {
+            oracle.reportProblem(write + " of " + key + " was acknowledged by " + written.achievedQuorum() + ", "
+                    + holders + " owners hold " + written.dot());
         }
     }
 

@@ -42,10 +42,10 @@ public final class BucketHistory {
     }
 
     /** Returns the settings that may have applied to a key at any node, from the given time until now. */
-    public PossibleSettings since(Key key, long startNanos) {
+    public PossibleSettings settingsSince(Key key, long startNanos) {
         Bucket bucket = bucketOf(key);
         if (bucket == null) {
-            return allTime(key);
+            return allSettings(key);
         }
         Set<BucketSettings> current = new HashSet<>();
         for (RunningNode node : cluster.running()) {
@@ -60,7 +60,7 @@ public final class BucketHistory {
         }
         return current.size() == 1 && bucket.sinceNanos < startNanos
                 ? new PossibleSettings(List.copyOf(current))
-                : allTime(key);
+                : allSettings(key);
     }
 
     /** Equal values are not enough: a change may still be in flight after another has undone it. */
@@ -74,7 +74,7 @@ public final class BucketHistory {
     }
 
     /** Returns all settings that a key's bucket has had. */
-    public PossibleSettings allTime(Key key) {
+    public PossibleSettings allSettings(Key key) {
         Bucket bucket = bucketOf(key);
         return new PossibleSettings(bucket == null ? List.of(BucketSettings.NONE) : bucket.allSettings);
     }
@@ -94,7 +94,8 @@ public final class BucketHistory {
         }
 
         /** Completes a request's quorum with the lowest values that the bucket may have supplied. */
-        public ResponderTracker.RequestedQuorum weakest(ResponderTracker.RequestedQuorum requested, int replicas) {
+        public ResponderTracker.RequestedQuorum weakestQuorum(
+                ResponderTracker.RequestedQuorum requested, int replicas) {
             boolean isWrite = requested.isWrite();
             return new ResponderTracker.RequestedQuorum(
                     requested.key(),

@@ -25,7 +25,7 @@ public final class ConditionCheck {
                 reads.oracle()
                         .reportProblem(write + " of " + write.key() + " was refused although its ETag is current");
             }
-        } else if (write.isForced() || !etags.isEmpty()) {
+        } else if (write.isDeleteWithoutContext() || !etags.isEmpty()) {
             checkFresh(write, request, (WriteResult.Written) result, region);
         }
     }
@@ -37,13 +37,13 @@ public final class ConditionCheck {
                 || reads.responderTracker().hasRegions();
         if (!mayBeRepeated || !CausalContext.of(written.dot(), 0).covers(written.context())) {
             Responders responders = reads.responderTracker()
-                    .ofPrecedingRead(region, write.key(), written.achieved(), write.startNanos());
+                    .ofPrecedingRead(region, write.key(), written.achievedQuorum(), write.startNanos());
             ReadCheck.IssuedRead read =
                     new ReadCheck.IssuedRead(write.key(), write.startNanos(), null, 0, 0, 0, responders);
             reads.checkFresh(
                     read,
                     reads.oracle().history(write.key()),
-                    written.achieved(),
+                    written.achievedQuorum(),
                     written.context(),
                     "the read of " + write);
         }

@@ -29,7 +29,7 @@ public final class DiskLosses {
 
     /** Returns how many copies of a write the given regions may have lost by now. */
     int lostCopies(Responders write, Predicate<String> regions) {
-        long storedNanos = Math.max(originNanos, write.nanos() - ACK_DELAY_NANOS);
+        long storedNanos = Math.max(originNanos, write.responseNanos() - ACK_DELAY_NANOS);
         int lost = 0;
         for (int i = cluster.machines().size() - 1; i >= 0; i--) {
             SimNode<RunningNode> machine = cluster.machine(i);

@@ -54,7 +54,7 @@ public final class FinalCheck {
     }
 
     private void checkLatest(Key key, KeyHistory history, KeyRecord record, Object source) {
-        ObservedDot latest = history.isLww() ? history.latest(record.context()) : null;
+        ObservedDot latest = history.isLww() ? history.latestCoveredBy(record.context()) : null;
         if (latest != null
                 && !history.mayBePurgedVersion(latest)
                 && (record.siblings().size() != 1
@@ -75,7 +75,7 @@ public final class FinalCheck {
                         && (record == null || !record.context().covers(dot))
                         && !history.mayBePurged(write)) {
                     oracle.reportProblem(source + ": " + key + " lost " + write + ", acknowledged as " + dot + " by "
-                            + attempt.achieved());
+                            + attempt.achievedQuorum());
                 }
             }
         }
@@ -86,7 +86,7 @@ public final class FinalCheck {
     }
 
     private boolean mustSurvive(LogicalWrite.Attempt attempt) {
-        AchievedQuorum achieved = attempt.achieved();
+        AchievedQuorum achieved = attempt.achievedQuorum();
         return achieved != null
                 && achieved.durable() >= durableNeeded
                 && !responderTracker.mayBeLost(attempt.responders());

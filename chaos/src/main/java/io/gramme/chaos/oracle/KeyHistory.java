@@ -125,7 +125,7 @@ final class KeyHistory {
     /** Like {@link #observe(Sibling, Object)}, for all versions of a record. */
     void observe(KeyRecord record, Object source) {
         // A sole owner can store an attempt and replace it before any message has shown its dot.
-        for (RetiredRequest retired : record.retired()) {
+        for (RetiredRequest retired : record.retiredRequests()) {
             LogicalWrite write = byId.get(retired.request().id());
             if (write != null) {
                 addDot(write, retired.dot());
@@ -384,7 +384,7 @@ final class KeyHistory {
 
     /** Returns the latest version that a context covers, ordered by timestamp and dot. */
     @Nullable
-    ObservedDot latest(CausalContext context) {
+    ObservedDot latestCoveredBy(CausalContext context) {
         ObservedDot latest = null;
         for (ObservedDot dot : dots.values()) {
             if (context.covers(dot.dot()) && (latest == null || latest.isBefore(dot))) {
@@ -402,7 +402,7 @@ final class KeyHistory {
         if (lww && wallMillis != Long.MIN_VALUE && !hasObservedAll(context)) {
             return null;
         }
-        ObservedDot latest = lww ? latest(context) : null;
+        ObservedDot latest = lww ? latestCoveredBy(context) : null;
         for (ObservedDot dot : dots.values()) {
             boolean superseded = latest != null && dot.isBefore(latest);
             if (context.covers(dot.dot()) && !superseded && !mayBeHidden(dot, visible, wallMillis)) {

@@ -24,7 +24,7 @@ public final class LogicalWrite {
     private final List<Attempt> attempts = new ArrayList<>();
     private BooleanSupplier mayGetTtl = () -> false;
     private boolean hasAssignedTtl;
-    private boolean forced;
+    private boolean deleteWithoutContext;
     private List<Sibling> matched = List.of();
     /** Covers all that the observed attempts of a forced delete have replaced. */
     private @Nullable CausalContext forcedBound;
@@ -48,13 +48,13 @@ public final class LogicalWrite {
     /** The state of one attempt. */
     public enum State {
         /** No response so far; there may never be one. */
-        OPEN,
+        PENDING,
         /** The node acknowledged the write. */
         ACKED,
         /** The node reported that nothing was sent or applied. */
-        NONE,
+        NOT_APPLIED,
         /** The node reported that the write may have been applied. */
-        MAYBE
+        MAYBE_APPLIED
     }
 
     /** One attempt, sent to one node. */
@@ -63,9 +63,9 @@ public final class LogicalWrite {
         private final long budgetNanos;
         private final String region;
         private Responders responders = Responders.NONE;
-        private State state = State.OPEN;
+        private State state = State.PENDING;
         private @Nullable Dot dot;
-        private @Nullable AchievedQuorum achieved;
+        private @Nullable AchievedQuorum achievedQuorum;
 
         Attempt(long startNanos, int budgetMillis, String region) {
             this.region = region;
@@ -78,13 +78,13 @@ public final class LogicalWrite {
             return dot;
         }
 
-        public @Nullable AchievedQuorum achieved() {
-            return achieved;
+        public @Nullable AchievedQuorum achievedQuorum() {
+            return achievedQuorum;
         }
 
         /** The time of the acknowledgement. */
         public long ackedNanos() {
-            return responders.nanos();
+            return responders.responseNanos();
         }
 
         Responders responders() {
@@ -94,7 +94,7 @@ public final class LogicalWrite {
         void ack(Dot ackedDot, AchievedQuorum quorum, Responders ackResponders) {
             state = State.ACKED;
             dot = ackedDot;
-            achieved = quorum;
+            achievedQuorum = quorum;
             responders = ackResponders;
         }
 
@@ -161,13 +161,14 @@ public final class LogicalWrite {
 
     /** Whether any attempt may have been applied. */
     public boolean mayHaveApplied() {
-        return attempts.stream().anyMatch(attempt -> attempt.state != State.NONE);
+        return attempts.stream().anyMatch(attempt -> attempt.state != State.NOT_APPLIED);
     }
 
     /** The number of attempts that may have been applied. */
     int changeCount() {
-        return (int)
-                attempts.stream().filter(attempt -> attempt.state != State.NONE).count();
+        return (int) attempts.stream()
+                .filter(attempt -> attempt.state != State.NOT_APPLIED)
+                .count();
     }
 
     /** Whether any attempt was acknowledged. */
@@ -177,7 +178,8 @@ public final class LogicalWrite {
 
     /** Whether an attempt may have been applied under a dot that no response has reported. */
     boolean isIndeterminate() {
-        return attempts.stream().anyMatch(attempt -> attempt.state == State.OPEN || attempt.state == State.MAYBE);
+        return attempts.stream()
+                .anyMatch(attempt -> attempt.state == State.PENDING || attempt.state == State.MAYBE_APPLIED);
     }
 
     /** The time of the first attempt. */
@@ -206,12 +208,12 @@ public final class LogicalWrite {
     }
 
     /** Makes this a delete of whatever its coordinator reads. */
-    public void markForced() {
-        forced = true;
+    public void markDeleteWithoutContext() {
+        deleteWithoutContext = true;
     }
 
-    public boolean isForced() {
-        return forced;
+    public boolean isDeleteWithoutContext() {
+        return deleteWithoutContext;
     }
 
     /** Makes this a write that may replace only the live versions of a view. */
@@ -221,14 +223,14 @@ public final class LogicalWrite {
 
     /** Records the context of the first observed record with a new dot of this write. */
     void onSeenIn(CausalContext recordContext) {
-        if (forced) {
+        if (deleteWithoutContext) {
             forcedBound = forcedBound == null ? recordContext : forcedBound.union(recordContext);
         }
     }
 
     /** Records the context of a response that has been checked. */
     void onAcknowledged(CausalContext returned) {
-        if (forced || !matched.isEmpty()) {
+        if (deleteWithoutContext || !matched.isEmpty()) {
             quorumReadContext = returned;
             onSeenIn(returned);
         }
@@ -244,7 +246,7 @@ public final class LogicalWrite {
     /** Whether the write may replace a version. Until it is observed, a forced delete may replace any. */
     boolean mayReplace(Dot dot) {
         return contextCovers(dot)
-                || (forced && (forcedBound == null || forcedBound.covers(dot)))
+                || (deleteWithoutContext && (forcedBound == null || forcedBound.covers(dot)))
                 || (!matched.isEmpty()
                         && matched.stream().anyMatch(version -> version.dot().equals(dot)));
     }

@@ -123,14 +123,14 @@ public final class Oracle {
             WriteResult result,
             Function<AchievedQuorum, Responders> respondersOf) {
         if (result instanceof WriteResult.Written written) {
-            attempt.ack(written.dot(), written.achieved(), respondersOf.apply(written.achieved()));
+            attempt.ack(written.dot(), written.achievedQuorum(), respondersOf.apply(written.achievedQuorum()));
             history(write.key()).addDot(write, written.dot());
             checkView(write, written.view());
             checkContext(write, written);
             write.onAcknowledged(written.context());
         } else {
             Outcome outcome = ((RequestFailure) result).outcome();
-            attempt.fail(outcome == Outcome.NONE ? LogicalWrite.State.NONE : LogicalWrite.State.MAYBE);
+            attempt.fail(outcome == Outcome.NONE ? LogicalWrite.State.NOT_APPLIED : LogicalWrite.State.MAYBE_APPLIED);
             history(write.key()).checkNotRejected(write);
         }
     }
@@ -158,7 +158,7 @@ public final class Oracle {
         if (write.isIfAbsent()) {
             checkIfAbsent(write, written);
         }
-        if (written.view() != null || write.isIfAbsent() || write.isForced()) {
+        if (written.view() != null || write.isIfAbsent() || write.isDeleteWithoutContext()) {
             return;
         }
         CausalContext supplied = write.context() == null ? CausalContext.EMPTY : write.context();

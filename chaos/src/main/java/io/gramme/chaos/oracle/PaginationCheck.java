@@ -34,7 +34,7 @@ public final class PaginationCheck {
     private @Nullable Key previous;
     private final Set<Epoch> epochs = new LinkedHashSet<>();
     private final Set<String> regions = new TreeSet<>();
-    private boolean hasGaps;
+    private boolean omitsUnreadableKeys;
     private long earliestMillis = Long.MAX_VALUE;
     private long latestMillis = Long.MIN_VALUE;
 
@@ -72,7 +72,7 @@ public final class PaginationCheck {
     /** Checks the next page at the moment that its coordinator returns it. */
     public void onPage(RunningNode coordinator, ListRequest request, ListResult.Page page) {
         checkReturnedKeys(coordinator, request, page);
-        if (page.next() == null && !hasGaps) {
+        if (page.next() == null && !omitsUnreadableKeys) {
             for (Key key : reads.oracle().keys()) {
                 if (query.selects(key) && !returned.contains(key)) {
                     reads.checkOmitted(issuedRead(key, page), this);
@@ -84,8 +84,8 @@ public final class PaginationCheck {
     /** Like {@link #onPage}, but checks only the returned keys. */
     public void checkReturnedKeys(RunningNode coordinator, ListRequest request, ListResult.Page page) {
         onRequest(coordinator);
-        hasGaps |= page.omissions() > 0;
-        if (page.keys().size() > request.limit() || (hasGaps && query instanceof PagedQuery.OfCollection)) {
+        omitsUnreadableKeys |= page.omissions() > 0;
+        if (page.keys().size() > request.limit() || (omitsUnreadableKeys && query instanceof PagedQuery.OfCollection)) {
             reportProblem("returned " + page.keys().size() + " keys and omitted " + page.omissions()
                     + " with a limit of " + request.limit());
         }
@@ -116,8 +116,8 @@ public final class PaginationCheck {
         ResponderTracker.RequestedQuorum requested = new ResponderTracker.RequestedQuorum(key, r == 0 ? null : r, 0);
         int owners = reads.responderTracker()
                 .buckets()
-                .since(key, startNanos)
-                .weakest(requested, replicas)
+                .settingsSince(key, startNanos)
+                .weakestQuorum(requested, replicas)
                 .repliesNeeded(replicas);
         int replies = Math.max(r, owners);
         return new AchievedQuorum(
@@ -155,13 +155,13 @@ public final class PaginationCheck {
     }
 
     /** The keys so far, in the order of the pages. */
-    public Set<Key> returned() {
+    public Set<Key> returnedKeys() {
         return Collections.unmodifiableSet(returned);
     }
 
     /** Whether a page has reported that it omits unreadable keys. */
-    public boolean hasGaps() {
-        return hasGaps;
+    public boolean omitsUnreadableKeys() {
+        return omitsUnreadableKeys;
     }
 
     /** The lowest reading of any clock at a request or response. */

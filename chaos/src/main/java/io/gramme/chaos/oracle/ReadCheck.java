@@ -63,12 +63,12 @@ public final class ReadCheck {
         List<Sibling> visible;
         CausalContext context;
         if (result instanceof ReadResult.Found found) {
-            achieved = found.achieved();
+            achieved = found.achievedQuorum();
             visible = found.view().siblings();
             context = found.view().context();
         } else {
             ReadResult.NotFound notFound = (ReadResult.NotFound) result;
-            achieved = notFound.achieved();
+            achieved = notFound.achievedQuorum();
             visible = List.of();
             context = notFound.context() == null ? CausalContext.EMPTY : notFound.context();
         }
@@ -105,7 +105,7 @@ public final class ReadCheck {
      * fault, unless a clock step let a write after a purge appear older than the purged versions.
      */
     public void checkLost(Key key, CausalContext readAfter, Object source) {
-        ObservedDot latest = oracle.history(key).latest(readAfter);
+        ObservedDot latest = oracle.history(key).latestCoveredBy(readAfter);
         LogicalWrite write = latest == null ? null : latest.write();
         if (latest != null
                 && write != null
@@ -258,7 +258,7 @@ public final class ReadCheck {
                     oracle.reportProblem(source + ": " + request.key() + " was read by " + achieved + " as " + context
                             + ", yet "
                             + write + " was acknowledged " + (request.startNanos() - attempt.ackedNanos()) / 1_000
-                            + " us before by " + attempt.achieved() + " as " + dot);
+                            + " us before by " + attempt.achievedQuorum() + " as " + dot);
                 }
             }
         }

@@ -82,16 +82,16 @@ public final class ResponderTracker {
 
     /** Returns the responders of a read, or {@link Responders#NONE} if it failed. */
     public Responders of(String region, ReadRequest request, ReadResult result) {
-        AchievedQuorum achieved = achieved(result);
+        AchievedQuorum achieved = achievedQuorum(result);
         return achieved == null ? Responders.NONE : of(region, RequestedQuorum.of(request), achieved);
     }
 
     /** Returns the counts of a read, or {@code null} if it failed. */
-    public static @Nullable AchievedQuorum achieved(ReadResult result) {
+    public static @Nullable AchievedQuorum achievedQuorum(ReadResult result) {
         if (result instanceof ReadResult.Found found) {
-            return found.achieved();
+            return found.achievedQuorum();
         }
-        return result instanceof ReadResult.NotFound notFound ? notFound.achieved() : null;
+        return result instanceof ReadResult.NotFound notFound ? notFound.achievedQuorum() : null;
     }
 
     /** Call at the time of the response, with the region of the node that returned it. */
@@ -122,7 +122,7 @@ public final class ResponderTracker {
             int replicas = reached.current(ring.partition(requested.key)).size();
             boolean sloppy =
                     mayUseFallbacks && ring.members().inRegion(reached.id()).size() > replicas;
-            RequestedQuorum weakest = buckets.allTime(requested.key).weakest(requested, replicas);
+            RequestedQuorum weakest = buckets.allSettings(requested.key).weakestQuorum(requested, replicas);
             int min = sloppy ? weakest.ownersNeeded(replicas) : weakest.repliesNeeded(replicas);
             quorums.put(name, new Responders.Quorum(name.equals(claimed.get(0)) ? achieved.owners() : min, replicas));
         }
@@ -164,18 +164,20 @@ public final class ResponderTracker {
      * available.
      */
     public boolean mustSee(Responders read, long readStartNanos, Responders write) {
-        if (write.nanos() >= readStartNanos || !read.overlaps(write)) {
+        if (write.responseNanos() >= readStartNanos || !read.overlaps(write)) {
             return false;
         }
         boolean intact = diskLosses.lostCopies(write, region -> true) == 0;
         return read.hasSameOwners(write)
-                ? intact || read.overlaps(write.without(region -> diskLosses.lostCopies(write, region::equals)))
+                ? intact
+                        || read.overlaps(
+                                write.withoutLostCopies(region -> diskLosses.lostCopies(write, region::equals)))
                 : intact && !hadLocalFault && !write.epoch().isAfter(read.epoch());
     }
 
     /** Whether an attempt of a write has a durable copy that no fault can have destroyed. */
     boolean survives(LogicalWrite.Attempt attempt) {
-        AchievedQuorum achieved = attempt.achieved();
+        AchievedQuorum achieved = attempt.achievedQuorum();
         return achieved != null
                 && achieved.durable() > diskLosses.lostCopies(attempt.responders(), region -> true)
                 && !mayBeLost(attempt.responders());
@@ -187,7 +189,8 @@ public final class ResponderTracker {
      */
     public Responders ofPrecedingRead(String region, Key key, AchievedQuorum achieved, long startNanos) {
         int replicas = smallestReplicaSet(region, key, achieved);
-        RequestedQuorum read = buckets.since(key, startNanos).weakest(new RequestedQuorum(key, null, null), replicas);
+        RequestedQuorum read =
+                buckets.settingsSince(key, startNanos).weakestQuorum(new RequestedQuorum(key, null, null), replicas);
         Ring ring = ringAt(achieved.epoch());
         boolean hasFallbacks = ring == null
                 || ring.regions()
@@ -216,7 +219,7 @@ public final class ResponderTracker {
                 .orElse(ring.regions().home());
         return Math.min(
                 localRegion.current(ring.partition(key)).size(),
-                localRegion.ownership().intended(ring.partition(key)).size());
+                localRegion.ownership().targetOrCurrent(ring.partition(key)).size());
     }
 
     /** The regions in which a response claims to have reached its quorum, the coordinator's first. */
@@ -253,7 +256,7 @@ public final class ResponderTracker {
     /** Whether an acknowledged write may have been lost with its region. */
     public boolean mayBeLost(Responders write) {
         return write.quorums().keySet().equals(Set.of(lostRegion))
-                && write.nanos() >= lostFromNanos
-                && write.nanos() <= lostUntilNanos;
+                && write.responseNanos() >= lostFromNanos
+                && write.responseNanos() <= lostUntilNanos;
     }
 }

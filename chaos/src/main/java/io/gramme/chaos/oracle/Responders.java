@@ -13,11 +13,11 @@ import java.util.function.Function;
  * @param epoch the ring version that the request used
  * @param quorums the regions in which it reached its quorum, the coordinator's first
  * @param regions all regions of that ring; empty if the ring is unknown
- * @param nanos the time of the response
+ * @param responseNanos the time of the response
  * @param lastMoveEpoch the packed epoch that last changed a replica set of the key's partition in any region
  */
 public record Responders(
-        Epoch epoch, Map<String, Quorum> quorums, List<String> regions, long nanos, long lastMoveEpoch) {
+        Epoch epoch, Map<String, Quorum> quorums, List<String> regions, long responseNanos, long lastMoveEpoch) {
 
     /** The responders of a request that implies no guarantee. */
     public static final Responders NONE = new Responders(Epoch.NONE, Map.of(), List.of(), Long.MAX_VALUE, 0);
@@ -53,11 +53,11 @@ public record Responders(
     }
 
     /** Returns the responders of a write that remain after each region has lost a number of its copies. */
-    Responders without(Function<String, Integer> lostCopies) {
+    Responders withoutLostCopies(Function<String, Integer> lostCopies) {
         Map<String, Quorum> remaining = new LinkedHashMap<>();
         quorums.forEach((region, quorum) -> remaining.put(
                 region, new Quorum(Math.max(0, quorum.owners - lostCopies.apply(region)), quorum.replicas)));
-        return new Responders(epoch, remaining, regions, nanos, lastMoveEpoch);
+        return new Responders(epoch, remaining, regions, responseNanos, lastMoveEpoch);
     }
 
     /** Whether both requests used the same replica sets. */

@@ -17,12 +17,14 @@ public final class SettingsCheck {
 
     /** Call when a write is sent. Until it is acknowledged, it may be executed under any later settings. */
     public void onSent(LogicalWrite write) {
-        write.setMayGetTtl(() -> responderTracker.buckets().allTime(write.key()).any(BucketHistory::hasTtl));
+        write.setMayGetTtl(
+                () -> responderTracker.buckets().allSettings(write.key()).any(BucketHistory::hasTtl));
     }
 
     /** Call after the oracle has recorded the result. */
     public void onResult(LogicalWrite write, WriteResult result) {
-        BucketHistory.PossibleSettings settings = responderTracker.buckets().since(write.key(), write.startNanos());
+        BucketHistory.PossibleSettings settings =
+                responderTracker.buckets().settingsSince(write.key(), write.startNanos());
         if (write.content().tombstone()) {
             return;
         }
@@ -56,8 +58,8 @@ public final class SettingsCheck {
     public void checkQuorum(
             String region, ResponderTracker.RequestedQuorum requested, AchievedQuorum achieved, long startNanos) {
         int replicas = responderTracker.smallestReplicaSet(region, requested.key(), achieved);
-        BucketHistory.PossibleSettings settings = responderTracker.buckets().since(requested.key(), startNanos);
-        ResponderTracker.RequestedQuorum weakest = settings.weakest(requested, replicas);
+        BucketHistory.PossibleSettings settings = responderTracker.buckets().settingsSince(requested.key(), startNanos);
+        ResponderTracker.RequestedQuorum weakest = settings.weakestQuorum(requested, replicas);
         boolean strict = settings.all(bucket -> Boolean.FALSE.equals(bucket.sloppy()));
         int owners = strict ? weakest.repliesNeeded(replicas) : weakest.ownersNeeded(replicas);
         if (achieved.replies() < weakest.repliesNeeded(replicas) || achieved.owners() < owners) {

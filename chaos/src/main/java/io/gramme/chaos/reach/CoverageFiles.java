@@ -41,7 +41,7 @@ final class CoverageFiles implements Files {
     public void rename(String from, String to) throws IOException {
         disk.rename(from, to);
         if (to.startsWith(INDEX_PREFIX) && isSortedRun(to)) {
-            coverage.count(CoverageEvent.RUN_BUILT);
+            coverage.count(CoverageEvent.SORTED_RUN_BUILT);
         }
     }
 
@@ -60,7 +60,7 @@ final class CoverageFiles implements Files {
         if (path.startsWith(LOG_PREFIX)) {
             coverage.count(CoverageEvent.SEGMENT_DELETED);
         } else if (path.startsWith(INDEX_PREFIX) && isSortedRun(path)) {
-            coverage.count(CoverageEvent.RUNS_MERGED);
+            coverage.count(CoverageEvent.SORTED_RUNS_MERGED);
         }
     }
 

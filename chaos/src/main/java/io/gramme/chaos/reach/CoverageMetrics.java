@@ -34,7 +34,7 @@ final class CoverageMetrics {
         return new StorageMetrics() {
             @Override
             public void unreadable() {
-                coverage.count(CoverageEvent.UNREADABLE_MET);
+                coverage.count(CoverageEvent.UNREADABLE_DATA_FOUND);
             }
         };
     }
@@ -80,7 +80,7 @@ final class CoverageMetrics {
             @Override
             public void siblings(int count) {
                 if (count > 1) {
-                    coverage.count(CoverageEvent.SIBLINGS_SHOWN);
+                    coverage.count(CoverageEvent.SIBLINGS_RETURNED);
                 }
             }
 
@@ -116,7 +116,7 @@ final class CoverageMetrics {
 
             @Override
             public void markerInvalidated() {
-                coverage.count(CoverageEvent.MARKER_ENDED);
+                coverage.count(CoverageEvent.ACTOR_MARKER_INVALIDATED);
             }
         };
     }
@@ -191,7 +191,7 @@ final class CoverageMetrics {
             @Override
             public void exchanged(Outcome outcome, long nanos) {
                 if (outcome == Outcome.POSTPONED) {
-                    coverage.count(CoverageEvent.EXCHANGE_POSTPONED);
+                    coverage.count(CoverageEvent.REPAIR_EXCHANGE_POSTPONED);
                 }
             }
 
@@ -224,13 +224,13 @@ final class CoverageMetrics {
             @Override
             public void expiredValuesEmptied(long bytes) {
                 if (bytes > 0) {
-                    coverage.count(CoverageEvent.VALUE_EMPTIED);
+                    coverage.count(CoverageEvent.EXPIRED_VALUE_EMPTIED);
                 }
             }
 
             @Override
             public void ledgerEntriesExpired(long entries) {
-                coverage.count(CoverageEvent.LEDGER_FORGOTTEN);
+                coverage.count(CoverageEvent.LEDGER_ENTRY_EXPIRED);
             }
         };
     }

@@ -79,9 +79,9 @@ final class CoverageTap implements MessageTap {
     }
 
     @Override
-    public void onRefused() {
+    public void onHandshakeRejected() {
         coverage.count(CoverageEvent.HELLO_REFUSED);
-        next.onRefused();
+        next.onHandshakeRejected();
     }
 
     @Override
@@ -117,7 +117,7 @@ final class CoverageTap implements MessageTap {
         isolated.addAll(record.context().isolated());
         for (Sibling sibling : record.siblings()) {
             if (!sibling.aliases().isEmpty() && aliased.add(sibling.dot())) {
-                coverage.count(CoverageEvent.ALIAS_MADE);
+                coverage.count(CoverageEvent.ATTEMPTS_MERGED);
             }
         }
     }

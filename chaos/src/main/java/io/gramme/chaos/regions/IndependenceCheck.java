@@ -41,12 +41,12 @@ final class IndependenceCheck {
             RequestFailure.Reason.PRIMARIES_UNAVAILABLE);
 
     private final Cluster cluster;
-    private final Findings findings;
+    private final FindingsSink findings;
     private final Set<String> faultyRegions = new HashSet<>();
     /** The partitions whose members were polled, which precedes the search for an old session's versions. */
     private final Set<Integer> polledPartitions = new HashSet<>();
 
-    IndependenceCheck(Cluster cluster, Findings findings) {
+    IndependenceCheck(Cluster cluster, FindingsSink findings) {
         this.cluster = cluster;
         this.findings = findings;
     }

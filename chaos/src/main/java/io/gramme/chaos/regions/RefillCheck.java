@@ -4,7 +4,7 @@ import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.oracle.ReplicaInspector;
 import io.gramme.chaos.oracle.ResponderTracker;
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.replication.coordinator.ListPosition;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.ListResult;
@@ -103,7 +103,7 @@ public final class RefillCheck {
                                 .filter(local::contains)
                                 .filter(change::isStoredOnOwner)
                                 .count()
-                        <= ring.lookup(change.key).size() / 2)
+                        <= ring.ownersOf(change.key).size() / 2)
                 .toList();
         if (lacking.isEmpty()) {
             return;
@@ -134,13 +134,13 @@ public final class RefillCheck {
     }
 
     private void checkRead(RunningNode node, ExpectedChange change) {
-        int majority = Objects.requireNonNull(node.ring()).lookup(change.key).size() / 2 + 1;
+        int majority = Objects.requireNonNull(node.ring()).ownersOf(change.key).size() / 2 + 1;
         ReadRequest request =
                 new ReadRequest(change.key, majority, majority, Cluster.BUDGET_MILLIS, false, null, "read");
         node.read(request, result -> {
             if (change.deleted ? result instanceof ReadResult.Found : result instanceof ReadResult.NotFound) {
-                problems.add(
-                        "a read on " + node.machine() + " misses " + change + ": " + ResponderTracker.achieved(result));
+                problems.add("a read on " + node.machine() + " misses " + change + ": "
+                        + ResponderTracker.achievedQuorum(result));
             }
         });
     }
@@ -154,7 +154,7 @@ public final class RefillCheck {
                 null,
                 Cluster.BUDGET_MILLIS,
                 "list",
-                new Phases());
+                new RequestTimeline());
         node.list(request, result -> {
             if (result instanceof ListResult.Page page && page.next() == null && page.omissions() == 0) {
                 List<Key> listed =

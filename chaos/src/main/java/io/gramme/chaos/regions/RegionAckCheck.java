@@ -37,10 +37,10 @@ final class RegionAckCheck {
     private final Cluster cluster;
     private final ResponderTracker responderTracker;
     private final boolean durable;
-    private final Findings findings;
+    private final FindingsSink findings;
 
     /** @param durable whether writes must be durable before they are acknowledged */
-    RegionAckCheck(Cluster cluster, ResponderTracker responderTracker, boolean durable, Findings findings) {
+    RegionAckCheck(Cluster cluster, ResponderTracker responderTracker, boolean durable, FindingsSink findings) {
         this.cluster = cluster;
         this.responderTracker = responderTracker;
         this.durable = durable;
@@ -59,9 +59,9 @@ final class RegionAckCheck {
         return result -> {
             if (result instanceof WriteResult.Written written) {
                 BucketHistory.PossibleSettings settings =
-                        responderTracker.buckets().since(request.key(), startNanos);
-                checkClaims(node, settings.regions(request.options().regions(), true), written.achieved(), true);
-                ResponderTracker.claimedRegions(node.region(), written.achieved()).stream()
+                        responderTracker.buckets().settingsSince(request.key(), startNanos);
+                checkClaims(node, settings.regions(request.options().regions(), true), written.achievedQuorum(), true);
+                ResponderTracker.claimedRegions(node.region(), written.achievedQuorum()).stream()
                         .skip(1)
                         .forEach(region -> checkCopies(region, request, written, before, settings));
             }
@@ -69,11 +69,14 @@ final class RegionAckCheck {
     }
 
     void onRead(RunningNode node, ReadRequest request, ReadResult result, long startNanos) {
-        AchievedQuorum achieved = ResponderTracker.achieved(result);
+        AchievedQuorum achieved = ResponderTracker.achievedQuorum(result);
         if (achieved != null) {
             checkClaims(
                     node,
-                    responderTracker.buckets().since(request.key(), startNanos).regions(request.regions(), false),
+                    responderTracker
+                            .buckets()
+                            .settingsSince(request.key(), startNanos)
+                            .regions(request.regions(), false),
                     achieved,
                     false);
         }
@@ -104,7 +107,7 @@ final class RegionAckCheck {
                     + quorum + " succeeded in " + claimed + " of "
                     + ring.regions().all());
         } else if (claimed.size() > 1) {
-            findings.count(isWrite ? CoverageEvent.WIDE_WRITE : CoverageEvent.WIDE_READ);
+            findings.count(isWrite ? CoverageEvent.MULTI_REGION_WRITE : CoverageEvent.MULTI_REGION_READ);
         }
     }
 
@@ -123,14 +126,14 @@ final class RegionAckCheck {
             WriteResult.Written written,
             Map<RunningNode, CausalContext> before,
             BucketHistory.PossibleSettings settings) {
-        Ring ring = responderTracker.ringAt(written.achieved().epoch());
+        Ring ring = responderTracker.ringAt(written.achievedQuorum().epoch());
         Region region = ring == null ? null : ring.regions().byName(name).orElse(null);
         if (ring == null || region == null) {
             return;
         }
         int partition = ring.partition(request.key());
         int replicas = Math.min(region.replicas(), region.current(partition).size());
-        int needed = settings.weakest(ResponderTracker.RequestedQuorum.of(request), replicas)
+        int needed = settings.weakestQuorum(ResponderTracker.RequestedQuorum.of(request), replicas)
                 .repliesNeeded(replicas);
         List<RunningNode> running = cluster.runningIn(name);
         long copies = Stream.concat(before.keySet().stream(), running.stream())
@@ -142,7 +145,8 @@ final class RegionAckCheck {
                 .count();
         if (copies < needed) {
             findings.reportProblem("the write " + written.dot() + " of " + request.key() + " was acknowledged by "
-                    + written.achieved() + ", but region " + name + " has " + copies + " of " + needed + " copies");
+                    + written.achievedQuorum() + ", but region " + name + " has " + copies + " of " + needed
+                    + " copies");
         }
     }
 
@@ -151,7 +155,7 @@ final class RegionAckCheck {
         RecordStore records = AckCheck.recordsOf(node, key);
         if (ring == null
                 || records == null
-                || !ring.epoch().equals(written.achieved().epoch())
+                || !ring.epoch().equals(written.achievedQuorum().epoch())
                 || records.lookup(KeySpace.LIVE, key) instanceof RecordStore.ReadFailed) {
             return true;
         }

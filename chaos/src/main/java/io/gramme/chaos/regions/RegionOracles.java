@@ -51,7 +51,8 @@ public final class RegionOracles implements RequestTap {
      */
     public record Conditions(boolean faultless, boolean durable, IntPredicate damaged) {}
 
-    public RegionOracles(Cluster cluster, ResponderTracker responderTracker, Conditions conditions, Findings findings) {
+    public RegionOracles(
+            Cluster cluster, ResponderTracker responderTracker, Conditions conditions, FindingsSink findings) {
         this.cluster = cluster;
         this.responderTracker = responderTracker;
 
@@ -115,7 +116,7 @@ public final class RegionOracles implements RequestTap {
 
     @Override
     public Consumer<ReadResult> onRead(RunningNode node, ReadRequest request) {
-        wanTraffic.onRead(request, responderTracker.buckets().allTime(request.key()));
+        wanTraffic.onRead(request, responderTracker.buckets().allSettings(request.key()));
         long startNanos = cluster.simulation().loop().nowNanos();
         Consumer<ReadResult> observer = result -> ackCheck.onRead(node, request, result, startNanos);
         return independence.isCoveredLocally(node, request.key(), request.readAfter())
@@ -137,7 +138,8 @@ public final class RegionOracles implements RequestTap {
         long startNanos = cluster.simulation().loop().nowNanos();
         Consumer<R> check = independence.observeLocal(node, (isWrite ? "write of " : "read of ") + key);
         return result -> {
-            if (responderTracker.buckets().since(key, startNanos).regions(requested, isWrite) == RegionQuorum.LOCAL) {
+            if (responderTracker.buckets().settingsSince(key, startNanos).regions(requested, isWrite)
+                    == RegionQuorum.LOCAL) {
                 check.accept(result);
             }
         };

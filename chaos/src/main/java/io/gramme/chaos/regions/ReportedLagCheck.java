@@ -48,7 +48,7 @@ final class ReportedLagCheck {
     /** By machine, the last status that was checked. */
     private final Map<String, RegionStatus> lastChecked = new HashMap<>();
 
-    private final Findings findings;
+    private final FindingsSink findings;
 
     /** By the coordinator's node index and the other region, the writes that no report has covered yet. */
     private final Map<Route, Deque<Write>> pendingByRoute = new HashMap<>();
@@ -67,7 +67,7 @@ final class ReportedLagCheck {
      */
     private record Write(Key key, Dot dot, long nanos, boolean onlyOnCoordinator) {}
 
-    ReportedLagCheck(Cluster cluster, RegionOracles.Conditions conditions, Findings findings) {
+    ReportedLagCheck(Cluster cluster, RegionOracles.Conditions conditions, FindingsSink findings) {
         this.conditions = conditions;
         this.clocks = new ClockJumpDetector(cluster);
         this.cluster = cluster;
@@ -89,7 +89,7 @@ final class ReportedLagCheck {
                 key,
                 dot,
                 cluster.simulation().loop().nowNanos(),
-                written.achieved().replies() == 1);
+                written.achievedQuorum().replies() == 1);
         recordDeadMembers();
         pendingByRegion
                 .computeIfAbsent(node.region(), unused -> new ArrayDeque<>())

@@ -3,7 +3,7 @@ package io.gramme.chaos.regions;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.oracle.BucketHistory;
 import io.gramme.chaos.reach.CoverageEvent;
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.cluster.transport.ForwardMessage;
 import io.gramme.node.cluster.transport.PurgeMessage;
@@ -36,7 +36,7 @@ final class WanTrafficCheck {
     private static final long MAX_OVERLAP_NANOS = 2_000_000_000;
 
     private final LongSupplier nowNanos;
-    private final Findings findings;
+    private final FindingsSink findings;
     private final Map<Route, RelayedDots> dotsByRoute = new HashMap<>();
     private final Map<Key, Integer> allowedRepeats = new HashMap<>();
     private final Map<Key, Long> purgedNanos = new HashMap<>();
@@ -50,7 +50,7 @@ final class WanTrafficCheck {
         private int repeats;
     }
 
-    WanTrafficCheck(LongSupplier nowNanos, Findings findings) {
+    WanTrafficCheck(LongSupplier nowNanos, FindingsSink findings) {
         this.nowNanos = nowNanos;
         this.findings = findings;
     }
@@ -65,8 +65,8 @@ final class WanTrafficCheck {
     /** A forwarding node tries the next owner after half of a short timeout, which may be less than a round trip. */
     void onForward(ForwardMessage.Forward forward, BucketHistory buckets) {
         try {
-            WriteRequest request = ForwardCodec.decode(forward.body(), Cluster.BUDGET_MILLIS, new Phases());
-            if (buckets.allTime(request.key()).regions(request.options().regions(), true) != RegionQuorum.LOCAL) {
+            WriteRequest request = ForwardCodec.decode(forward.body(), Cluster.BUDGET_MILLIS, new RequestTimeline());
+            if (buckets.allSettings(request.key()).regions(request.options().regions(), true) != RegionQuorum.LOCAL) {
                 allowedRepeats.merge(request.key(), 1, Integer::sum);
             }
         } catch (MalformedRecordException e) {
@@ -127,7 +127,7 @@ final class WanTrafficCheck {
         }
         relayed.dots = relayed.dots.union(dots);
         relayed.lastNanos = nowNanos.getAsLong();
-        findings.count(CoverageEvent.CROSSING_COUNTED);
+        findings.count(CoverageEvent.DOT_CROSSED_REGIONS);
         return null;
     }
 }

@@ -31,7 +31,7 @@ public record DiskSpeed(Duration fsyncLatency, long nanosPerByte, Duration readL
             public void onAccess(Access access, String path, long bytes) {
                 switch (access) {
                     case FORCE -> loop.spend(fsyncLatency.toNanos());
-                    case NAMES -> loop.spend(fsyncLatency.toNanos() / 10);
+                    case NAME_CHANGE -> loop.spend(fsyncLatency.toNanos() / 10);
                     case APPEND -> loop.spend(bytes * nanosPerByte);
                     case UNCACHED_READ -> loop.spend(readLatency.toNanos());
                     case READ -> {

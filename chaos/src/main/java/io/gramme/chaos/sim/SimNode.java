@@ -101,13 +101,13 @@ public final class SimNode<P> {
     private void mount(SimFiles newDisk) {
         Invariants.check(process == null, "cannot change the disk of %s while it is running", name);
         disk = newDisk;
-        disk.slowDown(speed.latencyOn(simulation.loop()));
+        disk.setLatency(speed.latencyOn(simulation.loop()));
     }
 
     /** Sets the speed of this machine's current and future disks. */
     public void disk(DiskSpeed newSpeed) {
         speed = newSpeed;
-        disk.slowDown(speed.latencyOn(simulation.loop()));
+        disk.setLatency(speed.latencyOn(simulation.loop()));
     }
 
     /**
@@ -119,7 +119,7 @@ public final class SimNode<P> {
         Invariants.check(process == null, "%s is already running", name);
         startCount++;
         simulation.trace().record("start", name, startCount);
-        disk.slowDown(speed.latencyOn(simulation.loop()));
+        disk.setLatency(speed.latencyOn(simulation.loop()));
         SimProcess started = new SimProcess(
                 simulation.loop(),
                 simulation.network(),

@@ -2,7 +2,7 @@ package io.gramme.chaos.strong;
 
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.reach.CoverageEvent;
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
@@ -95,9 +95,9 @@ final class RetriedCall {
      * The end of a call.
      *
      * @param result a read, a change or a final refusal; {@code null} if the call failed
-     * @param mayApply whether a failed change may have been applied, or may still be
+     * @param mayBeApplied whether a failed change may have been applied, or may still be
      */
-    record CallResult(@Nullable StrongResult result, boolean mayApply, String error) {}
+    record CallResult(@Nullable StrongResult result, boolean mayBeApplied, String error) {}
 
     RetriedCall(Port port, Key key, StrongCommand command, Behavior behavior, Randomness random) {
         this.port = port;
@@ -125,7 +125,7 @@ final class RetriedCall {
         int budgetMillis = random.nextInt(8) == 0 ? 20 + random.nextInt(400) : Cluster.BUDGET_MILLIS;
         StrongRequest.Attempt attempt =
                 id == null ? StrongRequest.Attempt.NO_RETRY : new StrongRequest.Attempt(id, sinceVersion, repeat);
-        StrongRequest request = new StrongRequest(key, command, attempt, budgetMillis, "strong", new Phases());
+        StrongRequest request = new StrongRequest(key, command, attempt, budgetMillis, "strong", new RequestTimeline());
         unresolved++;
         waiting = true;
         port.after(number == 1 ? behavior.delayMillis : 0, () -> {
@@ -144,7 +144,7 @@ final class RetriedCall {
         }
         if (result instanceof RequestFailure failure) {
             onFailure(number, failure.outcome(), failure.reason().text());
-        } else if (result instanceof StrongResult.TooLate late) {
+        } else if (result instanceof StrongResult.OutsideReceiptWindow late) {
             onTooLate(number, late);
         } else if (!(result instanceof StrongResult.Refused) || repeat || number == sentAttempts) {
             end(new CallResult(result, false, ""));
@@ -159,7 +159,7 @@ final class RetriedCall {
         retryOrEnd(number);
     }
 
-    private void onTooLate(int number, StrongResult.TooLate late) {
+    private void onTooLate(int number, StrongResult.OutsideReceiptWindow late) {
         if (number != sentAttempts) {
             return;
         }
@@ -189,7 +189,8 @@ final class RetriedCall {
 
     private void end(CallResult callResult) {
         ended = true;
-        if (callResult.result instanceof StrongResult.Refused || (callResult.result == null && !callResult.mayApply)) {
+        if (callResult.result instanceof StrongResult.Refused
+                || (callResult.result == null && !callResult.mayBeApplied)) {
             recordRejection(callResult.toString());
         }
         endListener.accept(callResult);
@@ -197,7 +198,8 @@ final class RetriedCall {
 
     private void checkResponse(boolean repeat, StrongResult result) {
         if (result instanceof StrongResult.Applied latest) {
-            if (applied != null && !(applied.dot().equals(latest.dot()) && applied.number() == latest.number())) {
+            if (applied != null
+                    && !(applied.dot().equals(latest.dot()) && applied.sumOrToken() == latest.sumOrToken())) {
                 port.onProblem(this + " was applied twice: " + applied + " and " + latest);
             }
             applied = latest;

@@ -83,10 +83,11 @@ public final class StrongAudit {
         awaitCalls();
         List<Key> cutKeys =
                 clients.keys().stream().filter(clients::isHistoryCut).toList();
-        if (retryUntilServed(cutKeys, () -> Request.DELETE) && retryUntilServed(cutKeys, () -> Request.SETTLE)) {
+        if (retryUntilServed(cutKeys, () -> ModeledRequest.DELETE)
+                && retryUntilServed(cutKeys, () -> ModeledRequest.SETTLE)) {
             cutKeys.forEach(clients::restartHistory);
-            if (retryUntilServed(clients.keys(), () -> Request.GET)) {
-                retryUntilServed(clients.keys(), () -> Request.put("last" + ++values, 1, 0));
+            if (retryUntilServed(clients.keys(), () -> ModeledRequest.GET)) {
+                retryUntilServed(clients.keys(), () -> ModeledRequest.put("last" + ++values, 1, 0));
                 checkListed();
             }
         }
@@ -106,7 +107,7 @@ public final class StrongAudit {
     }
 
     /** Repeats a request on each key until it succeeds and finds no lease. Returns {@code false} on timeout. */
-    private boolean retryUntilServed(List<Key> keys, Supplier<Request> request) {
+    private boolean retryUntilServed(List<Key> keys, Supplier<ModeledRequest> request) {
         List<Key> remaining = new ArrayList<>(keys);
         long deadlineNanos = cluster.simulation().loop().nowNanos() + SERVE_TIMEOUT.toNanos();
         while (!remaining.isEmpty() && cluster.simulation().loop().nowNanos() < deadlineNanos) {
@@ -141,7 +142,7 @@ public final class StrongAudit {
      * @param damaged the indices of the members whose disks are lost or were restored
      * @return whether any partition has lost its majority
      */
-    public boolean cutWithoutMajority(Ring ring, Set<Integer> damaged) {
+    public boolean cutHistoriesWithoutMajority(Ring ring, Set<Integer> damaged) {
         boolean anyCut = false;
         for (int partition = 0; partition < ring.shape().partitions().count(); partition++) {
             if (lacksMajority(ring.current(partition), damaged) || lacksMajority(ring.target(partition), damaged)) {

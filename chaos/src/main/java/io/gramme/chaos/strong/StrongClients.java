@@ -168,7 +168,7 @@ public final class StrongClients {
     /** @param onEnd receives a read, a change or a final refusal, or {@code null} if the call failed */
     void call(
             Key key,
-            Request request,
+            ModeledRequest request,
             RetriedCall.Behavior behavior,
             Randomness random,
             Consumer<@Nullable StrongResult> onEnd) {
@@ -210,11 +210,11 @@ public final class StrongClients {
         };
     }
 
-    private void record(StrongHistory.Entry entry, Request request, RetriedCall.CallResult callResult) {
+    private void record(StrongHistory.Entry entry, ModeledRequest request, RetriedCall.CallResult callResult) {
         StrongResult result = callResult.result();
         if (result != null) {
             entry.recordReply(request.reply(result), loop.nowNanos());
-        } else if (callResult.mayApply()) {
+        } else if (callResult.mayBeApplied()) {
             count(CoverageEvent.STRONG_UNKNOWN);
             entry.recordUnknown(callResult.error(), loop.nowNanos());
         } else {
@@ -222,7 +222,7 @@ public final class StrongClients {
         }
     }
 
-    private long earliestExpiryNanos(Request request, long startNanos) {
+    private long earliestExpiryNanos(ModeledRequest request, long startNanos) {
         if (request.lifetimeMillis() == 0) {
             return StrongCall.NEVER;
         }
@@ -239,7 +239,7 @@ public final class StrongClients {
     }
 
     /** The model lets a value outlive its TTL, so this checks that it does not. */
-    private void checkExpiry(Key key, Request request, long startNanos, @Nullable StrongResult result) {
+    private void checkExpiry(Key key, ModeledRequest request, long startNanos, @Nullable StrongResult result) {
         // An add may keep an earlier request's expiry. Restarts and moves prolong leases, which the audit awaits.
         boolean setsExpiry = request.lifetimeMillis() > 0 && request.command().kind() == StrongCommand.Kind.PUT;
         if (result instanceof StrongResult.Applied applied && setsExpiry && conditions.clocksAgree()) {

@@ -2,7 +2,7 @@ package io.gramme.chaos.strong;
 
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.replication.coordinator.ListPosition;
 import io.gramme.node.replication.coordinator.ListRequest;
@@ -53,7 +53,7 @@ final class StrongListCheck {
     }
 
     /** Records the start of a call, and returns the listener for its end. */
-    Consumer<RetriedCall.CallResult> onCall(Key key, Request request) {
+    Consumer<RetriedCall.CallResult> onCall(Key key, ModeledRequest request) {
         KeyState state = keys.computeIfAbsent(key, unused -> new KeyState());
         Kind kind = request.command().kind();
         boolean removes = kind == Kind.DELETE || request.lifetimeMillis() > 0;
@@ -65,7 +65,7 @@ final class StrongListCheck {
         boolean isPermanent = kind == Kind.PUT && state.pendingRemovals == 0;
         int removals = state.removals;
         return callResult -> {
-            state.pendingRemovals -= removes && !callResult.mayApply() ? 1 : 0;
+            state.pendingRemovals -= removes && !callResult.mayBeApplied() ? 1 : 0;
             if (callResult.result() instanceof StrongResult.Applied applied) {
                 state.version = Math.max(state.version, applied.version());
                 state.exists |= isPermanent && state.removals == removals;
@@ -115,7 +115,7 @@ final class StrongListCheck {
                         null,
                         Cluster.BUDGET_MILLIS,
                         "strong",
-                        new Phases());
+                        new RequestTimeline());
                 RunningNode node = nodes.get(random.nextInt(nodes.size()));
                 node.list(request, result -> {
                     recordMoves(node.ring(), cluster.newestRing());
@@ -128,8 +128,8 @@ final class StrongListCheck {
             if (used != null && newest != null) {
                 expected.keySet().stream()
                         .filter(key -> !used.seenFromHome()
-                                .lookup(key)
-                                .equals(newest.seenFromHome().lookup(key)))
+                                .ownersOf(key)
+                                .equals(newest.seenFromHome().ownersOf(key)))
                         .forEach(movedKeys::add);
             }
         }

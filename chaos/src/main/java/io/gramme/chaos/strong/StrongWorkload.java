@@ -66,25 +66,25 @@ public final class StrongWorkload {
     private void startOperation(int number, Randomness random) {
         Key key = key(number);
         if (chance(random, readPercent)) {
-            call(key, random.nextInt(20) == 0 ? Request.SETTLE : Request.GET, random);
+            call(key, random.nextInt(20) == 0 ? ModeledRequest.SETTLE : ModeledRequest.GET, random);
             return;
         }
         switch (random.nextInt(40) == 0 ? random.nextInt(ROLES) : (firstRole + number) % ROLES) {
             case 0 -> useRegister(key, random);
-            case 1 -> call(key, chance(random, deletePercent / 2) ? Request.DELETE : add(random), random);
+            case 1 -> call(key, chance(random, deletePercent / 2) ? ModeledRequest.DELETE : add(random), random);
             default -> useLock(key, random);
         }
     }
 
-    private Request add(Randomness random) {
-        return Request.add(1, ttlMillis(random));
+    private ModeledRequest add(Randomness random) {
+        return ModeledRequest.add(1, ttlMillis(random));
     }
 
     private void useRegister(Key key, Randomness random) {
         boolean deletes = chance(random, deletePercent);
-        Request write = deletes ? Request.DELETE : put(random);
+        ModeledRequest write = deletes ? ModeledRequest.DELETE : put(random);
         switch (random.nextInt(10)) {
-            case 0, 1, 2 -> call(key, Request.GET, random, read -> compareAndSwap(key, write, read, random));
+            case 0, 1, 2 -> call(key, ModeledRequest.GET, random, read -> compareAndSwap(key, write, read, random));
             case 3, 4 -> call(key, deletes ? write.ifPresent() : write.ifAbsent(), random);
             case 5 ->
                 call(
@@ -97,15 +97,15 @@ public final class StrongWorkload {
         }
     }
 
-    private void compareAndSwap(Key key, Request write, StrongResult read, Randomness random) {
+    private void compareAndSwap(Key key, ModeledRequest write, StrongResult read, Randomness random) {
         Sibling value = ((StrongResult.Read) read).value();
         call(key, value == null ? write.ifAbsent() : write.ifMatch(value.dot()), random);
     }
 
     /** Returns a put of a unique value. */
-    private Request put(Randomness random) {
+    private ModeledRequest put(Randomness random) {
         int padding = 1 + random.nextInt(random.nextInt(10) == 0 ? 2_000 : 20);
-        return Request.put("s" + ++values, padding, ttlMillis(random));
+        return ModeledRequest.put("s" + ++values, padding, ttlMillis(random));
     }
 
     private long ttlMillis(Randomness random) {
@@ -115,16 +115,16 @@ public final class StrongWorkload {
     private void useLock(Key key, Randomness random) {
         List<Long> granted = grants.computeIfAbsent(key, unused -> new ArrayList<>(List.of(1L)));
         switch (random.nextInt(20)) {
-            case 0 -> call(key, Request.DELETE, random);
-            case 1, 2 -> call(key, Request.release(pickRecent(granted, random)), random);
-            case 3 -> call(key, Request.renew(pickRecent(granted, random), leaseMillis(random)), random);
+            case 0 -> call(key, ModeledRequest.DELETE, random);
+            case 1, 2 -> call(key, ModeledRequest.release(pickRecent(granted, random)), random);
+            case 3 -> call(key, ModeledRequest.renew(pickRecent(granted, random), leaseMillis(random)), random);
             default ->
-                call(key, Request.acquire("o" + ++values, leaseMillis(random)), random, result -> {
+                call(key, ModeledRequest.acquire("o" + ++values, leaseMillis(random)), random, result -> {
                     if (result instanceof StrongResult.Applied grant) {
                         clients.count(CoverageEvent.LOCK_GRANTED);
-                        granted.add(grant.number());
-                        tokens.add(grant.number());
-                        holdLease(key, grant.number(), random);
+                        granted.add(grant.sumOrToken());
+                        tokens.add(grant.sumOrToken());
+                        holdLease(key, grant.sumOrToken(), random);
                     }
                 });
         }
@@ -137,13 +137,13 @@ public final class StrongWorkload {
         if (choice < 3) {
             clients.schedule(
                     holdMillis,
-                    () -> call(key, Request.renew(token, leaseMillis(random)), random, result -> {
+                    () -> call(key, ModeledRequest.renew(token, leaseMillis(random)), random, result -> {
                         if (result instanceof StrongResult.Applied) {
                             holdLease(key, token, random);
                         }
                     }));
         } else if (choice < 9) {
-            clients.schedule(holdMillis, () -> call(key, Request.release(token), random));
+            clients.schedule(holdMillis, () -> call(key, ModeledRequest.release(token), random));
         }
     }
 
@@ -151,12 +151,12 @@ public final class StrongWorkload {
         return 1_000L + random.nextInt(1_000);
     }
 
-    private void call(Key key, Request request, Randomness random) {
+    private void call(Key key, ModeledRequest request, Randomness random) {
         call(key, request, random, result -> {});
     }
 
     /** @param onResult is not called if the call fails */
-    private void call(Key key, Request request, Randomness random, Consumer<StrongResult> onResult) {
+    private void call(Key key, ModeledRequest request, Randomness random, Consumer<StrongResult> onResult) {
         clients.call(key, request, clients.randomBehavior(random), random, result -> {
             if (result instanceof StrongResult.Applied applied
                     && request.command().kind() == Kind.PUT) {

@@ -36,13 +36,13 @@ public enum Action {
     /** Writes many consecutive items, which then expire or are cleared. */
     CONSUME_QUEUE(false),
     /** A client's next operation on a strong key or a lock. */
-    STRONG(false),
+    STRONG_OPERATION(false),
     /** A client's next operation on a document. */
     DOCUMENT(false),
     /** Many concurrent patches of one document. */
     DOCUMENT_BURST(false),
     /** Starts a consumer of a change feed, which runs until the end. */
-    FOLLOW(false),
+    START_FEED_CONSUMER(false),
     /** Changes one to three settings of a bucket. */
     BUCKET_CHANGE(false),
 
@@ -181,8 +181,8 @@ public enum Action {
     boolean isPlainKeyOperation() {
         return !fault
                 && !isBulk()
-                && this != STRONG
-                && this != FOLLOW
+                && this != STRONG_OPERATION
+                && this != START_FEED_CONSUMER
                 && this != BUCKET_CHANGE
                 && !isDocumentOperation();
     }

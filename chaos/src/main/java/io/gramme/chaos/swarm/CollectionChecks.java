@@ -2,7 +2,7 @@ package io.gramme.chaos.swarm;
 
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
-import io.gramme.chaos.oracle.NameAudit;
+import io.gramme.chaos.oracle.NameIndexAudit;
 import io.gramme.chaos.oracle.Oracle;
 import io.gramme.chaos.oracle.PagedQuery;
 import io.gramme.chaos.oracle.PaginationCheck;
@@ -36,7 +36,7 @@ final class CollectionChecks {
     private final Cluster cluster;
     private final Oracle oracle;
     private final Workload workload;
-    private final NameAudit audit;
+    private final NameIndexAudit audit;
     private final Randomness random;
     private final Map<String, ObservedNode> lastObserved = new HashMap<>();
     private int polls;
@@ -48,7 +48,7 @@ final class CollectionChecks {
         this.cluster = cluster;
         this.oracle = oracle;
         this.workload = workload;
-        this.audit = new NameAudit(oracle, hasBitRot, () -> workload.count(CoverageEvent.STRETCH_JUMPED));
+        this.audit = new NameIndexAudit(oracle, hasBitRot, () -> workload.count(CoverageEvent.DEAD_RANGE_SKIPPED));
         this.random = cluster.simulation().fork("collection checks");
     }
 
@@ -62,7 +62,7 @@ final class CollectionChecks {
             ObservedNode observed = new ObservedNode(node, isFilling(node));
             boolean changed = !observed.equals(lastObserved.put(node.machine(), observed));
             if (changed && observed.filling) {
-                workload.count(CoverageEvent.FILL_UNDER_WAY);
+                workload.count(CoverageEvent.NAME_INDEX_BUILDING);
             }
             if (changed || auditsAll) {
                 audit.check(node, random.nextInt(2) == 0);
@@ -78,12 +78,12 @@ final class CollectionChecks {
     void beforeFault(Step step) {
         boolean crashes = step.action() == Action.POWER_CUT || step.action() == Action.PROCESS_DEATH;
         if (crashes && cluster.machine(step.machine()).isRunning() && isFilling(cluster.node(step.machine()))) {
-            workload.count(CoverageEvent.FILL_INTERRUPTED);
+            workload.count(CoverageEvent.NAME_INDEX_BUILD_INTERRUPTED);
         }
     }
 
     private static boolean isFilling(RunningNode node) {
-        return supportsCollections(node) && NameAudit.isFillIncomplete(node);
+        return supportsCollections(node) && NameIndexAudit.isNameIndexIncomplete(node);
     }
 
     private static boolean supportsCollections(RunningNode node) {
@@ -92,7 +92,7 @@ final class CollectionChecks {
     }
 
     /** Waits until every node that has reached the feature level has filled its index. */
-    void awaitFills(FaultInjector faults) {
+    void awaitNameIndexBuilds(FaultInjector faults) {
         if (!cluster.runUntil(FILL_TIMEOUT, () -> fillingMachines().isEmpty())) {
             // An unreadable index is rebuilt at the next start.
             faults.restartDamaged();
@@ -135,12 +135,13 @@ final class CollectionChecks {
                 SCAN_TIMEOUT,
                 () -> !oracle.hasNoProblems() || scans.values().stream().allMatch(PagedScan::isFinished));
         scans.forEach((query, scan) -> {
-            if (scan.isComplete() && !scan.check().hasGaps()) {
+            if (scan.isComplete() && !scan.paginationCheck().omitsUnreadableKeys()) {
                 oracle.keys().stream()
                         .filter(query::selects)
-                        .forEach(key -> compare(scan.check(), key, before.get(key), convergence.agreedRecord(key)));
+                        .forEach(key ->
+                                compare(scan.paginationCheck(), key, before.get(key), convergence.agreedRecord(key)));
             } else if (mustComplete && oracle.hasNoProblems()) {
-                scan.check()
+                scan.paginationCheck()
                         .reportProblem(
                                 "has gaps or did not end in a settled cluster; last failure: " + scan.lastFailure());
             }
@@ -161,7 +162,7 @@ final class CollectionChecks {
 
     /** A key that expires during the scan may be returned or not. */
     private static void compare(PaginationCheck check, Key key, @Nullable KeyRecord before, @Nullable KeyRecord after) {
-        if (check.returned().contains(key)) {
+        if (check.returnedKeys().contains(key)) {
             if (!isVisible(key, before, check.earliestMillis())) {
                 check.reportProblem("returned " + key + ", but its owners agree on " + before);
             }

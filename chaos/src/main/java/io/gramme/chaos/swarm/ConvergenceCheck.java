@@ -227,7 +227,7 @@ final class ConvergenceCheck {
 
     private boolean waitsForDeadMember(RunningNode node, Ring ring, int partition) {
         return !deadMachineName.isEmpty()
-                && node.inspector().withholds(partition)
+                && node.inspector().withholdsPartition(partition)
                 && Arrays.stream(ring.current(partition).toArray())
                         .mapToObj(ring::member)
                         .anyMatch(owner -> owner != null && owner.name().equals(deadMachineName));

@@ -33,7 +33,7 @@ final class ConvergencePhase {
         Supplier<List<Key>> otherKeys = () -> Stream.concat(run.strong.keys().stream(), run.documents.keys().stream())
                 .toList();
         ConvergenceCheck convergence = new ConvergenceCheck(cluster, oracle, otherKeys, run.faults, run.deadMachine());
-        run.collections.awaitFills(run.faults);
+        run.collectionChecks.awaitNameIndexBuilds(run.faults);
         boolean converged = convergence.awaitConvergence();
         if (converged && plan.purges()) {
             cluster.run(PURGE_DURATION);
@@ -42,15 +42,15 @@ final class ConvergencePhase {
         if (converged && !convergence.anyWaitsForDeadMember()) {
             ReplicaInspector replicas = new ReplicaInspector(cluster);
             oracle.keys().forEach(key -> replicas.reportTo(key, oracle));
-            int minDurableCopies = plan.victim() >= 0 || run.deadMachine() >= 0 ? 2 : 1;
+            int minDurableCopies = plan.diskFaultMachine() >= 0 || run.deadMachine() >= 0 ? 2 : 1;
             run.documents.checkConverged(convergence, minDurableCopies);
-            FinalCheck check = new FinalCheck(oracle, run.workload.reads().responderTracker(), minDurableCopies);
+            FinalCheck check = new FinalCheck(oracle, run.workload.readCheck().responderTracker(), minDurableCopies);
             oracle.keys().forEach(key -> check.check(key, convergence.agreedRecord(key), "after convergence"));
-            run.collections.auditAll();
-            run.collections.compareWithStore(convergence, run.deadMachine() < 0);
+            run.collectionChecks.auditAll();
+            run.collectionChecks.compareWithStore(convergence, run.deadMachine() < 0);
             // A damaged owner is not trusted until the dead one returns, so their partitions have no majority for
             // feeds.
-            if (run.deadMachine() < 0 || plan.victim() < 0) {
+            if (run.deadMachine() < 0 || plan.diskFaultMachine() < 0) {
                 run.feeds.compareWithStore(convergence::agreedRecord);
             }
         }

@@ -61,7 +61,7 @@ final class DiskFaultInjector {
     }
 
     void takeBackup(int machine) {
-        backup = cluster.machine(machine).disk().image(Crash.syncedOnly());
+        backup = cluster.machine(machine).disk().crashImage(Crash.syncedOnly());
         backupIdentity = cluster.machine(machine).isRunning()
                 ? cluster.node(machine).node().identity().current()
                 : null;
@@ -75,7 +75,7 @@ final class DiskFaultInjector {
         SimFiles image = backup;
         if (image != null) {
             cluster.machine(machine).kill(Crash.syncedOnly());
-            SimFiles restored = image.image(Crash.syncedOnly());
+            SimFiles restored = image.crashImage(Crash.syncedOnly());
             if (hasStrongKeys && allPeersDetectRestore(machine)) {
                 coverage.count(CoverageEvent.RESTORE_UNMARKED);
             } else if (hasStrongKeys) {
@@ -136,7 +136,7 @@ final class DiskFaultInjector {
                 && available
                 && !faults.isSwitchedOff(spareIndex)
                 && cluster.machine(machine).isRunning()) {
-            spare.insertDisk(cluster.machine(machine).disk().image(Crash.syncedOnly()));
+            spare.insertDisk(cluster.machine(machine).disk().crashImage(Crash.syncedOnly()));
             clones.set(spareIndex);
             coverage.report(CoverageDimension.CLONED_DISK);
             faults.start(spareIndex);
@@ -146,7 +146,7 @@ final class DiskFaultInjector {
     /** A clone lacks the votes that its original has made since, so with strong keys it is marked like a restore. */
     void beforeStart(int machine) {
         if (hasStrongKeys && clones.get(machine)) {
-            SimFiles marked = cluster.machine(machine).disk().image(Crash.everything());
+            SimFiles marked = cluster.machine(machine).disk().crashImage(Crash.everything());
             markAsRestored(marked);
             cluster.machine(machine).insertDisk(marked);
         }
@@ -188,7 +188,7 @@ final class DiskFaultInjector {
             return;
         }
         SimFiles disk = cluster.machine(machine).disk();
-        SimFiles synced = disk.image(Crash.syncedOnly());
+        SimFiles synced = disk.crashImage(Crash.syncedOnly());
         try {
             List<String> files = corruptibleFiles(synced);
             if (files.isEmpty()) {
@@ -211,7 +211,7 @@ final class DiskFaultInjector {
         byte[] value = pickLiveValue(machine, random);
         try {
             if (value != null) {
-                damageValue(machine, cluster.machine(machine).disk().image(Crash.syncedOnly()), value);
+                damageValue(machine, cluster.machine(machine).disk().crashImage(Crash.syncedOnly()), value);
             }
         } catch (IOException e) {
             throw new IllegalStateException("cannot inspect a simulated disk", e);

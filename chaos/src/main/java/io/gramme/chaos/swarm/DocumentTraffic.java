@@ -51,7 +51,7 @@ final class DocumentTraffic {
         this.clients = new DocumentClients(
                 cluster,
                 responders,
-                new DocumentClients.Conditions(stableOwners && !plan.shape().hasRegions(), plan.streams()),
+                new DocumentClients.Conditions(stableOwners && !plan.shape().hasRegions(), plan.usesClientStreams()),
                 observers);
         this.workload = new DocumentWorkload(clients, random.fork("mix"));
     }
@@ -92,7 +92,7 @@ final class DocumentTraffic {
         if (!clients.canStart()) {
             createBucket();
         } else if (step.action() == Action.DOCUMENT_BURST) {
-            workload.burst(step.randomness());
+            workload.sendPatchBurst(step.randomness());
         } else {
             workload.step(step.randomness());
         }
@@ -115,7 +115,7 @@ final class DocumentTraffic {
     void checkHealed() {
         List<Key> failed = new ArrayList<>();
         for (int i = 0; i < MAX_PROBES && !keys().isEmpty() && (i == 0 || !failed.isEmpty()); i++) {
-            Supplier<List<Key>> unacknowledged = workload.probe(random);
+            Supplier<List<Key>> unacknowledged = workload.sendProbePatches(random);
             cluster.runUntil(
                     Duration.ofMillis(Cluster.BUDGET_MILLIS),
                     () -> unacknowledged.get().isEmpty());

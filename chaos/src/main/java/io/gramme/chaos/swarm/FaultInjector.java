@@ -41,7 +41,7 @@ final class FaultInjector {
     private final BitSet thrashing = new BitSet();
     private final BitSet switchedOff = new BitSet();
     private final Map<Integer, String> startFailures = new TreeMap<>();
-    private boolean delaysFills;
+    private boolean delaysNameIndexBuilds;
 
     FaultInjector(Cluster cluster, SwarmPlan plan, CoverageCollector coverage) {
         this.cluster = cluster;
@@ -49,7 +49,7 @@ final class FaultInjector {
         this.network = cluster.simulation().network();
         this.maxDelay = plan.maxDelay();
         this.minCachePages = minCachePages(plan);
-        this.delaysFills = plan.keyMix() == SwarmPlan.KeyMix.CROWDED;
+        this.delaysNameIndexBuilds = plan.keyMix() == SwarmPlan.KeyMix.CROWDED;
         this.disks = new DiskFaultInjector(cluster, this, plan.hasStrongKeys(), coverage);
         this.regionLinks = new RegionLinks(cluster);
         this.lastDisruptedNanos = new long[cluster.machines().size()];
@@ -184,7 +184,7 @@ final class FaultInjector {
             cluster.start(index);
             disks.recordNode(index, cluster.node(index).id());
             startFailures.remove(index);
-            delayFill(cluster.node(index));
+            delayNameIndexBuild(cluster.node(index));
         } catch (IOException e) {
             startFailures.put(index, String.valueOf(e.getMessage()));
         }
@@ -207,15 +207,15 @@ final class FaultInjector {
     }
 
     /** In a crowded plan, overdraws a node's background budget, so that the second step of a fill has to wait. */
-    private void delayFill(RunningNode node) {
-        if (delaysFills) {
+    private void delayNameIndexBuild(RunningNode node) {
+        if (delaysNameIndexBuilds) {
             node.inspector().budget().chargeCompaction(OVERDRAFT_BYTES);
         }
     }
 
     /** Delays some of the nodes, so that they finish their fills at different times if the feature level rises now. */
-    void delaySomeFills(Randomness random) {
-        cluster.running().stream().filter(node -> random.nextInt(2) == 0).forEach(this::delayFill);
+    void delaySomeNameIndexBuilds(Randomness random) {
+        cluster.running().stream().filter(node -> random.nextInt(2) == 0).forEach(this::delayNameIndexBuild);
     }
 
     /** Restarts a machine with an empty disk, regardless of its state. */
@@ -247,7 +247,7 @@ final class FaultInjector {
      */
     private static int minCachePages(SwarmPlan plan) {
         boolean feedsCrowdedKeys = plan.keyMix() == SwarmPlan.KeyMix.CROWDED
-                && plan.steps().stream().anyMatch(step -> step.action() == Action.FOLLOW);
+                && plan.steps().stream().anyMatch(step -> step.action() == Action.START_FEED_CONSUMER);
         return plan.hasStrongKeys() || feedsCrowdedKeys ? 32 : 2;
     }
 
@@ -356,7 +356,7 @@ final class FaultInjector {
 
     /** Ends all faults and upgrades every machine to the newest release. The {@code deadMachine} one stays dead. */
     void heal(int deadMachine) {
-        delaysFills = false;
+        delaysNameIndexBuilds = false;
         network.heal();
         if (deadMachine >= 0) {
             coverage.report(CoverageDimension.DEAD_MEMBER);

@@ -33,7 +33,7 @@ final class FeedSteps {
         for (int i = 0; i < consumers; i++) {
             int stepIndex = random.nextInt(1 + 2 * (plan.steps().size() - 1) / 3);
             long atNanos = i == 0 ? 0 : plan.steps().get(stepIndex).atNanos();
-            steps.add(new Step(number++, atNanos, Action.FOLLOW, 0, random.nextLong()));
+            steps.add(new Step(number++, atNanos, Action.START_FEED_CONSUMER, 0, random.nextLong()));
         }
         steps.sort(null);
         return plan.with(steps);

@@ -26,7 +26,7 @@ final class FeedTraffic {
                         consumerRegion(plan)),
                 new FeedConsumers.Observers(
                         oracle,
-                        workload.reads(),
+                        workload.readCheck(),
                         documents,
                         () -> Stream.concat(oracle.keys().stream(), documents.keys().stream())
                                 .toList(),

@@ -36,12 +36,12 @@ final class HealingPhase {
         run.sdk.heal();
 
         run.faults.heal(plan.deadMachine());
-        run.regions.onHealed();
+        run.regionOperator.onHealed();
         if (!awaitMembersServing()) {
             return;
         }
         cluster.run(Duration.ofMillis(Cluster.BUDGET_MILLIS + 500L));
-        run.calls.check();
+        run.inFlightCalls.check();
         run.sdk.awaitCalls();
         settleRing();
     }
@@ -65,9 +65,9 @@ final class HealingPhase {
         long nextActionNanos = startNanos;
         boolean restarted = false;
         while (true) {
-            run.rings.poll();
+            run.ringMonitor.poll();
             List<String> pending = Stream.concat(
-                            run.operators.pendingChanges().stream(), run.regions.pendingChanges().stream())
+                            run.operators.pendingChanges().stream(), run.regionOperator.pendingChanges().stream())
                     .toList();
             long elapsedNanos = run.loop.nowNanos() - startNanos;
             if (pending.isEmpty()) {

@@ -80,7 +80,7 @@ final class KeySpace {
     }
 
     /** From now on, other operations use the queue too, and so write into its ranges of dead entries. */
-    void shareQueue() {
+    void openQueueToAllOperations() {
         queueShared = true;
     }
 

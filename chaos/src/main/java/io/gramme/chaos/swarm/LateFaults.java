@@ -38,9 +38,9 @@ final class LateFaults {
         Randomness random = run.simulation.fork("hints");
         int nodes = plan.shape().nodes();
         int other = (run.deadMachine() + 1 + random.nextInt(nodes - 1)) % nodes;
-        run.rings.beforeFault(other);
+        run.ringMonitor.beforeFault(other);
         run.faults.apply(extraStep(Action.PROCESS_DEATH, other, random));
-        run.rings.afterFault(other);
+        run.ringMonitor.afterFault(other);
         replaceAll(Action.READ_MODIFY_WRITE, random);
     }
 
@@ -73,7 +73,7 @@ final class LateFaults {
     void corruptAtRest() {
         Randomness random = run.simulation.fork("rot");
         for (int i = 0; i < VALUES_TO_CORRUPT; i++) {
-            run.faults.disks().corruptLiveValue(plan.victim(), random);
+            run.faults.disks().corruptLiveValue(plan.diskFaultMachine(), random);
         }
     }
 

@@ -44,7 +44,7 @@ final class Operators {
         this.faults = faults;
         this.coverage = coverage;
         this.initialMembers = plan.shape().nodes();
-        this.victimRegion = plan.shape().topology().regionOf(Math.max(0, plan.victim()));
+        this.victimRegion = plan.shape().topology().regionOf(Math.max(0, plan.diskFaultMachine()));
         this.deadMachine = plan.deadMachine();
         this.usesStrongKeys = plan.hasStrongKeys();
     }
@@ -78,7 +78,9 @@ final class Operators {
             List<PlanEdit> edits = new ArrayList<>();
             add(edits, randomEdit(ring, choice, random));
             if (random.nextInt(4) == 0) {
-                add(edits, new PlanEdit.Weight(randomActiveMember(ring, random).name(), randomWeight(random)));
+                add(
+                        edits,
+                        new PlanEdit.SetWeight(randomActiveMember(ring, random).name(), randomWeight(random)));
             }
             if (!edits.isEmpty()) {
                 commit(adminNode, edits);
@@ -96,7 +98,7 @@ final class Operators {
             adminNode
                     .loops()
                     .get(0)
-                    .execute(() -> adminNode.node().rebalancer().levels().raise(result -> lastResult = result));
+                    .execute(() -> adminNode.node().rebalancer().featureLevels().raise(result -> lastResult = result));
         }
     }
 
@@ -128,7 +130,7 @@ final class Operators {
     private @Nullable PlanEdit randomEdit(Ring ring, int choice, Randomness random) {
         Member leaving = pickRemovableMember(ring, random);
         if (choice == 2) {
-            return new PlanEdit.Weight(randomActiveMember(ring, random).name(), randomWeight(random));
+            return new PlanEdit.SetWeight(randomActiveMember(ring, random).name(), randomWeight(random));
         } else if (choice < 5) {
             return leaving == null || !canShrink(ring) ? null : new PlanEdit.Leave(leaving.name());
         }
@@ -275,9 +277,9 @@ final class Operators {
     private void onCommitted(PlanResult result) {
         lastResult = result;
         if (result instanceof PlanResult.Decided) {
-            coverage.count(CoverageEvent.PLAN_DECIDED);
+            coverage.count(CoverageEvent.PLAN_COMMITTED);
         } else if (result instanceof PlanResult.Superseded) {
-            coverage.count(CoverageEvent.PLAN_LOST);
+            coverage.count(CoverageEvent.PLAN_LOST_RACE);
         }
     }
 
@@ -350,7 +352,7 @@ final class Operators {
                 || IntStream.range(0, ring.shape().partitions().count())
                         .anyMatch(p -> ring.seenFromRegion(member.region())
                                 .ownership()
-                                .intended(p)
+                                .targetOrCurrent(p)
                                 .contains(member.index()));
     }
 
@@ -392,7 +394,7 @@ final class Operators {
             faults.startWithEmptyDisk(removedMachine);
         } else if (lacksJoinCandidate(ring)) {
             provision(ringInVictimRegion(ring), random);
-        } else if (overdue && ring.ownership().pendingCount() > 0) {
+        } else if (overdue && ring.ownership().movingCount() > 0) {
             cancel(adminNode);
         } else if (ring.level().number() < FeatureLevel.NEWEST) {
             raiseFeatureLevel(random);
@@ -409,7 +411,7 @@ final class Operators {
             return List.of("no node has a ring");
         }
         newest.regions().all().stream()
-                .filter(region -> region.ownership().pendingCount() > 0)
+                .filter(region -> region.ownership().movingCount() > 0)
                 .forEach(region -> pending.add(StuckMoves.describe(cluster, newest.seenFromRegion(region.id()))));
         newest.members().all().stream()
                 .filter(member -> !member.isActive() && !isBlockedByHints(member))

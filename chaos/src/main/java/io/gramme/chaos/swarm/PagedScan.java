@@ -6,7 +6,7 @@ import io.gramme.chaos.oracle.PagedQuery;
 import io.gramme.chaos.oracle.PaginationCheck;
 import io.gramme.chaos.oracle.ReplicaInspector;
 import io.gramme.chaos.reach.CoverageEvent;
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.replication.coordinator.ListPosition;
 import io.gramme.node.replication.coordinator.ListRequest;
@@ -61,7 +61,7 @@ final class PagedScan {
         this.query = query;
         this.behavior = behavior;
         this.random = random;
-        this.check = new PaginationCheck(cluster, workload.reads(), query, behavior.r);
+        this.check = new PaginationCheck(cluster, workload.readCheck(), query, behavior.r);
     }
 
     /** Requests the first page, and all others as time passes. */
@@ -129,7 +129,7 @@ final class PagedScan {
                 nextR(),
                 strict ? Cluster.BUDGET_MILLIS : Workload.randomTimeoutMillis(random),
                 "walk",
-                new Phases());
+                new RequestTimeline());
     }
 
     /** A larger R may include an owner that has not filled its name index, and so change the order of a list. */
@@ -217,7 +217,7 @@ final class PagedScan {
         return lastFailure;
     }
 
-    PaginationCheck check() {
+    PaginationCheck paginationCheck() {
         return check;
     }
 }

@@ -67,7 +67,7 @@ final class RecoveryDocuments {
         attempted.merge(counter, 1, Integer::sum);
         node.write(request, result -> {
             if (result instanceof WriteResult.Written written
-                    && written.achieved().durable() > 0) {
+                    && written.achievedQuorum().durable() > 0) {
                 acknowledged.merge(counter, 1, Integer::sum);
             }
         });

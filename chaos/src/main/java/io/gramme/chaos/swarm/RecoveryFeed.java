@@ -29,7 +29,7 @@ final class RecoveryFeed implements FeedSink {
 
     private final FeedSelection selection;
     private final Set<Key> liveKeys = new HashSet<>();
-    private FeedStart start = FeedStart.Fresh.COPY;
+    private FeedStart start = FeedStart.Initial.COPY;
     private String region = "";
     private @Nullable RunningNode server;
     private @Nullable Feed feed;
@@ -69,7 +69,7 @@ final class RecoveryFeed implements FeedSink {
     }
 
     private void restartCopy() {
-        start = FeedStart.Fresh.COPY;
+        start = FeedStart.Initial.COPY;
         liveKeys.clear();
     }
 

@@ -84,7 +84,7 @@ final class RecoveryOperator {
         int choice = random.nextInt(cluster.shape().hasRegions() ? 5 : 4);
         List<PlanEdit> edits = new ArrayList<>();
         if (choice == 4) {
-            edits.add(new PlanEdit.Replicas(region.name(), 1 + random.nextInt(active.size())));
+            edits.add(new PlanEdit.SetReplicas(region.name(), 1 + random.nextInt(active.size())));
         } else if (choice == 0 && active.size() > MIN_MEMBERS) {
             edits.add(new PlanEdit.Leave(memberName));
         } else if (choice == 1 || active.size() >= MAX_MEMBERS) {
@@ -133,7 +133,7 @@ final class RecoveryOperator {
             Matcher advice = RESIZE_ADVICE.matcher(
                     String.join("\n", SimHealth.reasons(randomMember().node())));
             if (advice.find()) {
-                commit(List.of(new PlanEdit.Replicas(advice.group(1), Integer.parseInt(advice.group(2)))));
+                commit(List.of(new PlanEdit.SetReplicas(advice.group(1), Integer.parseInt(advice.group(2)))));
             }
         }
     }
@@ -235,7 +235,7 @@ final class RecoveryOperator {
         Ring ring = ring();
         List<String> pending = new ArrayList<>();
         ring.regions().all().stream()
-                .filter(region -> region.ownership().pendingCount() > 0)
+                .filter(region -> region.ownership().movingCount() > 0)
                 .forEach(region -> pending.add(StuckMoves.describe(cluster, ring.seenFromRegion(region.id()))));
         ring.members().all().stream()
                 .filter(member -> !member.isActive())

@@ -110,7 +110,7 @@ final class RecoveryPhase {
             cluster.runUntil(
                     DETECTION_TIME,
                     () -> operator.ring().regions().all().stream()
-                            .allMatch(region -> region.ownership().pendingCount() == 0));
+                            .allMatch(region -> region.ownership().movingCount() == 0));
         }
         cluster.run(Duration.ofMillis(random.nextInt(stage == 2 ? 15_000 : 2_000)));
         if (stopped != null) {

@@ -55,7 +55,7 @@ record RegionLayout(
         /** Only the links between regions fail. */
         BETWEEN_REGIONS,
         /** All faults, but none within one of the regions. */
-        SPARES_A_REGION,
+        ALL_BUT_ONE_REGION,
         ALL_FAULTS
     }
 
@@ -66,7 +66,7 @@ record RegionLayout(
                 ? FaultScope.FAULTLESS
                 : choice < 6
                         ? FaultScope.BETWEEN_REGIONS
-                        : choice < 10 ? FaultScope.SPARES_A_REGION : FaultScope.ALL_FAULTS;
+                        : choice < 10 ? FaultScope.ALL_BUT_ONE_REGION : FaultScope.ALL_FAULTS;
         int[] sizes = REGION_SIZES[random.nextInt(REGION_SIZES.length)];
         List<String> initialRegions = new ArrayList<>();
         for (int i = 0; i < sizes.length; i++) {
@@ -94,7 +94,7 @@ record RegionLayout(
     }
 
     boolean hasLocalFaults() {
-        return faultScope == FaultScope.SPARES_A_REGION || faultScope == FaultScope.ALL_FAULTS;
+        return faultScope == FaultScope.ALL_BUT_ONE_REGION || faultScope == FaultScope.ALL_FAULTS;
     }
 
     /** Whether the cluster is bootstrapped as by a release without regions. */

@@ -102,7 +102,7 @@ final class RegionOperator {
         backupNanos = cluster.simulation().loop().nowNanos();
         machinesIn(region)
                 .forEach(machine ->
-                        backups.put(machine, cluster.machine(machine).disk().image(Crash.syncedOnly())));
+                        backups.put(machine, cluster.machine(machine).disk().crashImage(Crash.syncedOnly())));
     }
 
     /** Restores the disks as {@code gramme snapshot restore} does, unless the ring has changed since the backup. */
@@ -218,7 +218,8 @@ final class RegionOperator {
                 return true;
             }
             if (replicas == 0) {
-                boolean losesDisk = plan.victim() >= 0 && machinesIn(regionName).contains(plan.victim());
+                boolean losesDisk =
+                        plan.diskFaultMachine() >= 0 && machinesIn(regionName).contains(plan.diskFaultMachine());
                 boolean losesMember = machinesIn(regionName).contains(plan.deadMachine());
                 int max = Math.max(
                         SAFE_REPLICAS,
@@ -240,7 +241,7 @@ final class RegionOperator {
                 collaborators.coverage.count(CoverageEvent.REPLICAS_CHANGED);
                 return true;
             }
-            commit(new PlanEdit.Replicas(regionName, replicas));
+            commit(new PlanEdit.SetReplicas(regionName, replicas));
             return false;
         }
     }
@@ -255,7 +256,7 @@ final class RegionOperator {
         boolean advance(Ring ring, @Nullable Region region) {
             if (region == null) {
                 return true;
-            } else if (region.ownership().pendingCount() > 0) {
+            } else if (region.ownership().movingCount() > 0) {
                 RunningNode adminNode = collaborators.operators.pickAdminNode(random);
                 if (adminNode != null) {
                     collaborators.operators.cancel(adminNode);
@@ -285,7 +286,7 @@ final class RegionOperator {
                 return true;
             } else if (ring.regions().home().id() != region.id()) {
                 requested = true;
-                commit(new PlanEdit.Home(regionName));
+                commit(new PlanEdit.SetHome(regionName));
                 return false;
             } else if (ring.regions().homeChange().isPending()) {
                 return false;
@@ -404,7 +405,7 @@ final class RegionOperator {
             destroyed = true;
             // Until a handover ends, the latest changes of strong keys may be only in the former home region.
             collaborators.strong.onDisksLost(
-                    ring.regions().homeChange().from() == region.id()
+                    ring.regions().homeChange().formerHomeId() == region.id()
                             ? ring.seenFromRegion(region.id())
                             : ring.seenFromHome(),
                     ring.members().inRegion(region.id()).stream()
@@ -416,12 +417,12 @@ final class RegionOperator {
 
         /** A recovery bypasses the voters, so it is run on one node, and only when all survivors can be reached. */
         private void declareLost(Ring ring, Region region) {
-            List<Integer> voters = ring.group().nodes();
+            List<Integer> voters = ring.voters().nodes();
             long lostVoters = voters.stream()
                     .filter(ring.seenFromRegion(region.id())::isLocal)
                     .count();
             // A lost or restored disk elsewhere may have cost one more vote.
-            boolean planFails = healed && plan.victim() >= 0 && ++roundsSinceHealing > PLAN_ROUNDS;
+            boolean planFails = healed && plan.diskFaultMachine() >= 0 && ++roundsSinceHealing > PLAN_ROUNDS;
             needsRecovery = 2 * (planFails ? lostVoters + 1 : lostVoters) >= voters.size();
             RunningNode adminNode = recoveringNode != null && cluster.running().contains(recoveringNode)
                     ? recoveringNode

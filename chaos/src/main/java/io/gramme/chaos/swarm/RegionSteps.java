@@ -54,7 +54,7 @@ final class RegionSteps {
     }
 
     private SwarmPlan generate() {
-        if (layout.faultScope() == RegionLayout.FaultScope.SPARES_A_REGION) {
+        if (layout.faultScope() == RegionLayout.FaultScope.ALL_BUT_ONE_REGION) {
             removeFaultsIn(topology.regionOf(randomMember()));
         }
         long servingNanos = layout.addedRegions().isEmpty() ? 0 : addRegion();

@@ -50,7 +50,7 @@ final class ResponseChecks {
         for (RunningNode node : cluster.running()) {
             Ring ring = node.ring();
             KeyRecord record =
-                    ring != null && ring.lookup(key).size() == 1 ? ReplicaInspector.liveRecord(node, key) : null;
+                    ring != null && ring.ownersOf(key).size() == 1 ? ReplicaInspector.liveRecord(node, key) : null;
             if (record != null) {
                 oracle.observe(key, record, node.machine());
             }
@@ -76,7 +76,7 @@ final class ResponseChecks {
             if (result instanceof WriteResult.Written written) {
                 counts.writesAcked++;
                 settings.checkQuorum(
-                        region, ResponderTracker.RequestedQuorum.of(request), written.achieved(), startNanos);
+                        region, ResponderTracker.RequestedQuorum.of(request), written.achievedQuorum(), startNanos);
                 if (written.view() != null) {
                     reads.onContextReturned(write.key(), written.context());
                 }
@@ -84,7 +84,7 @@ final class ResponseChecks {
                         write,
                         written,
                         ResponderTracker.RequestedQuorum.of(request),
-                        reads.responderTracker().smallestReplicaSet(region, write.key(), written.achieved()),
+                        reads.responderTracker().smallestReplicaSet(region, write.key(), written.achievedQuorum()),
                         startCounts);
             } else {
                 counts.writesFailed++;
@@ -98,7 +98,7 @@ final class ResponseChecks {
         CausalContext readAfter = request.readAfter();
         int r = Objects.requireNonNullElse(request.r(), 0);
         return (result, wallMillis) -> {
-            AchievedQuorum achieved = ResponderTracker.achieved(result);
+            AchievedQuorum achieved = ResponderTracker.achievedQuorum(result);
             if (achieved == null) {
                 counts.readsFailed++;
                 if (readAfter != null && ((RequestFailure) result).reportsLostVersions()) {

@@ -123,7 +123,7 @@ final class RestorePhase {
     private void changeRing() {
         Epoch before = ring().epoch();
         if (cluster.shape().hasRegions() && random.nextInt(2) == 0) {
-            run.regions.apply(
+            run.regionOperator.apply(
                     new Step(0, run.loop.nowNanos(), Action.REPLICAS_CHANGE, pick(members()), random.nextLong()));
         } else {
             run.operators.changeRing(random.fork("ring"));

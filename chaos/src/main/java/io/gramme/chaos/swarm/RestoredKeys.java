@@ -162,7 +162,7 @@ final class RestoredKeys {
     /** A hint alone can satisfy R=1. That read is merely stale as long as the delete has not been purged. */
     private boolean isStaleHint(Key key, ReadResult result) {
         return result instanceof ReadResult.Found found
-                && found.achieved().owners() == 0
+                && found.achievedQuorum().owners() == 0
                 && cluster.running().stream()
                         .map(node -> ReplicaInspector.liveRecord(node, key))
                         .anyMatch(record -> record != null

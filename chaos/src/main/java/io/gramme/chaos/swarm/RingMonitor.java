@@ -58,7 +58,7 @@ final class RingMonitor {
 
     void afterFault(int machine) {
         Ring ring = newestRing;
-        boolean moving = ring != null && ring.ownership().pendingCount() > 0;
+        boolean moving = ring != null && ring.ownership().movingCount() > 0;
         if (moving && wasRunning && !cluster.machine(machine).isRunning()) {
             coverage.count(CoverageEvent.DIED_IN_MID_MOVE);
         }

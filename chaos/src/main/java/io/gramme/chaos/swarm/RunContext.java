@@ -9,7 +9,7 @@ import io.gramme.chaos.oracle.Oracle;
 import io.gramme.chaos.oracle.RecordTap;
 import io.gramme.chaos.oracle.ResponderTracker;
 import io.gramme.chaos.reach.CoverageCollector;
-import io.gramme.chaos.regions.Findings;
+import io.gramme.chaos.regions.FindingsSink;
 import io.gramme.chaos.regions.RegionOracles;
 import io.gramme.chaos.sdk.SdkClients;
 import io.gramme.chaos.sim.Simulation;
@@ -27,17 +27,17 @@ final class RunContext {
     final Cluster cluster;
     final FaultInjector faults;
     final Operators operators;
-    final RingMonitor rings;
+    final RingMonitor ringMonitor;
     final Workload workload;
-    final CollectionChecks collections;
-    final SettingChanges settings;
+    final CollectionChecks collectionChecks;
+    final SettingChanges settingChanges;
     final StrongTraffic strong;
     final DocumentTraffic documents;
     final FeedConsumers feeds;
     final SdkClients sdk;
-    final InFlightCalls calls;
+    final InFlightCalls inFlightCalls;
     final RegionOracles regionOracles;
-    final RegionOperator regions;
+    final RegionOperator regionOperator;
     final CoverageCollector coverage;
     private int deadMachine;
     private Object phase = "start";
@@ -56,7 +56,7 @@ final class RunContext {
             cluster.addMachine(metrics);
         }
         this.faults = new FaultInjector(cluster, plan, coverage);
-        this.rings = new RingMonitor(cluster, coverage);
+        this.ringMonitor = new RingMonitor(cluster, coverage);
         this.operators = new Operators(cluster, faults, coverage, plan);
         DiskLosses losses = new DiskLosses(
                 cluster,
@@ -64,9 +64,9 @@ final class RunContext {
                 machine -> faults.disks().isDamaged(machine) || faults.disks().isClone(machine));
         ResponderTracker responders = new ResponderTracker(cluster, !plan.hasNoLocalFaults(), losses);
         this.workload = new Workload(cluster, plan, oracle, responders, coverage);
-        this.settings = new SettingChanges(plan, oracle, workload);
-        this.calls = new InFlightCalls(cluster, workload.open(), faults, oracle);
-        this.collections = new CollectionChecks(cluster, oracle, workload, plan.hasBitRot());
+        this.settingChanges = new SettingChanges(plan, oracle, workload);
+        this.inFlightCalls = new InFlightCalls(cluster, workload.open(), faults, oracle);
+        this.collectionChecks = new CollectionChecks(cluster, oracle, workload, plan.hasBitRot());
         this.strong = new StrongTraffic(
                 cluster,
                 plan,
@@ -86,8 +86,8 @@ final class RunContext {
                 cluster,
                 responders,
                 new RegionOracles.Conditions(plan.isFaultless(), !plan.usesIntervalSync(), faults.disks()::isDamaged),
-                new Findings(oracle::reportProblem, coverage::count));
-        this.regions = new RegionOperator(
+                new FindingsSink(oracle::reportProblem, coverage::count));
+        this.regionOperator = new RegionOperator(
                 cluster, plan, new RegionOperator.Collaborators(faults, operators, strong, regionOracles, coverage));
         this.cluster.tapMessages(coverage.tap(documents.tap(new RecordTap(oracle, SdkClients::owns)), cluster));
     }

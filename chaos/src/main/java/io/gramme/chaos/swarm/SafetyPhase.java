@@ -43,7 +43,7 @@ final class SafetyPhase {
         // With regions, the oracles require the very first local requests to succeed.
         return cluster.running().size() == plan.shape().nodes()
                 && cluster.running().stream()
-                        .allMatch(node -> node.isServing() && (!plan.shape().hasRegions() || node.isDiskConfirmed()));
+                        .allMatch(node -> node.isServing() && (!plan.shape().hasRegions() || node.isRestoreRuledOut()));
     }
 
     void runSteps() {
@@ -72,37 +72,37 @@ final class SafetyPhase {
                 run.sdk.startCalls(random);
             }
             if (++stepsDone % STEPS_PER_CHECK == 0) {
-                run.rings.poll();
-                run.collections.poll();
+                run.ringMonitor.poll();
+                run.collectionChecks.poll();
                 checkFeatureLevel();
-                run.calls.check();
+                run.inFlightCalls.check();
             }
         }
     }
 
     private void apply(Step step) {
         if (step.action().affectsWholeRegion() && !step.action().affectsRegionLinks()) {
-            run.regions.apply(step);
+            run.regionOperator.apply(step);
         } else if (step.action() == Action.RING_CHANGE) {
             run.operators.changeRing(step.randomness());
         } else if (step.action() == Action.RAISE_LEVEL) {
-            run.faults.delaySomeFills(step.randomness());
+            run.faults.delaySomeNameIndexBuilds(step.randomness());
             run.operators.raiseFeatureLevel(step.randomness());
         } else if (step.action() == Action.ENABLE_STRONG) {
             run.operators.enableStrongKeys(step.randomness());
         } else if (step.action() == Action.BUCKET_CHANGE) {
-            run.settings.apply(step);
-        } else if (step.action() == Action.STRONG) {
+            run.settingChanges.apply(step);
+        } else if (step.action() == Action.STRONG_OPERATION) {
             run.strong.apply(step);
         } else if (step.action().isDocumentOperation()) {
             run.documents.apply(step);
-        } else if (step.action() == Action.FOLLOW) {
+        } else if (step.action() == Action.START_FEED_CONSUMER) {
             run.feeds.add(FeedTraffic.buckets(plan), step.randomness());
         } else if (step.action().isFault()) {
-            run.rings.beforeFault(step.machine());
-            run.collections.beforeFault(step);
+            run.ringMonitor.beforeFault(step.machine());
+            run.collectionChecks.beforeFault(step);
             run.faults.apply(step);
-            run.rings.afterFault(step.machine());
+            run.ringMonitor.afterFault(step.machine());
         } else {
             run.workload.apply(step);
         }
@@ -111,7 +111,7 @@ final class SafetyPhase {
     /** Reports the regions that a step may disturb. */
     private void onFault(Step step) {
         if (step.action().isLocalFault()) {
-            run.workload.reads().responderTracker().onLocalFault();
+            run.workload.readCheck().responderTracker().onLocalFault();
         }
         RegionTopology topology = plan.shape().topology();
         if (step.action().affectsAllRegions()) {

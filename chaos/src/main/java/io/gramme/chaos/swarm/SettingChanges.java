@@ -62,7 +62,7 @@ final class SettingChanges {
         UnaryOperator<BucketSettings> edit = before -> {
             Change change = randomChange(node, bucket, before, acceptedBy, random);
             changes.computeIfAbsent(bucket, unused -> new ArrayList<>()).add(change);
-            workload.reads().responderTracker().buckets().onChange(bucket, change.after);
+            workload.readCheck().responderTracker().buckets().onChange(bucket, change.after);
             return change.after;
         };
         node.node()

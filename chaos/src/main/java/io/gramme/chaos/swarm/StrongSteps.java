@@ -47,12 +47,12 @@ final class StrongSteps {
             if (action == Action.RAISE_LEVEL) {
                 add(atNanos + LEAD_NANOS, Action.ENABLE_STRONG, 0);
             } else if (!action.isFault() && !action.isBulk() && random.nextInt(100) < strongPercent) {
-                add(atNanos, Action.STRONG, 0);
+                add(atNanos, Action.STRONG_OPERATION, 0);
                 endNanos = atNanos;
             }
         }
         addEnableSteps(endNanos);
-        if (plan.victim() >= 0 && random.nextInt(2) == 0) {
+        if (plan.diskFaultMachine() >= 0 && random.nextInt(2) == 0) {
             addBackupAndRestore((long) (random.nextDouble() * 0.7 * endNanos));
         }
         steps.sort(null);
@@ -74,13 +74,13 @@ final class StrongSteps {
      */
     private void addBackupAndRestore(long startNanos) {
         long atNanos = startNanos;
-        add(atNanos, Action.BACKUP, plan.victim());
+        add(atNanos, Action.BACKUP, plan.diskFaultMachine());
         for (int restarts = 2 * random.nextInt(2); restarts > 0; restarts--) {
             atNanos += random.nextInt(1_500) * NANOS_PER_MILLI;
-            add(atNanos, Action.PROCESS_DEATH, plan.victim());
-            add(atNanos + NANOS_PER_MILLI, Action.START, plan.victim());
+            add(atNanos, Action.PROCESS_DEATH, plan.diskFaultMachine());
+            add(atNanos + NANOS_PER_MILLI, Action.START, plan.diskFaultMachine());
         }
-        add(atNanos + (100 + random.nextInt(3_000)) * NANOS_PER_MILLI, Action.RESTORE, plan.victim());
+        add(atNanos + (100 + random.nextInt(3_000)) * NANOS_PER_MILLI, Action.RESTORE, plan.diskFaultMachine());
     }
 
     private void add(long atNanos, Action action, int machine) {

@@ -49,7 +49,7 @@ final class StrongTraffic {
         this.random = cluster.simulation().fork("strong traffic");
         this.clients = new StrongClients(
                 cluster,
-                new StrongClients.Conditions(plan.maxDelay(), plan.firstClockStepNanos(), plan.streams()),
+                new StrongClients.Conditions(plan.maxDelay(), plan.firstClockStepNanos(), plan.usesClientStreams()),
                 observers);
         this.workload = new StrongWorkload(clients, random.fork("mix"));
         this.audit = new StrongAudit(cluster, clients);
@@ -84,7 +84,7 @@ final class StrongTraffic {
         boolean strongKeysEnabled = cluster.running().stream()
                 .map(RunningNode::ring)
                 .anyMatch(ring -> ring != null && ring.hasStrongKeys());
-        if (strongKeysEnabled && plan.victim() < 0) {
+        if (strongKeysEnabled && plan.diskFaultMachine() < 0) {
             audit.checkServed();
         }
     }
@@ -122,7 +122,7 @@ final class StrongTraffic {
                 .filter(member -> damaged.contains(member.id()))
                 .map(Member::index)
                 .collect(Collectors.toSet());
-        majorityLost |= enabled && audit.cutWithoutMajority(ring, indices);
+        majorityLost |= enabled && audit.cutHistoriesWithoutMajority(ring, indices);
     }
 
     /**
@@ -165,7 +165,9 @@ final class StrongTraffic {
     }
 
     private @Nullable RunningNode corruptedNode() {
-        return plan.hasBitRot() && cluster.machine(plan.victim()).isRunning() ? cluster.node(plan.victim()) : null;
+        return plan.hasBitRot() && cluster.machine(plan.diskFaultMachine()).isRunning()
+                ? cluster.node(plan.diskFaultMachine())
+                : null;
     }
 
     /** Whether some partition has lost a majority of its disks, so that an operator may have to accept the loss. */

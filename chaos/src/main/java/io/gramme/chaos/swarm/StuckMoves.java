@@ -15,14 +15,14 @@ final class StuckMoves {
                 .filter(p -> !ring.target(p).isEmpty())
                 .findFirst()
                 .orElseThrow();
-        StringBuilder text = new StringBuilder(ring.ownership().pendingCount() + " partitions are moving, first "
+        StringBuilder text = new StringBuilder(ring.ownership().movingCount() + " partitions are moving, first "
                 + partition + " from " + ring.current(partition) + " to " + ring.target(partition));
         for (RunningNode node : cluster.running()) {
             int index = node.node().views(0).current().selfIndex();
             if (index >= 0 && ring.isOwnerOrTarget(partition, index)) {
                 text.append("; " + node.machine() + " is node " + index);
                 text.append(ring.hasStrongKeys() && !node.inspector().canVote(partition) ? ", does not vote" : "");
-                text.append(node.inspector().withholds(partition) ? ", holds it back" : "");
+                text.append(node.inspector().withholdsPartition(partition) ? ", holds it back" : "");
                 text.append(" and has " + node.node().rebalancer().transfers());
             }
         }

@@ -13,25 +13,25 @@ import java.util.stream.IntStream;
 /**
  * The plan generated from a seed: the cluster, the keys, and the steps in time order.
  *
- * @param victim the only machine whose disk may lose data, or -1; two could lose acknowledged writes
+ * @param diskFaultMachine the only machine whose disk may lose data, or -1; two could lose acknowledged writes
  * @param deadMachine a machine that stays dead when the others heal, or -1
  * @param spares the number of machines with empty disks in addition to the initial members
  * @param keys the number of keys per bucket
  * @param keyMix the kinds of key that the clients use
- * @param streams whether half of the clients use client streams
+ * @param usesClientStreams whether half of the clients use client streams
  * @param losesNodes whether the run ends with the permanent loss of nodes and a recovery
  */
 public record SwarmPlan(
         long seed,
         ClusterShape shape,
-        int victim,
+        int diskFaultMachine,
         int deadMachine,
         int spares,
         int keys,
         int valueBytes,
         KeyMix keyMix,
         List<Step> steps,
-        boolean streams,
+        boolean usesClientStreams,
         boolean losesNodes) {
     private static final Duration LONG_DELAY = Duration.ofMinutes(10);
     private static final Duration SHORT_DELAY = Duration.ofSeconds(3);
@@ -93,13 +93,33 @@ public record SwarmPlan(
     /** Returns a copy with other steps. */
     public SwarmPlan with(List<Step> newSteps) {
         return new SwarmPlan(
-                seed, shape, victim, deadMachine, spares, keys, valueBytes, keyMix, newSteps, streams, losesNodes);
+                seed,
+                shape,
+                diskFaultMachine,
+                deadMachine,
+                spares,
+                keys,
+                valueBytes,
+                keyMix,
+                newSteps,
+                usesClientStreams,
+                losesNodes);
     }
 
     /** Returns a copy with another cluster. */
     SwarmPlan with(ClusterShape newShape) {
         return new SwarmPlan(
-                seed, newShape, victim, deadMachine, spares, keys, valueBytes, keyMix, steps, streams, losesNodes);
+                seed,
+                newShape,
+                diskFaultMachine,
+                deadMachine,
+                spares,
+                keys,
+                valueBytes,
+                keyMix,
+                steps,
+                usesClientStreams,
+                losesNodes);
     }
 
     /** Returns a copy with only the clients' steps, on the newest release. */
@@ -107,7 +127,8 @@ public record SwarmPlan(
         List<Step> faultless =
                 steps.stream().filter(step -> !isDisruptive(step)).toList();
         ClusterShape upgraded = shape.withLevel(FeatureLevel.NEWEST);
-        return new SwarmPlan(seed, upgraded, -1, -1, spares, keys, valueBytes, keyMix, faultless, streams, false);
+        return new SwarmPlan(
+                seed, upgraded, -1, -1, spares, keys, valueBytes, keyMix, faultless, usesClientStreams, false);
     }
 
     /** Whether the run has no faults, ring changes or upgrades. */
@@ -124,17 +145,28 @@ public record SwarmPlan(
     /** Returns a copy in which half of the clients use client streams. */
     public SwarmPlan withStreams() {
         return new SwarmPlan(
-                seed, shape, victim, deadMachine, spares, keys, valueBytes, keyMix, steps, true, losesNodes);
+                seed, shape, diskFaultMachine, deadMachine, spares, keys, valueBytes, keyMix, steps, true, losesNodes);
     }
 
     /** Returns a copy that ends with the permanent loss of nodes. */
     public SwarmPlan withNodeLoss() {
-        return new SwarmPlan(seed, shape, victim, deadMachine, spares, keys, valueBytes, keyMix, steps, streams, true);
+        return new SwarmPlan(
+                seed,
+                shape,
+                diskFaultMachine,
+                deadMachine,
+                spares,
+                keys,
+                valueBytes,
+                keyMix,
+                steps,
+                usesClientStreams,
+                true);
     }
 
     /** Describes the plan, excluding its steps. */
     String summary() {
-        return shape + ", " + keyMix + ", " + spares + " spare, disk faults on " + machineName(victim)
+        return shape + ", " + keyMix + ", " + spares + " spare, disk faults on " + machineName(diskFaultMachine)
                 + ", stays dead: " + machineName(deadMachine);
     }
 
@@ -209,7 +241,7 @@ public record SwarmPlan(
 
     /** Whether a disk may lose data that it has synced. */
     boolean losesData() {
-        return victim >= 0 || steps.stream().anyMatch(step -> step.action() == Action.REGION_RESTORE);
+        return diskFaultMachine >= 0 || steps.stream().anyMatch(step -> step.action() == Action.REGION_RESTORE);
     }
 
     /** The initial regions that are never removed, lost or restored. */

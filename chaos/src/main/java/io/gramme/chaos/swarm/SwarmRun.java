@@ -46,7 +46,7 @@ final class SwarmRun {
         if (!plan.hasNoLocalFaults() || run.deadMachine() >= 0 || plan.losesNodes()) {
             // Healing restarts machines, and the later phases add faults.
             plan.shape().topology().regions().forEach(run.regionOracles::onFaultIn);
-            run.workload.reads().responderTracker().onLocalFault();
+            run.workload.readCheck().responderTracker().onLocalFault();
         }
         boolean hasDeadMachine = run.deadMachine() >= 0;
         runIf(hasDeadMachine && plan.purges(), lateFaults::leaveHints);
@@ -60,14 +60,14 @@ final class SwarmRun {
         runStage(run.sdk::verify);
         runStage(convergence::idleDocuments);
         run.feeds.stop();
-        runStage(run.settings::check);
+        runStage(run.settingChanges::check);
         runStage(liveness::checkSessions);
         runStage(liveness::checkBuckets);
         runIf(plan.hasRestorePhase(), () -> new RestorePhase(run).run());
         runIf(!plan.clocksAgree() && !plan.losesNodes(), lateFaults::stepClocksPastExpiry);
         checkDisks();
         runIf(plan.losesNodes(), this::recover);
-        runStage(run.collections::auditAll);
+        runStage(run.collectionChecks::auditAll);
         run.strong.checkHistory();
         checkUnexpectedStops();
         return oracle.problems();
@@ -103,7 +103,7 @@ final class SwarmRun {
 
     /** Without injected bit rot, no data may become unreadable, even after power failures. */
     private void checkDisks() {
-        long unreadable = run.coverage.countOf(CoverageEvent.UNREADABLE_MET);
+        long unreadable = run.coverage.countOf(CoverageEvent.UNREADABLE_DATA_FOUND);
         if (unreadable > 0 && !plan.hasBitRot()) {
             oracle.reportProblem(unreadable + " lookups encountered unreadable data although no bit rot was injected");
         }

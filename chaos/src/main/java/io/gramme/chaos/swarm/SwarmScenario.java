@@ -21,8 +21,8 @@ public final class SwarmScenario implements HistoryScenario {
 
     private static final int MAX_SHRINKING_RUNS = 400;
     private static final List<CoverageEvent> RING_EVENTS = List.of(
-            CoverageEvent.PLAN_DECIDED,
-            CoverageEvent.PLAN_LOST,
+            CoverageEvent.PLAN_COMMITTED,
+            CoverageEvent.PLAN_LOST_RACE,
             CoverageEvent.PARTITION_SWITCHED,
             CoverageEvent.MOVE_REPLACED,
             CoverageEvent.MOVES_CANCELLED,
@@ -105,7 +105,7 @@ public final class SwarmScenario implements HistoryScenario {
             RING_EVENTS.forEach(event -> statistics.add(event.text(), coverage.countOf(event)));
             statistics.add(
                     "datagrams and writes to connections",
-                    run.simulation().network().packets());
+                    run.simulation().network().packetCount());
             statistics.add(
                     "bytes sent over the network", run.simulation().network().bytes());
             statistics.add("writes acknowledged to clients", run.counts().writesAcked);

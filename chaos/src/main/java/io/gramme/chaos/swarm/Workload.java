@@ -83,7 +83,7 @@ final class Workload {
         this.keys = new KeySpace(plan);
         this.coverage = coverage;
         this.direct = ClientTransport.direct(cluster);
-        this.streams = plan.streams()
+        this.streams = plan.usesClientStreams()
                 ? new StreamClientTransport(
                         cluster,
                         () -> coverage.count(CoverageEvent.STREAM_ANSWERED),
@@ -105,7 +105,7 @@ final class Workload {
         return cluster;
     }
 
-    ReadCheck reads() {
+    ReadCheck readCheck() {
         return reads;
     }
 
@@ -163,7 +163,7 @@ final class Workload {
 
     private void startScan(ClientOperation op, PagedQuery query, int r, int pauseMillis) {
         if (r > 0 && op.random.nextInt(5) == 0) {
-            scans.add(new Count(this, query, r, op.random).start());
+            scans.add(new CountScan(this, query, r, op.random).start());
         }
         ListRequest.Detail detail = op.random.nextInt(2) == 0 ? ListRequest.Detail.VALUES : ListRequest.Detail.NAMES;
         PagedScan.Behavior behavior =
@@ -175,7 +175,7 @@ final class Workload {
 
     private void clear(PagedQuery query, int maxLimit, Randomness random) {
         if (!scansStopped) {
-            scans.add(new Clear(this, query, 1 + random.nextInt(3), maxLimit, random).start());
+            scans.add(new ClearScan(this, query, 1 + random.nextInt(3), maxLimit, random).start());
         }
     }
 
@@ -195,7 +195,7 @@ final class Workload {
         PagedQuery wholeQueue = new PagedQuery.OfCollection(keys.queue(), false);
         // A clear also scans expired items, after which the owners skip them.
         loop.schedule(QUEUE_LIFETIME_NANOS / 2, "client", () -> clear(wholeQueue, 64, op.random));
-        loop.schedule(QUEUE_LIFETIME_NANOS, "client", keys::shareQueue);
+        loop.schedule(QUEUE_LIFETIME_NANOS, "client", keys::openQueueToAllOperations);
     }
 
     /** Writes the plain keys of a crowded plan. All initial members must be running. */
@@ -399,7 +399,7 @@ final class Workload {
     private void deleteForced(ClientOperation op) {
         LogicalWrite delete = oracle.begin(
                 new LogicalWrite.WriteSpec(op.key, Content.deletion(wallMillis(op)), null, newRequestId(op), false));
-        delete.markForced();
+        delete.markDeleteWithoutContext();
         send(op, delete, op.machine(), optionsWith(op, Preconditions.NONE), result -> {});
     }
 
@@ -450,7 +450,7 @@ final class Workload {
             Consumer<WriteResult> onResult) {
         WriteRequest request = new WriteRequest(
                 write.key(),
-                Mutation.of(write.content(), write.isForced()),
+                Mutation.of(write.content(), write.isDeleteWithoutContext()),
                 write.context(),
                 write.id(),
                 options,

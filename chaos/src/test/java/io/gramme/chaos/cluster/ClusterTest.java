@@ -159,7 +159,7 @@ class ClusterTest {
     @Test
     void anOldDiskRaisesTheGeneration() throws Exception {
         Cluster cluster = threeNodeCluster(6);
-        SimFiles oldImage = cluster.machine(1).disk().image(Crash.syncedOnly());
+        SimFiles oldImage = cluster.machine(1).disk().crashImage(Crash.syncedOnly());
         for (int i = 0; i < 5; i++) {
             put(cluster, 1, i, "v" + i);
         }

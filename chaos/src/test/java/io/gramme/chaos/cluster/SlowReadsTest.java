@@ -138,7 +138,7 @@ class SlowReadsTest {
     @Test
     void repairBlocksOnlyForItsFirstBatch() throws IOException {
         start(3);
-        SimFiles empty = cluster.machine(2).disk().image(Crash.everything());
+        SimFiles empty = cluster.machine(2).disk().crashImage(Crash.everything());
         putAll();
         cluster.machine(2).kill(Crash.syncedOnly());
         evict();

@@ -17,11 +17,11 @@ import io.gramme.node.cluster.register.AcceptorEffect;
 import io.gramme.node.cluster.register.AcceptorState;
 import io.gramme.node.cluster.register.AcceptorStateCodec;
 import io.gramme.node.cluster.register.MessageCodec;
-import io.gramme.node.cluster.register.Outcome;
 import io.gramme.node.cluster.register.Proposal;
 import io.gramme.node.cluster.register.ProposalEffect;
 import io.gramme.node.cluster.register.ProposalPlan;
 import io.gramme.node.cluster.register.RegisterId;
+import io.gramme.node.cluster.register.RegisterOutcome;
 import io.gramme.node.cluster.register.Value;
 import io.gramme.node.cluster.transport.Datagrams;
 import io.gramme.node.cluster.transport.PeerAddress;
@@ -203,18 +203,18 @@ final class RingRegisterScenario {
             }
         }
 
-        private void finish(Outcome outcome) {
-            if (outcome instanceof Outcome.Decided decided) {
+        private void finish(RegisterOutcome outcome) {
+            if (outcome instanceof RegisterOutcome.Decided decided) {
                 pending.remove(number);
                 onCompleted(epoch, new Invocation(proposed, true, text(decided.value())));
-            } else if (outcome instanceof Outcome.Undecided) {
+            } else if (outcome instanceof RegisterOutcome.Undecided) {
                 onCompleted(epoch, new Invocation(null, true, null));
-            } else if (outcome instanceof Outcome.Superseded superseded) {
+            } else if (outcome instanceof RegisterOutcome.Superseded superseded) {
                 int newestEpoch = (int) superseded.newest().id().epoch();
                 onCompleted(
                         newestEpoch,
                         new Invocation(null, true, text(superseded.newest().value())));
-            } else if (!((Outcome.Unknown) outcome).mayTakeEffect()) {
+            } else if (!((RegisterOutcome.Unknown) outcome).mayTakeEffect()) {
                 pending.remove(number);
             }
         }

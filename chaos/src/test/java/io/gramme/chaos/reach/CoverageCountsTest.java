@@ -16,12 +16,12 @@ class CoverageCountsTest {
     @Test
     void reportsEventsThatAreTooRareInAThousandSeeds() {
         for (CoverageEvent event : CoverageEvent.values()) {
-            addEvents(event, event == CoverageEvent.ALIAS_MADE ? 9 : 10);
+            addEvents(event, event == CoverageEvent.ATTEMPTS_MERGED ? 9 : 10);
         }
         assertThat(counts.rareEvents(1_000))
                 .containsExactly("two attempts of one write were merged into one version:"
                         + " 9 times in 1000 seeds, at least 10 required");
-        addEvents(CoverageEvent.ALIAS_MADE, 1);
+        addEvents(CoverageEvent.ATTEMPTS_MERGED, 1);
         assertThat(counts.rareEvents(1_999)).isEmpty();
         assertThat(counts.rareEvents(2_000)).hasSize(CoverageEvent.values().length);
     }

@@ -48,7 +48,7 @@ class RegionOraclesTest {
     private static final Key KEY = Key.of("kv", "k");
 
     private final List<String> problems = new ArrayList<>();
-    private final Findings findings = new Findings(problems::add, event -> {});
+    private final FindingsSink findings = new FindingsSink(problems::add, event -> {});
     private Cluster cluster;
     private ResponderTracker responders;
 
@@ -142,14 +142,14 @@ class RegionOraclesTest {
             writes.add(responders.of(
                     "ap",
                     ResponderTracker.RequestedQuorum.of(request),
-                    write(request, result -> {}).achieved()));
+                    write(request, result -> {}).achievedQuorum()));
         }
 
         responders.onLoss("eu", Long.MIN_VALUE, Long.MAX_VALUE);
         assertThat(writes).noneMatch(responders::mayBeLost);
 
         responders.onLoss("ap", Long.MIN_VALUE, Long.MAX_VALUE);
-        responders.onReportedSafe(writes.get(1).nanos());
+        responders.onReportedSafe(writes.get(1).responseNanos());
         assertThat(writes).map(responders::mayBeLost).containsExactly(false, true, false);
     }
 
@@ -169,7 +169,7 @@ class RegionOraclesTest {
                         attempt,
                         result,
                         achieved -> responders.of("ap", ResponderTracker.RequestedQuorum.of(request), achieved)));
-        AchievedQuorum local = ((ReadResult.NotFound) cluster.await(cluster.read(2, KEY))).achieved();
+        AchievedQuorum local = ((ReadResult.NotFound) cluster.await(cluster.read(2, KEY))).achievedQuorum();
         Consumer<AchievedQuorum> read = achieved -> check.check(
                 new ReadCheck.IssuedRead(
                         KEY,

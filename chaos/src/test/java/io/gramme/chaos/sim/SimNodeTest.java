@@ -128,7 +128,7 @@ class SimNodeTest {
     @Test
     void anOldDiskCanBeRestored() throws IOException {
         node.start();
-        SimFiles oldImage = node.disk().image(Crash.everything());
+        SimFiles oldImage = node.disk().crashImage(Crash.everything());
         node.kill(Crash.everything());
         node.start();
         assertThatThrownBy(() -> node.insertDisk(oldImage)).isInstanceOf(BrokenInvariant.class);
@@ -181,7 +181,7 @@ class SimNodeTest {
 
     /** Bytes of the forced file that a power cut now would leave. */
     private long syncedBytes() throws IOException {
-        SimFiles image = node.disk().image(Crash.syncedOnly());
+        SimFiles image = node.disk().crashImage(Crash.syncedOnly());
         return image.exists("f") ? image.size("f") : 0;
     }
 

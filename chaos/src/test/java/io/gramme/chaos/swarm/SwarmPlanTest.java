@@ -13,10 +13,10 @@ class SwarmPlanTest {
     private static final Map<String, Predicate<SwarmPlan>> FEATURES = Map.of(
             "regions", plan -> plan.shape().topology().regions().size() > 1,
             "a change of N", hasAction(Action.REPLICAS_CHANGE),
-            "streams", SwarmPlan::streams,
-            "strong keys", hasAction(Action.STRONG),
+            "streams", SwarmPlan::usesClientStreams,
+            "strong keys", hasAction(Action.STRONG_OPERATION),
             "documents", hasAction(Action.DOCUMENT),
-            "feeds", hasAction(Action.FOLLOW),
+            "feeds", hasAction(Action.START_FEED_CONSUMER),
             "clears", hasAction(Action.CLEAR),
             "clock steps", hasAction(Action.CLOCK_STEP),
             "several restored machines", SwarmPlan::hasRestorePhase,

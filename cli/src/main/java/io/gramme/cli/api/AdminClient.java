@@ -85,7 +85,7 @@ public record AdminClient(NodeHttp http, URI address, List<URI> clusterAddresses
         CliResponse ring = http.send(baseUris, CliRequest.get("/v1/ring")).orFail();
         List<Member> members = Json.list(ring.json().path("members"), Member::of);
         Member responder = responder(members, ring);
-        List<URI> addresses = adminAddresses(members, responder, ring.from());
+        List<URI> addresses = adminAddresses(members, responder, ring.baseUri());
         AdminClient first = new AdminClient(http, addresses.get(0), addresses);
         Member target = node == null ? responder : find(members, node);
         return first.connectTo(target == null ? first.connectTo(responder).findMember(String.valueOf(node)) : target);
@@ -111,7 +111,7 @@ public record AdminClient(NodeHttp http, URI address, List<URI> clusterAddresses
         Member firstAlive = null;
         for (Member member : members) {
             if (name == null
-                    ? member.data().equals(response.from().getAuthority())
+                    ? member.dataAddress().equals(response.baseUri().getAuthority())
                     : member.name().equals(name)) {
                 return member;
             }
@@ -125,10 +125,10 @@ public record AdminClient(NodeHttp http, URI address, List<URI> clusterAddresses
 
     private static List<URI> adminAddresses(List<Member> members, Member first, URI source) {
         Set<URI> addresses = new LinkedHashSet<>();
-        addresses.add(TargetCluster.parseAdvertised(first.admin(), source));
+        addresses.add(TargetCluster.parseAdvertised(first.adminAddress(), source));
         for (Member member : members) {
             if (member.isAlive()) {
-                addresses.add(TargetCluster.parseAdvertised(member.admin(), source));
+                addresses.add(TargetCluster.parseAdvertised(member.adminAddress(), source));
             }
         }
         return List.copyOf(addresses);
@@ -170,13 +170,13 @@ public record AdminClient(NodeHttp http, URI address, List<URI> clusterAddresses
             if (problem.equals("no-such-member")) {
                 throw new CommandFailure(
                         ExitCodes.UNAVAILABLE,
-                        response.from() + " is the admin address of a different cluster on this machine",
+                        response.baseUri() + " is the admin address of a different cluster on this machine",
                         "run the CLI on a node's machine, or pass its admin address with --admin");
             }
             return new AdminClient(
-                    http, URI.create(response.from() + "?" + NodeHttp.NODE_PARAMETER + id), clusterAddresses);
+                    http, URI.create(response.baseUri() + "?" + NodeHttp.NODE_PARAMETER + id), clusterAddresses);
         }
-        URI direct = TargetCluster.parseAdvertised(member.admin(), address);
+        URI direct = TargetCluster.parseAdvertised(member.adminAddress(), address);
         String name = member.name();
         String respondingNode = nodeNameAt(direct);
         if (respondingNode.equals(name)) {
@@ -246,7 +246,7 @@ public record AdminClient(NodeHttp http, URI address, List<URI> clusterAddresses
     /** The name of the responding node, or its address if the response has no name. */
     public static String responderName(CliResponse response) {
         String name = response.header(NODE_HEADER);
-        return name == null ? response.from().getAuthority() : name;
+        return name == null ? response.baseUri().getAuthority() : name;
     }
 
     /** Describes the conditions that keep a node from being ready. */
@@ -273,7 +273,7 @@ public record AdminClient(NodeHttp http, URI address, List<URI> clusterAddresses
      *
      * @return whether every queried member responded
      */
-    public boolean addHints(JsonNode members) {
+    public boolean addHintCounts(JsonNode members) {
         List<ObjectNode> queried = new ArrayList<>();
         for (JsonNode entry : members) {
             ((ObjectNode) entry).put("hints", -1);

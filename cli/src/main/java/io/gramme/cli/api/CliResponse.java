@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * A node's HTTP response.
  *
- * @param from the base address of the node
+ * @param baseUri the base address of the node
  * @param headers the headers, by case-insensitive name
  * @param body never {@code null}; empty if the response had no body
  */
-public record CliResponse(URI from, int status, Map<String, String> headers, byte[] body) {
+public record CliResponse(URI baseUri, int status, Map<String, String> headers, byte[] body) {
     private static final int UNAUTHORIZED = 401;
     private static final int FORBIDDEN = 403;
     private static final int RATE_LIMITED = 429;
@@ -47,7 +47,7 @@ public record CliResponse(URI from, int status, Map<String, String> headers, byt
             return Json.read(body);
         } catch (IOException e) {
             throw new CommandFailure(
-                    ExitCodes.ERROR, from + " returned status " + status + " with a body that is not JSON");
+                    ExitCodes.ERROR, baseUri + " returned status " + status + " with a body that is not JSON");
         }
     }
 

@@ -10,14 +10,14 @@ import org.jspecify.annotations.Nullable;
  * that node's region.
  *
  * @param node the name of the reporting node
- * @param level the feature level; 0 from the first release, which reports none
+ * @param featureLevel the feature level; 0 from the first release, which reports none
  * @param strongKeys whether strong keys are enabled; {@code null} from a release that does not support them
  * @param reasons the problems as plain text, from a release that reports no {@code problems}; otherwise empty
  */
 public record ClusterStatus(
         String node,
         String clusterName,
-        int level,
+        int featureLevel,
         int n,
         boolean healthy,
         @Nullable Boolean strongKeys,
@@ -30,8 +30,8 @@ public record ClusterStatus(
     /** The number of partitions in each state of health. */
     public record Partitions(int ok, int degraded, int withoutQuorum) {}
 
-    /** A problem of the named member, with a code in {@code reason} and the remedy in {@code next}. */
-    public record MemberProblem(String member, String reason, String text, String since, String next) {
+    /** A problem of the named member, with a code in {@code reason} and the remedy in {@code remedy}. */
+    public record MemberProblem(String member, String reason, String text, String since, String remedy) {
         static MemberProblem of(JsonNode json) {
             return new MemberProblem(
                     json.path("member").asText(),

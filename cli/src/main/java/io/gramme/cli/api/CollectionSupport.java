@@ -28,7 +28,7 @@ public final class CollectionSupport {
     public static CommandFailure olderNodeFailure(CliResponse response) {
         return new CommandFailure(
                 ExitCodes.ERROR,
-                NodeHttp.origin(response.from()) + " does not support collections, clear or count: it runs an older"
+                NodeHttp.origin(response.baseUri()) + " does not support collections, clear or count: it runs an older"
                         + " release, or this is not its data port",
                 "upgrade all nodes, then run gramme cluster upgrade");
     }

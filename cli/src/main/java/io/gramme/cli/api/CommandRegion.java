@@ -32,7 +32,7 @@ final class CommandRegion {
     void onServed(CliRequest request, CliResponse response) {
         String region = request.path().equals(RING_PATH) ? regionFromRing(response) : regionFromHeader(response);
         if (region != null) {
-            regionByEndpoint.put(NodeHttp.origin(response.from()), region);
+            regionByEndpoint.put(NodeHttp.origin(response.baseUri()), region);
             pinnedRegion = pinnedRegion == null ? region : pinnedRegion;
         }
     }

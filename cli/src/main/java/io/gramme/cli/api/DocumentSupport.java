@@ -56,7 +56,7 @@ public final class DocumentSupport {
         if (response.status() == METHOD_NOT_ALLOWED || problem.equals("no-such-route")) {
             throw new CommandFailure(
                     ExitCodes.ERROR,
-                    NodeHttp.origin(response.from()) + " does not support documents: it runs an older release, or"
+                    NodeHttp.origin(response.baseUri()) + " does not support documents: it runs an older release, or"
                             + " this is not its data port",
                     UPGRADE_REMEDY);
         }

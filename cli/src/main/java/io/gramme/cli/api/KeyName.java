@@ -54,7 +54,7 @@ public record KeyName(String bucket, String key, @Nullable String sort, boolean 
     }
 
     /** The arguments that name this key or item in a suggested command. */
-    public String arguments() {
+    public String toCliArguments() {
         return ShellQuoting.quoteIfNeeded(bucket + "/" + key) + kindOption();
     }
 

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
  *
  * @param initialMembers the number of initial members; the remaining nodes were added later
  */
-public record LocalClusterFile(int nodes, int initialMembers, int basePort) {
+public record LocalClusterFile(int nodeCount, int initialMembers, int basePort) {
     public static final String FILE_NAME = "cluster.properties";
 
     private static final int PORTS_BETWEEN_NODES = 100;
@@ -41,7 +41,7 @@ public record LocalClusterFile(int nodes, int initialMembers, int basePort) {
     }
 
     List<URI> dataAddresses() {
-        return IntStream.rangeClosed(1, nodes)
+        return IntStream.rangeClosed(1, nodeCount)
                 .mapToObj(number -> URI.create("http://127.0.0.1:" + dataPort(basePort, number)))
                 .toList();
     }

@@ -11,7 +11,7 @@ import java.util.List;
  * @param state the liveness; empty for a node that has not joined
  * @param regionState empty while the node's region is serving
  * @param removal {@code leaving} or {@code lost}; empty unless the node is being removed
- * @param hints the count that {@link AdminClient#addHints} has added, or -1
+ * @param pendingHints the count that {@link AdminClient#addHintCounts} has added, or -1
  */
 public record Member(
         int index,
@@ -19,16 +19,16 @@ public record Member(
         String name,
         String zone,
         String weight,
-        String data,
-        String admin,
-        String peer,
+        String dataAddress,
+        String adminAddress,
+        String peerAddress,
         String state,
         List<String> conditions,
         String region,
         String regionState,
         String removal,
         int partitions,
-        long hints) {
+        long pendingHints) {
     public static Member of(JsonNode json) {
         return new Member(
                 json.path("index").asInt(),

@@ -257,7 +257,7 @@ public final class NodeHttp {
 
     /** Returns the failure if the request may be sent to another node, and otherwise throws it. */
     private CommandFailure failureBeforeNextAttempt(URI baseUri, CliRequest request, IOException e) {
-        if (e instanceof SSLException tls && TlsFailures.precedesRequest(tls)) {
+        if (e instanceof SSLException tls && TlsFailures.occurredBeforeRequest(tls)) {
             return TlsFailures.failure(baseUri, tls);
         }
         CommandFailure failure = e instanceof SocketTimeoutException
@@ -377,7 +377,7 @@ public final class NodeHttp {
         RawRequest request =
                 new RawRequest(patch.method(), path(baseUri, patch), headers, body == null ? EMPTY_BODY : body);
         Sdk.disableLogging();
-        try (GrammeClient client = Sdk.with(GrammeClient.builder().endpoint(origin(baseUri)), credentials)
+        try (GrammeClient client = Sdk.applyCredentials(GrammeClient.builder().endpoint(origin(baseUri)), credentials)
                 .build()) {
             RawAnswer response = client.exchange(
                             URI.create(origin(baseUri)),

@@ -17,17 +17,17 @@ public final class PrintableName {
      * Unsafe or binary names are percent-encoded.
      */
     public static String of(JsonNode document) {
-        String bucket = part(document, "bucket");
+        String bucket = ofField(document, "bucket");
         boolean hasKey = document.has("key") || document.has("keyBase64");
         boolean hasSortKey = document.has("sort") || document.has("sortBase64");
         return bucket
-                + (hasKey ? "/" + part(document, "key") : "")
-                + (hasSortKey ? " --sort " + part(document, "sort") : "")
+                + (hasKey ? "/" + ofField(document, "key") : "")
+                + (hasSortKey ? " --sort " + ofField(document, "sort") : "")
                 + (document.path("strong").asBoolean() ? " --strong" : "");
     }
 
-    /** One part of a name, such as {@code hasKey}, which may also be in the field {@code keyBase64}. */
-    public static String part(JsonNode document, String name) {
+    /** One part of a name, such as {@code key}, which may also be in the field {@code keyBase64}. */
+    public static String ofField(JsonNode document, String name) {
         if (document.has(name + "Base64")) {
             return KeyName.percentEncode(
                     Base64.getDecoder().decode(document.path(name + "Base64").asText()));

@@ -7,10 +7,10 @@ import java.util.List;
 /**
  * A region's entry in the ring, the member list or the cluster status.
  *
- * @param moving the number of its partitions that are moving
+ * @param movingPartitions the number of its partitions that are moving
  * @param endpoints the data URLs of its members, which only the ring lists
  */
-public record Region(String name, String state, int n, boolean home, int moving, List<String> endpoints) {
+public record Region(String name, String state, int n, boolean home, int movingPartitions, List<String> endpoints) {
     public static Region of(JsonNode json) {
         return new Region(
                 json.path("name").asText(),

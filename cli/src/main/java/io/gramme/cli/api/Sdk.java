@@ -15,7 +15,7 @@ public final class Sdk {
     }
 
     /** Applies the credentials to a builder. */
-    static GrammeClient.Builder with(GrammeClient.Builder builder, Credentials credentials) {
+    static GrammeClient.Builder applyCredentials(GrammeClient.Builder builder, Credentials credentials) {
         if (credentials.token() != null) {
             try {
                 builder.token(credentials.token());
@@ -41,7 +41,7 @@ public final class Sdk {
         disableLogging();
         GrammeClient.Builder builder = GrammeClient.builder();
         cli.baseUris().forEach(baseUri -> builder.endpoint(baseUri.toString()));
-        with(builder, cli.target().credentials());
+        applyCredentials(builder, cli.target().credentials());
         String region = cli.http().resolveRegion(cli.baseUris());
         return region == null ? builder : builder.region(region);
     }

@@ -52,7 +52,7 @@ public final class StrongSupport {
         if (cluster.strongKeys() == null) {
             throw olderNodeFailure();
         }
-        if (cluster.level() < MIN_FEATURE_LEVEL) {
+        if (cluster.featureLevel() < MIN_FEATURE_LEVEL) {
             throw lowerLevelFailure();
         }
     }

@@ -76,7 +76,7 @@ public record TargetCluster(List<URI> baseUris, @Nullable URI admin, Credentials
     /** Allows spaces inside the token, because a token in a node's configuration may be a pass phrase. */
     private static @Nullable String normalizeToken(@Nullable String token) {
         try {
-            return token == null ? null : CliDirectory.firstNonBlank(AccessTokenText.read(token, true));
+            return token == null ? null : CliDirectory.firstNonBlank(AccessTokenText.normalize(token, true));
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(
                     ExitCodes.USAGE,

@@ -29,7 +29,7 @@ final class TlsFailures {
     }
 
     /** Whether the error occurred before the node could have processed the request. */
-    static boolean precedesRequest(SSLException e) {
+    static boolean occurredBeforeRequest(SSLException e) {
         return e instanceof SSLHandshakeException
                 || TlsFault.of(e).filter(fault -> fault != TlsFault.OTHER).isPresent();
     }

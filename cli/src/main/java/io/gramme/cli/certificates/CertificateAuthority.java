@@ -45,7 +45,7 @@ public final class CertificateAuthority {
 
     /** The subject of a certificate. */
     private record Subject(
-            X500Name name, Kind kind, @Nullable GeneralNames hosts, PublicKey key) {}
+            X500Name name, CertificateKind kind, @Nullable GeneralNames hosts, PublicKey key) {}
 
     /**
      * Creates a self-signed CA.
@@ -57,7 +57,7 @@ public final class CertificateAuthority {
         RANDOM.nextBytes(suffix);
         KeyPair pair = Keys.generate();
         String uniqueName = name + " " + HexFormat.of().formatHex(suffix);
-        Subject subject = new Subject(distinguishedName(uniqueName), Kind.AUTHORITY, null, pair.getPublic());
+        Subject subject = new Subject(distinguishedName(uniqueName), CertificateKind.AUTHORITY, null, pair.getPublic());
         X509Certificate certificate = sign(subject, null, pair.getPrivate(), days, now);
         return new CertificateAuthority(new IssuedCertificate(certificate, pair.getPrivate()), now);
     }
@@ -72,12 +72,12 @@ public final class CertificateAuthority {
      * @param names a node's host names and addresses, or a client's name
      * @throws IllegalArgumentException if a host is invalid
      */
-    public IssuedCertificate issue(Kind kind, List<String> names, int days) {
-        GeneralNames hosts = kind == Kind.NODE ? Extensions.hosts(names) : null;
+    public IssuedCertificate issue(CertificateKind kind, List<String> names, int days) {
+        GeneralNames hosts = kind == CertificateKind.NODE ? Extensions.hosts(names) : null;
         return issue(distinguishedName(names.get(0)), kind, hosts, days);
     }
 
-    private IssuedCertificate issue(X500Name name, Kind kind, @Nullable GeneralNames hosts, int days) {
+    private IssuedCertificate issue(X500Name name, CertificateKind kind, @Nullable GeneralNames hosts, int days) {
         KeyPair pair = Keys.generate();
         Subject subject = new Subject(name, kind, hosts, pair.getPublic());
         return new IssuedCertificate(sign(subject, root.certificate(), root.key(), days, now), pair.getPrivate());
@@ -86,14 +86,17 @@ public final class CertificateAuthority {
     /** Reissues a certificate, which may be the CA's own, with a new validity period and the same key. */
     public X509Certificate renew(X509Certificate previous, int days) {
         Subject subject = new Subject(
-                subjectName(previous), Kind.of(previous), Extensions.hosts(previous), previous.getPublicKey());
+                subjectName(previous),
+                CertificateKind.of(previous),
+                Extensions.hosts(previous),
+                previous.getPublicKey());
         X509Certificate issuer = previous.equals(root.certificate()) ? null : root.certificate();
         return sign(subject, issuer, root.key(), days, now);
     }
 
     /** Reissues a certificate with a new validity period and a new key. */
     public IssuedCertificate renewWithNewKey(X509Certificate previous, int days) {
-        return issue(subjectName(previous), Kind.of(previous), Extensions.hosts(previous), days);
+        return issue(subjectName(previous), CertificateKind.of(previous), Extensions.hosts(previous), days);
     }
 
     /** The number of days for which a certificate was issued, without the time by which it was backdated. */

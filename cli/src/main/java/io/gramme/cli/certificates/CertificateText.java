@@ -19,7 +19,7 @@ public final class CertificateText {
     public static Map<String, String> of(X509Certificate certificate) {
         Map<String, String> fields = new LinkedHashMap<>();
         fields.put("subject", certificate.getSubjectX500Principal().getName());
-        fields.put("for", Kind.of(certificate).label());
+        fields.put("for", CertificateKind.of(certificate).label());
         fields.put("hosts", hosts(certificate));
         fields.put("issuer", certificate.getIssuerX500Principal().getName());
         fields.put("validFrom", certificate.getNotBefore().toInstant().toString());

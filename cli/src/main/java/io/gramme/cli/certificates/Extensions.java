@@ -38,8 +38,8 @@ final class Extensions {
     private Extensions() {}
 
     /** Adds the key usages and the subject key identifier. */
-    static void add(X509v3CertificateBuilder builder, Kind kind, PublicKey key) {
-        if (kind == Kind.AUTHORITY) {
+    static void add(X509v3CertificateBuilder builder, CertificateKind kind, PublicKey key) {
+        if (kind == CertificateKind.AUTHORITY) {
             // Path length 0: the CA cannot sign intermediate CAs.
             add(builder, Extension.basicConstraints, true, new BasicConstraints(0));
             add(builder, Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
@@ -49,7 +49,7 @@ final class Extensions {
                     builder,
                     Extension.extendedKeyUsage,
                     false,
-                    kind == Kind.NODE
+                    kind == CertificateKind.NODE
                             ? new ExtendedKeyUsage(SERVER_AND_CLIENT)
                             : new ExtendedKeyUsage(KeyPurposeId.id_kp_clientAuth));
         }

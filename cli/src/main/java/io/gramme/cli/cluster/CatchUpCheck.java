@@ -21,7 +21,7 @@ final class CatchUpCheck {
             }
         }
         for (RegionStatus from : regions) {
-            for (RegionStatus to : from.targets(regions)) {
+            for (RegionStatus to : from.replicationTargets(regions)) {
                 String unmet = unmetCondition(from, to, waited);
                 if (!unmet.isEmpty()) {
                     return unmet;

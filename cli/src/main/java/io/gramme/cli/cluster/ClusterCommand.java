@@ -58,12 +58,12 @@ public final class ClusterCommand {
     int status() {
         AdminClient admin = AdminClient.of(cli);
         JsonNode document = admin.fetch(ClusterStatus.ROUTE);
-        boolean allResponded = admin.addHints(document.path("members"));
+        boolean allResponded = admin.addHintCounts(document.path("members"));
         ClusterStatus cluster = ClusterStatus.of(document);
         cli.console().document(document, () -> summary(cluster, document) + membersTable(cluster.membership()));
         advise(cluster, document.has("reasons"));
-        if (allResponded && cluster.level() > 0) {
-            adviseUpgrade(admin, cluster.level());
+        if (allResponded && cluster.featureLevel() > 0) {
+            adviseUpgrade(admin, cluster.featureLevel());
         }
         return cluster.lacksQuorum() ? ExitCodes.UNHEALTHY : ExitCodes.OK;
     }
@@ -77,7 +77,7 @@ public final class ClusterCommand {
         return "cluster " + (cluster.clusterName().isEmpty() ? "" : cluster.clusterName() + "  ")
                 + document.path("cluster").asText()
                 + "  epoch " + document.path("epoch").asText()
-                + (cluster.level() > 0 ? "  level " + cluster.level() : "")
+                + (cluster.featureLevel() > 0 ? "  level " + cluster.featureLevel() : "")
                 + "  N=" + cluster.n()
                 + " R=" + document.path("r").asText()
                 + " W=" + document.path("w").asText()
@@ -95,7 +95,10 @@ public final class ClusterCommand {
         for (Region region : regions) {
             lines.append("region " + region.name() + ": " + region.state() + ", N=" + region.n())
                     .append(regions.size() > 1 && region.home() ? ", home" : "")
-                    .append(region.moving() > 0 ? ", " + region.moving() + " partitions moving" : "")
+                    .append(
+                            region.movingPartitions() > 0
+                                    ? ", " + region.movingPartitions() + " partitions moving"
+                                    : "")
                     .append('\n');
         }
         return lines.toString();
@@ -134,11 +137,11 @@ public final class ClusterCommand {
             }
         }
         List<String> unjoinedPeers = cluster.unjoined().stream()
-                .map(Member::peer)
+                .map(Member::peerAddress)
                 .filter(peer -> !peer.isEmpty())
                 .toList();
         return cluster.members().stream()
-                .anyMatch(member -> member.name().equals(name) && unjoinedPeers.contains(member.peer()));
+                .anyMatch(member -> member.name().equals(name) && unjoinedPeers.contains(member.peerAddress()));
     }
 
     /** Prints the problems that a node reports, each with its remedy. */
@@ -146,7 +149,7 @@ public final class ClusterCommand {
         for (MemberProblem problem : cluster.problems()) {
             cli.console().warn(problem.text() + " (since " + problem.since() + ")");
             if (!ABSENCE_REASONS.contains(problem.reason())) {
-                cli.console().suggestNext(problem.next());
+                cli.console().suggestNext(problem.remedy());
             } else if (!isAddressTaken(cluster, problem.member())) {
                 cli.console().suggestNext(remedyForAbsence(cluster, problem));
             }
@@ -164,15 +167,15 @@ public final class ClusterCommand {
         for (Member member : cluster.members()) {
             if (member.name().equals(problem.member())
                     && localNodes.stream()
-                            .anyMatch(node -> node.dataUri().getAuthority().equals(member.data()))) {
+                            .anyMatch(node -> node.dataUri().getAuthority().equals(member.dataAddress()))) {
                 String startCommand = "gramme local start " + member.name();
                 boolean needsFullRemedy = member.isBeingRemoved()
                         || Region.isLeaving(cluster.membership().regions(), member.region())
                         || cluster.lacksQuorum();
-                return needsFullRemedy ? problem.next().replace("gramme node start", startCommand) : startCommand;
+                return needsFullRemedy ? problem.remedy().replace("gramme node start", startCommand) : startCommand;
             }
         }
-        return problem.next();
+        return problem.remedy();
     }
 
     /** Suggests a plan for each node that has not joined. A node named NAME~suffix may be a replacement for NAME. */
@@ -223,9 +226,16 @@ public final class ClusterCommand {
 
     /** @param defaultRegion the region of a node that reports none; {@code null} if the table has no such column */
     private static Object[] memberRow(Member node, String state, @Nullable String defaultRegion) {
-        String hints = node.hints() < 0 ? "-" : Long.toString(node.hints());
+        String hints = node.pendingHints() < 0 ? "-" : Long.toString(node.pendingHints());
         List<Object> row = new ArrayList<>(List.of(
-                node.name(), state, node.data(), node.admin(), node.zone(), node.weight(), node.partitions(), hints));
+                node.name(),
+                state,
+                node.dataAddress(),
+                node.adminAddress(),
+                node.zone(),
+                node.weight(),
+                node.partitions(),
+                hints));
         if (defaultRegion != null) {
             row.add(REGION_COLUMN, node.region().isEmpty() ? defaultRegion : node.region());
         }

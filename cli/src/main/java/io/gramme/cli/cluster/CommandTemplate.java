@@ -42,13 +42,13 @@ record CommandTemplate(String text) {
 
     /** Fills in the placeholders for a member. */
     String expand(Member member) {
-        String data = member.data();
+        String data = member.dataAddress();
         Map<String, String> values = new LinkedHashMap<>();
         values.put("host", data.substring(0, Math.max(0, data.lastIndexOf(':'))).replaceAll("[\\[\\]]", ""));
         values.put("node", member.name());
         values.put("id", member.id());
         values.put("data", data);
-        values.put("admin", member.admin());
+        values.put("admin", member.adminAddress());
         return PLACEHOLDER
                 .matcher(text)
                 .replaceAll(placeholder -> Matcher.quoteReplacement(

@@ -8,10 +8,10 @@ import java.util.List;
  * The response of {@code /v1/admin/upgrade}.
  *
  * @param maxSupported the highest level that all members support
- * @param newest the highest level that the responding node supports
+ * @param responderMaxSupported the highest level that the responding node supports
  * @param blockers a description of each member that prevents a higher level
  */
-public record FeatureLevel(int current, int maxSupported, int newest, List<String> blockers) {
+public record FeatureLevel(int current, int maxSupported, int responderMaxSupported, List<String> blockers) {
     public static final String ROUTE = "/v1/admin/upgrade";
 
     public static FeatureLevel of(JsonNode json) {

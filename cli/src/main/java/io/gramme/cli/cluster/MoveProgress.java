@@ -23,7 +23,7 @@ final class MoveProgress {
             return describeReceivers(admin, ring);
         }
         for (Region region : ring.regions()) {
-            if (region.moving() > 0) {
+            if (region.movingPartitions() > 0) {
                 return describeOtherRegion(admin, ring, region.name());
             }
         }

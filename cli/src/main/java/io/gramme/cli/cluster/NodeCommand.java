@@ -146,7 +146,7 @@ public final class NodeCommand {
                 AdminClient.of(cli, node),
                 "/v1/admin/loglevel",
                 Json.object().put("logger", logger).put("level", level));
-        cli.console().done("set the log level of " + logger + " to " + level + " on " + task.node());
+        cli.console().reportSuccess("set the log level of " + logger + " to " + level + " on " + task.node());
         return ExitCodes.OK;
     }
 }

@@ -227,13 +227,13 @@ public final class PlanCommand {
         AdminClient admin = connect();
         CliResponse staged = cancel ? null : admin.get(PLAN_ROUTE);
         if (staged != null && staged.problemType().equals("no-plan")) {
-            cli.console().done("no plan is staged on " + AdminClient.responderName(staged));
+            cli.console().reportSuccess("no plan is staged on " + AdminClient.responderName(staged));
             cli.console().suggestNext("use --admin URL for a plan on another node, or --cancel for moves in progress");
             return ExitCodes.OK;
         }
         CliRequest request = new CliRequest("DELETE", PLAN_ROUTE + (cancel ? "?cancel=true" : ""), Map.of(), null);
         admin.send(request).orFail();
-        cli.console().done(cancel ? "cancelled the moves" : "discarded the staged changes");
+        cli.console().reportSuccess(cancel ? "cancelled the moves" : "discarded the staged changes");
         return ExitCodes.OK;
     }
 }

@@ -71,7 +71,7 @@ record RegionStatus(
     }
 
     /** Selects the regions that receive this region's writes. A leaving region no longer has to catch up. */
-    List<RegionStatus> targets(List<RegionStatus> regions) {
+    List<RegionStatus> replicationTargets(List<RegionStatus> regions) {
         return regions.stream()
                 .filter(to -> !to.name.equals(name) && !to.state.equals("leaving"))
                 .toList();

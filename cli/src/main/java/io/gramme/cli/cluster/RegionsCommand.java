@@ -75,7 +75,7 @@ final class RegionsCommand implements Runnable {
     private static String lagTable(List<RegionStatus> regions) {
         TextTable table = new TextTable("FROM", "TO", "LAG", "PARTITIONS DUE", "REPORTED");
         for (RegionStatus from : regions) {
-            for (RegionStatus to : from.targets(regions)) {
+            for (RegionStatus to : from.replicationTargets(regions)) {
                 RegionStatus.Lag lag = from.lagTo(to).orElse(null);
                 if (lag == null) {
                     table.row(from.name(), to.name(), "unknown", "-", "never");

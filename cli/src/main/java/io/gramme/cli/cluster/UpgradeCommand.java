@@ -43,7 +43,7 @@ final class UpgradeCommand implements Callable<Integer> {
         }
         JsonNode document = response.orFail().json();
         FeatureLevel level = FeatureLevel.of(document);
-        if (level.current() >= level.newest()) {
+        if (level.current() >= level.responderMaxSupported()) {
             cli.console().document(document, () -> describe(level) + ", the highest that this release supports\n");
             return ExitCodes.OK;
         }

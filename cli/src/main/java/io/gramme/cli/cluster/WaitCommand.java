@@ -71,7 +71,7 @@ final class WaitCommand implements Runnable {
     @Override
     public void run() {
         await(DEFAULT_TIMEOUT, "");
-        cli.console().done("the cluster is " + goal.describe());
+        cli.console().reportSuccess("the cluster is " + goal.describe());
     }
 
     /** Waits until the ring that a commit created has settled, for as long as {@code --timeout} allows. */
@@ -209,7 +209,9 @@ final class WaitCommand implements Runnable {
                 return name + " is waiting for: gramme node undrain";
             }
             CliResponse response = http.send(
-                    TargetCluster.parseAdvertised(member.data(), cli.baseUris().get(0)), CliRequest.get("/v1/ring"));
+                    TargetCluster.parseAdvertised(
+                            member.dataAddress(), cli.baseUris().get(0)),
+                    CliRequest.get("/v1/ring"));
             if (!response.isSuccess()) {
                 return name + " is not serving yet: " + response.failure().getMessage();
             }
@@ -220,7 +222,7 @@ final class WaitCommand implements Runnable {
     private static String describeMoves(Ring ring) {
         long movingPartitions = ring.movingPartitions();
         for (Region region : ring.regions()) {
-            movingPartitions += region.name().equals(ring.region()) ? 0 : region.moving();
+            movingPartitions += region.name().equals(ring.region()) ? 0 : region.movingPartitions();
         }
         return movingPartitions == 0 ? "" : movingPartitions + " partitions are moving";
     }

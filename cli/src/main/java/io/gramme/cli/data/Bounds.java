@@ -65,7 +65,7 @@ final class Bounds {
     }
 
     /** The options that repeat these bounds in a suggested command, each with a space before it. */
-    String arguments() {
+    String toCliArguments() {
         Map<String, String> parameters = parameters();
         boolean binary = !parameters.values().stream().allMatch(ArgumentBytes::isPrintable);
         StringBuilder text = new StringBuilder(binary ? " --base64" : "");

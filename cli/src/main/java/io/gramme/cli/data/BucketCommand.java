@@ -145,7 +145,7 @@ public final class BucketCommand {
             description = "Resets all settings of a bucket except siblings. Does not delete any keys.")
     int delete(@Parameters(paramLabel = "BUCKET", description = "The bucket.") String bucket) {
         CliResponse response = execute(new CliRequest("DELETE", path(bucket), Map.of(), null));
-        cli.console().done("reset the settings of " + bucket + "; its keys are unchanged");
+        cli.console().reportSuccess("reset the settings of " + bucket + "; its keys are unchanged");
         warnOfPendingNodes(response);
         return ExitCodes.OK;
     }

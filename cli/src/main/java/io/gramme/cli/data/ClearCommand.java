@@ -86,7 +86,7 @@ public final class ClearCommand implements Callable<Integer> {
             return failure.exitCode();
         }
         boolean isLowerBound = sender.hasRetried() || hasUnconfirmed;
-        String text = "cleared " + selection + bounds.arguments() + (isLowerBound ? ": at least " : ": ")
+        String text = "cleared " + selection + bounds.toCliArguments() + (isLowerBound ? ": at least " : ": ")
                 + deleted.get() + " deleted\n";
         ObjectNode document = selection.document().put("deleted", deleted.get());
         cli.console().document(isLowerBound ? document.put("atLeast", true) : document, () -> text);

@@ -47,8 +47,8 @@ public final class DeleteCommand implements Runnable {
     @Override
     public void run() {
         KeyName name = strong.applyTo(sort.parseKey(key));
-        writeOptions.checkAgainst(strong);
-        strongWrite.checkAgainst(strong);
+        writeOptions.rejectIfStrong(strong);
+        strongWrite.rejectIfPlain(strong);
         strong.reject("--force", force, "they are deleted without a context");
         QueryStringBuilder query = new QueryStringBuilder()
                 .add("w", writeOptions.w)

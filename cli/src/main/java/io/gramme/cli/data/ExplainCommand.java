@@ -58,7 +58,7 @@ public final class ExplainCommand implements Runnable {
         // The owners of a healthy strong key may differ, because a change needs only a majority.
         if (!name.strong() && report.path("agreement").asText().equals("different")) {
             cli.console()
-                    .suggestNext("gramme get " + name.arguments() + " --r " + countOwners(report)
+                    .suggestNext("gramme get " + name.toCliArguments() + " --r " + countOwners(report)
                             + (hasRegions(report) ? " --regions each" : "") + " reads all owners and repairs them");
         }
     }

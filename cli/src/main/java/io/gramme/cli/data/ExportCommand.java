@@ -109,7 +109,7 @@ public final class ExportCommand implements Callable<Integer> {
         state.truncate(file);
         try (OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
             Totals totals = export(out, state);
-            checkpoint.tailHash();
+            checkpoint.delete();
             return reportResult(totals);
         }
     }
@@ -161,7 +161,7 @@ public final class ExportCommand implements Callable<Integer> {
             };
         }
 
-        Totals withCoverageOf(Listing.Page page) {
+        Totals withCoverageOf(KeyLister.Page page) {
             return new Totals(keys, items, strongKeys, fullCoverage && page.fullCoverage());
         }
     }
@@ -191,12 +191,12 @@ public final class ExportCommand implements Callable<Integer> {
 
         /** The cursor to resume a list from; {@code null} if the export was not interrupted in that list. */
         @Nullable
-        String cursor(Listing.Scope scope) {
+        String cursor(KeyLister.Scope scope) {
             return saved == null ? null : saved.getProperty(cursorProperty(scope));
         }
 
-        private static String cursorProperty(Listing.Scope scope) {
-            return scope == Listing.Scope.STRONG ? "strongCursor" : "cursor";
+        private static String cursorProperty(KeyLister.Scope scope) {
+            return scope == KeyLister.Scope.STRONG ? "strongCursor" : "cursor";
         }
 
         void truncate(Path file) throws IOException {
@@ -206,7 +206,7 @@ public final class ExportCommand implements Callable<Integer> {
             }
         }
 
-        void save(Path file, Totals totals, Listing.Scope scope, String cursor) throws IOException {
+        void save(Path file, Totals totals, KeyLister.Scope scope, String cursor) throws IOException {
             long length = Files.size(file);
             Properties properties = new Properties();
             properties.setProperty(cursorProperty(scope), cursor);
@@ -227,28 +227,28 @@ public final class ExportCommand implements Callable<Integer> {
         if (totals.total() > 0) {
             cli.console().note("resuming after " + describe(totals));
         }
-        boolean plainDone = state != null && state.cursor(Listing.Scope.STRONG) != null;
+        boolean plainDone = state != null && state.cursor(KeyLister.Scope.STRONG) != null;
         try (ProgressBar bar = new ProgressBar(cli.console(), "export " + bucket, "keys")) {
             if (!onlyStrong && !plainDone) {
                 totals = exportPages(
-                        withItems ? Listing.Scope.PLAIN_AND_ITEMS : Listing.Scope.PLAIN, totals, out, state, bar);
+                        withItems ? KeyLister.Scope.PLAIN_AND_ITEMS : KeyLister.Scope.PLAIN, totals, out, state, bar);
             }
-            return noItems ? totals : exportPages(Listing.Scope.STRONG, totals, out, state, bar);
+            return noItems ? totals : exportPages(KeyLister.Scope.STRONG, totals, out, state, bar);
         }
     }
 
     private Totals exportPages(
-            Listing.Scope scope, Totals initialTotals, OutputStream out, @Nullable ResumeState state, ProgressBar bar)
+            KeyLister.Scope scope, Totals initialTotals, OutputStream out, @Nullable ResumeState state, ProgressBar bar)
             throws IOException {
-        Listing listing = new Listing(cli, bucket, prefix, true, scope);
+        KeyLister listing = new KeyLister(cli, bucket, prefix, true, scope);
         Totals totals = initialTotals;
         String cursor = state == null ? null : state.cursor(scope);
         do {
-            Listing.Page page = onlyStrong
-                    ? listing.page(Listing.MAX_PAGE_SIZE, cursor)
-                    : listing.pageIfSupported(Listing.MAX_PAGE_SIZE, cursor);
+            KeyLister.Page page = onlyStrong
+                    ? listing.page(KeyLister.MAX_PAGE_SIZE, cursor)
+                    : listing.pageIfSupported(KeyLister.MAX_PAGE_SIZE, cursor);
             for (JsonNode key : page.keys()) {
-                ObjectNode line = toLine(key, scope == Listing.Scope.STRONG);
+                ObjectNode line = toLine(key, scope == KeyLister.Scope.STRONG);
                 if (line != null) {
                     out.write((Json.compact(line) + "\n").getBytes(StandardCharsets.UTF_8));
                     totals = totals.plus(line);

@@ -7,7 +7,7 @@ import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.QueryStringBuilder;
-import io.gramme.cli.api.Retries;
+import io.gramme.cli.api.RetryingSender;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.TextTable;
@@ -69,7 +69,7 @@ public final class GetCommand implements Callable<Integer> {
         KeyName name = strong.applyTo(sort.parseKey(key));
         strong.rejectQuorum("--r", r != null);
         strong.rejectQuorum("--pr", pr != null);
-        regions.checkAgainst(strong);
+        regions.rejectIfStrong(strong);
         strong.requireFor("--settle", settle);
         QueryStringBuilder query = new QueryStringBuilder()
                 .add("r", r)
@@ -86,7 +86,7 @@ public final class GetCommand implements Callable<Integer> {
         }
         CliRequest request = new CliRequest("GET", name.valuePath() + query, headers, null);
         if (name.strong()) {
-            return showStrong(Retries.strongRead(cli, request));
+            return showStrong(RetryingSender.strongRead(cli, request));
         }
         CliResponse response = name.requireSupported(cli.http().send(cli.baseUris(), request));
         cli.console().detail("context " + response.header("Gramme-Context"));
@@ -130,7 +130,8 @@ public final class GetCommand implements Callable<Integer> {
         }
         cli.console()
                 .warn(document.path("siblings").size() + " siblings: these writes were concurrent, and all were kept");
-        cli.console().suggestNext("gramme resolve " + name.arguments() + " --pick TAG, or --union, --newest, --editor");
+        cli.console()
+                .suggestNext("gramme resolve " + name.toCliArguments() + " --pick TAG, or --union, --newest, --editor");
         return ExitCodes.CONFLICT;
     }
 

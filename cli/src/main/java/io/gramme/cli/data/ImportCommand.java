@@ -144,7 +144,7 @@ public final class ImportCommand implements Callable<Integer> {
             long lineCount = new ImportRun(writes, settings, cli.console())
                     .run(lines, totalBytes, bar, (bytes, number) -> saveCheckpoint(checkpoint, runId, bytes, number));
             if (checkpoint != null) {
-                checkpoint.tailHash();
+                checkpoint.delete();
             }
             printSummary(writes, lineCount);
             return ExitCodes.OK;

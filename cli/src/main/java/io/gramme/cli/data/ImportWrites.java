@@ -65,7 +65,7 @@ final class ImportWrites {
     private final Map<String, String> commonHeaders = new LinkedHashMap<>();
     private final Console console;
 
-    /** The setting {@code siblingsSetting} of the buckets that needed it, as in {@link #siblingsSetting}. */
+    /** The setting {@code siblings} of the buckets that needed it, as in {@link #siblingsSetting}. */
     private final Map<String, CompletableFuture<Optional<String>>> bucketSettings = new ConcurrentHashMap<>();
 
     private final Set<String> warnedBuckets = ConcurrentHashMap.newKeySet();
@@ -146,7 +146,7 @@ final class ImportWrites {
         });
     }
 
-    /** The bucket's setting {@code siblingsSetting}, or an empty string; absent if the token may not read it. */
+    /** The bucket's setting {@code siblings}, or an empty string; absent if the token may not read it. */
     private CompletableFuture<Optional<String>> siblingsSetting(KeyName name) {
         return bucketSettings.computeIfAbsent(name.bucket(), bucket -> {
             RawRequest read = RawRequest.of("GET", DocumentSupport.settingsPath(bucket), commonHeaders);

@@ -59,7 +59,7 @@ public final class IncCommand implements Runnable {
         boolean isCounter = count.isIntegralNumber();
         ObjectNode document = WriteOptions.document(response).set("count", isCounter ? count : null);
         cli.console().document(document, () -> isCounter ? count + "\n" : "");
-        if (!isCounter && result.readable()) {
+        if (!isCounter && result.tokenMayRead()) {
             cli.console().warn("the increment was applied, but another write has removed or replaced the counter");
         }
     }

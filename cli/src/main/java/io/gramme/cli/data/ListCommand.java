@@ -61,14 +61,14 @@ public final class ListCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        long limit = Listing.limit(limitOption, all);
-        Listing listing = new Listing(cli, bucket, prefix, values, scope());
+        long limit = KeyLister.totalLimit(limitOption, all);
+        KeyLister listing = new KeyLister(cli, bucket, prefix, values, scope());
         ObjectNode document = Json.object().put("bucket", bucket);
         ArrayNode keys = document.putArray("keys");
         boolean fullCoverage = true;
         String nextCursor = cursor;
         do {
-            Listing.Page page = listing.page(limit - keys.size(), nextCursor);
+            KeyLister.Page page = listing.page(limit - keys.size(), nextCursor);
             page.keys().forEach(keys::add);
             fullCoverage &= page.fullCoverage();
             nextCursor = page.cursor();
@@ -91,12 +91,12 @@ public final class ListCommand implements Callable<Integer> {
         return fullCoverage ? ExitCodes.OK : ExitCodes.UNAVAILABLE;
     }
 
-    private Listing.Scope scope() {
+    private KeyLister.Scope scope() {
         if (strong && items) {
             throw new CommandFailure(
                     ExitCodes.USAGE, "collections have no strong items; pass only one of --items and --strong");
         }
-        return strong ? Listing.Scope.STRONG : items ? Listing.Scope.PLAIN_AND_ITEMS : Listing.Scope.PLAIN;
+        return strong ? KeyLister.Scope.STRONG : items ? KeyLister.Scope.PLAIN_AND_ITEMS : KeyLister.Scope.PLAIN;
     }
 
     private void reportEmpty() {
@@ -122,13 +122,15 @@ public final class ListCommand implements Callable<Integer> {
 
     private String formatKeys(ArrayNode keys) {
         if (!values && !items) {
-            return keys.valueStream().map(key -> Listing.formatKey(key) + "\n").collect(Collectors.joining());
+            return keys.valueStream()
+                    .map(key -> KeyLister.formatKey(key) + "\n")
+                    .collect(Collectors.joining());
         }
         TextTable table = new TextTable(cells("KEY", "SORT", "SIBLINGS", "VALUE"));
         for (JsonNode key : keys) {
             String siblings = Integer.toString(key.path("siblings").size());
-            table.row((Object[])
-                    cells(Listing.formatKey(key), Listing.formatSortKey(key), siblings, Listing.formatFirstValue(key)));
+            table.row((Object[]) cells(
+                    KeyLister.formatKey(key), KeyLister.formatSortKey(key), siblings, KeyLister.formatFirstValue(key)));
         }
         return table.text();
     }

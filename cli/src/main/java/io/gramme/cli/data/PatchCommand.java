@@ -116,7 +116,7 @@ public final class PatchCommand implements Runnable {
             document.putRawValue("value", new RawValue(value));
         }
         cli.console().document(document, () -> value.isEmpty() ? "" : value + "\n");
-        if (value.isEmpty() && result.readable()) {
+        if (value.isEmpty() && result.tokenMayRead()) {
             cli.console().note("patched " + name + ": nothing remains of the document");
         }
         removals.forEach(argument -> warnOfOtherType(argument, response));

@@ -6,7 +6,7 @@ import io.gramme.cli.api.DocumentSupport;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.QueryStringBuilder;
-import io.gramme.cli.api.Retries;
+import io.gramme.cli.api.RetryingSender;
 import io.gramme.cli.command.AmountConverters;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -40,10 +40,10 @@ final class PatchWrite {
     /**
      * The response to a patch that was applied.
      *
-     * @param readable whether the token may read the document. If so, the response's body is the document, or empty if
-     *     no document remains.
+     * @param tokenMayRead whether the token may read the document. If so, the response's body is the document, or empty
+     *     if no document remains.
      */
-    record Result(CliResponse response, boolean readable) {}
+    record Result(CliResponse response, boolean tokenMayRead) {}
 
     /** Applies a patch, or throws its failure. */
     Result send(CliContext cli, KeyName name, String patch, @Nullable String context) {
@@ -76,6 +76,6 @@ final class PatchWrite {
                 .add("timeout", cli.timeout);
         CliRequest request =
                 new CliRequest("PATCH", name.valuePath() + query, headers, patch.getBytes(StandardCharsets.UTF_8));
-        return Retries.patch(cli.http(), cli.baseUris(), name, request);
+        return RetryingSender.patch(cli.http(), cli.baseUris(), name, request);
     }
 }

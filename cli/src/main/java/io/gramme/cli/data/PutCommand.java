@@ -135,8 +135,8 @@ public final class PutCommand implements Runnable {
     }
 
     private void checkOptions() {
-        writeOptions.checkAgainst(strong);
-        strongWrite.checkAgainst(strong);
+        writeOptions.rejectIfStrong(strong);
+        strongWrite.rejectIfPlain(strong);
         strong.reject("--replace", replace, "every put replaces their value");
         if (ifAbsent && strongWrite.ifMatch != null) {
             throw new CommandFailure(

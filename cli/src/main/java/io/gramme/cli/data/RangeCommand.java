@@ -72,7 +72,7 @@ public final class RangeCommand implements Runnable {
     @Override
     public void run() {
         KeyName name = KeyName.of(key);
-        long limit = Listing.limit(limitOption, all);
+        long limit = KeyLister.totalLimit(limitOption, all);
         boolean inChunks = cli.console().isTable() || cli.format == Console.Format.ndjson;
         ObjectNode document = Json.object();
         JsonNames.put(document, "bucket", name.bucket());
@@ -82,7 +82,7 @@ public final class RangeCommand implements Runnable {
         long bufferedBytes = 0;
         String nextCursor = cursor;
         do {
-            CliResponse response = fetchPage(name, Math.min(limit - count, Listing.MAX_PAGE_SIZE), nextCursor);
+            CliResponse response = fetchPage(name, Math.min(limit - count, KeyLister.MAX_PAGE_SIZE), nextCursor);
             JsonNode page = response.storedJson();
             page.path("items").forEach(items::add);
             count += page.path("items").size();
@@ -112,12 +112,12 @@ public final class RangeCommand implements Runnable {
                 .add("r", r)
                 .add("timeout", cli.timeout);
         CliRequest request = CliRequest.get("/v1/items/" + name.path() + query);
-        return CollectionSupport.requireSupported(cli.http(Listing.TIMEOUT).send(cli.baseUris(), request))
+        return CollectionSupport.requireSupported(cli.http(KeyLister.TIMEOUT).send(cli.baseUris(), request))
                 .orFail();
     }
 
     private String continuationCommand(KeyName name, String nextCursor) {
-        return "gramme range " + name.arguments() + bounds.arguments()
+        return "gramme range " + name.toCliArguments() + bounds.toCliArguments()
                 + (reverse ? " --reverse" : "")
                 + (limitOption == null ? "" : " --limit " + limitOption)
                 + (keysOnly ? " --keys-only" : "")
@@ -128,12 +128,12 @@ public final class RangeCommand implements Runnable {
     private String formatItems(ArrayNode items) {
         if (keysOnly || items.isEmpty()) {
             return items.valueStream()
-                    .map(item -> Listing.formatSortKey(item) + "\n")
+                    .map(item -> KeyLister.formatSortKey(item) + "\n")
                     .collect(Collectors.joining());
         }
         TextTable table = new TextTable("SORT", "SIBLINGS", "VALUE");
-        items.forEach(item ->
-                table.row(Listing.formatSortKey(item), item.path("siblings").size(), Listing.formatFirstValue(item)));
+        items.forEach(item -> table.row(
+                KeyLister.formatSortKey(item), item.path("siblings").size(), KeyLister.formatFirstValue(item)));
         String text = table.text();
         int start = headerPrinted ? text.indexOf('\n') + 1 : 0;
         headerPrinted = true;

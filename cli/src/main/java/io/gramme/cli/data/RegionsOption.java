@@ -18,7 +18,7 @@ final class RegionsOption {
     @Nullable
     String value;
 
-    void checkAgainst(StrongOption strong) {
+    void rejectIfStrong(StrongOption strong) {
         strong.reject("--regions", value != null, "the home region decides all their reads and changes");
     }
 

@@ -113,14 +113,14 @@ public final class ResolveCommand implements Callable<Integer> {
                         response.storedJson().path("siblings").spliterator(), false)
                 .toList();
         if (siblings.size() < 2) {
-            cli.console().done(name + " has only one value; nothing to resolve");
+            cli.console().reportSuccess(name + " has only one value; nothing to resolve");
             return ExitCodes.OK;
         }
         int newestCount = how.newest ? newest(siblings).size() : 1;
         if (newestCount > 1) {
             return reportUnresolved(
                     newestCount + " siblings were written in the same second, so the newest cannot be determined",
-                    name.arguments() + " --pick TAG");
+                    name.toCliArguments() + " --pick TAG");
         }
         ResolvedValue resolved = applyStrategy(name, siblings, response.header(TTL_HEADER));
         if (resolved == null) {
@@ -128,7 +128,7 @@ public final class ResolveCommand implements Callable<Integer> {
             cli.console().document(document, () -> GetCommand.table(document));
             return reportUnresolved(
                     "choose which of the " + siblings.size() + " siblings to keep",
-                    name.arguments() + " --pick TAG, or --union, --newest, --editor");
+                    name.toCliArguments() + " --pick TAG, or --union, --newest, --editor");
         }
         put(name, resolved, response, siblings.size());
         return ExitCodes.OK;

@@ -62,7 +62,7 @@ final class ResumeCheckpoint {
     }
 
     /** Deletes the checkpoint once the job is complete. */
-    void tailHash() throws IOException {
+    void delete() throws IOException {
         if (Files.exists(file)) {
             Files.delete(file);
         }

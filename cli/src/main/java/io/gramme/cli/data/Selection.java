@@ -55,7 +55,9 @@ record Selection(String bucket, @Nullable String key, Bounds bounds) {
     /** Describes the selected keys and items in a sentence. */
     String description() {
         String subject = key == null ? "plain keys and items of bucket " + this : "items of collection " + this;
-        return bounds.parameters().isEmpty() ? "all " + subject : "the " + subject + " that match" + bounds.arguments();
+        return bounds.parameters().isEmpty()
+                ? "all " + subject
+                : "the " + subject + " that match" + bounds.toCliArguments();
     }
 
     @Override

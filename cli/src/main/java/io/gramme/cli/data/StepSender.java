@@ -41,15 +41,15 @@ final class StepSender {
     /** Connects to the first endpoint that responds. */
     StepSender(CliContext cli) {
         this.cli = cli;
-        this.http = cli.http(Listing.TIMEOUT);
+        this.http = cli.http(KeyLister.TIMEOUT);
         CliResponse response = cli.http().send(cli.baseUris(), RING_REQUEST).orFail();
         JsonNode ring = response.json();
-        this.node = response.from();
+        this.node = response.baseUri();
         this.clusterId = ring.path("cluster").asText();
         // Other endpoints may be in other regions.
         Stream<URI> configured = ring.path("regions").size() > 1 ? Stream.empty() : cli.baseUris().stream();
         Stream.concat(configured, TargetCluster.liveEndpoints(ring, node).stream())
-                .filter(address -> !address.equals(response.from()))
+                .filter(address -> !address.equals(response.baseUri()))
                 .distinct()
                 .limit(MAX_OTHER_NODES)
                 .forEach(otherNodes::add);

@@ -5,7 +5,7 @@ import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp.CliRequest;
-import io.gramme.cli.api.Retries;
+import io.gramme.cli.api.RetryingSender;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
@@ -33,7 +33,7 @@ final class StrongWrite {
     Long fence;
 
     /** Rejects the conditions if the command addresses a plain key. */
-    void checkAgainst(StrongOption strong) {
+    void rejectIfPlain(StrongOption strong) {
         strong.requireFor("--if-match", ifMatch != null);
         strong.requireFor("--fence", fence != null);
     }
@@ -58,8 +58,8 @@ final class StrongWrite {
         if (cli.verbose) {
             headers.put(ServerTiming.REQUEST_HEADER, "1");
         }
-        String settleCommand = "gramme get " + name.arguments() + " --settle";
-        CliResponse response = Retries.strongChange(cli, change.withHeaders(headers), settleCommand);
+        String settleCommand = "gramme get " + name.toCliArguments() + " --settle";
+        CliResponse response = RetryingSender.strongChange(cli, change.withHeaders(headers), settleCommand);
         ServerTiming.print(cli.console(), response);
         return response.orFail();
     }

@@ -37,10 +37,10 @@ final class WriteOptions {
     RegionsOption regions = new RegionsOption();
 
     /** Rejects these options if the command addresses a strong key. */
-    void checkAgainst(StrongOption strong) {
+    void rejectIfStrong(StrongOption strong) {
         strong.rejectQuorum("--w", w != null);
         strong.rejectQuorum("--pw", pw != null);
-        regions.checkAgainst(strong);
+        regions.rejectIfStrong(strong);
         strong.reject("--context", context != null, "they have no siblings (use --if-match to compare and set)");
     }
 

@@ -43,7 +43,7 @@ public final class ClusterChecks {
                 CliResponse readiness = node.get("/health/ready");
                 findings.add(
                         readiness.isSuccess()
-                                ? Finding.ok("node " + name, "ready, admin at " + member.admin())
+                                ? Finding.ok("node " + name, "ready, admin at " + member.adminAddress())
                                 : Finding.fail(
                                         "node " + name,
                                         "not ready, waiting for: " + AdminClient.describeUnmetConditions(readiness),
@@ -84,14 +84,16 @@ public final class ClusterChecks {
         String remedy = failure.nextStep();
         return Finding.fail(
                 "node " + member.name(),
-                alive ? "alive, but " + failure.getMessage() : member.state() + "; no response from " + member.admin(),
+                alive
+                        ? "alive, but " + failure.getMessage()
+                        : member.state() + "; no response from " + member.adminAddress(),
                 alive && remedy != null ? remedy : "restart or replace the node");
     }
 
     /** The problems that a node reports. If its release provides a remedy, it follows after a line break. */
     private static List<String> problemsOf(ClusterStatus view) {
         List<String> problems = new ArrayList<>(view.reasons());
-        view.problems().forEach(problem -> problems.add(problem.text() + "\n" + problem.next()));
+        view.problems().forEach(problem -> problems.add(problem.text() + "\n" + problem.remedy()));
         return problems;
     }
 

@@ -90,9 +90,9 @@ record DebugBundle(List<Part> parts) {
      * The files collected from one node.
      *
      * @param files the contents, by file name
-     * @param missing the missing files and the reasons; empty if the part is complete
+     * @param missingFiles the missing files and the reasons; empty if the part is complete
      */
-    record Part(String node, Map<String, byte[]> files, String missing) {}
+    record Part(String node, Map<String, byte[]> files, String missingFiles) {}
 
     /** @throws CommandFailure if no node responds, or the access token lacks admin permission */
     static DebugBundle collect(CliContext cli) {
@@ -199,7 +199,7 @@ record DebugBundle(List<Part> parts) {
                 ZipOutputStream zip = new ZipOutputStream(out)) {
             for (Part part : parts) {
                 readme.append(part.node()).append(": ");
-                readme.append(part.missing().isEmpty() ? "all" : "missing: " + part.missing())
+                readme.append(part.missingFiles().isEmpty() ? "all" : "missing: " + part.missingFiles())
                         .append('\n');
                 for (Map.Entry<String, byte[]> entry : part.files().entrySet()) {
                     add(zip, part.node() + "/" + entry.getKey(), entry.getValue());

@@ -64,11 +64,11 @@ public final class DebugCommand {
                     .addObject()
                     .put("node", part.node())
                     .put("files", part.files().size())
-                    .put("missing", part.missing());
+                    .put("missing", part.missingFiles());
             table.row(
                     part.node(),
                     Integer.toString(part.files().size()),
-                    part.missing().isEmpty() ? "-" : part.missing());
+                    part.missingFiles().isEmpty() ? "-" : part.missingFiles());
         }
         cli.console().document(document, table::text);
         cli.console()

@@ -51,7 +51,8 @@ final class LocalAddCommand implements Callable<Integer> {
                 ExitCodes.UNHEALTHY,
                 cli.timeoutOr(TIMEOUT),
                 () -> unmetCondition(http, added));
-        cli.console().done(added.name() + " is ready at " + added.dataUri() + "; it has not joined the ring yet");
+        cli.console()
+                .reportSuccess(added.name() + " is ready at " + added.dataUri() + "; it has not joined the ring yet");
         String endpointOption = local.endpointOption(expanded);
         String edit = regionName.isEmpty() || regions.contains(regionName)
                 ? "join " + added.name()

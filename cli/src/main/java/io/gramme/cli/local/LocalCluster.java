@@ -73,7 +73,7 @@ public final class LocalCluster {
     /** Opens the cluster in a directory, if there is one. */
     public static Optional<LocalCluster> open(Path directory) {
         return LocalClusterFile.read(directory)
-                .map(file -> new LocalCluster(directory, file.nodes(), file.initialMembers(), file.basePort()));
+                .map(file -> new LocalCluster(directory, file.nodeCount(), file.initialMembers(), file.basePort()));
     }
 
     /** Creates the directories and configuration files, without starting any node. */
@@ -267,7 +267,7 @@ public final class LocalCluster {
     }
 
     /** Deletes the cluster's files. Removes the directory only if it is then empty: {@code --dir} may name any. */
-    public void purge() throws IOException {
+    public void deleteFiles() throws IOException {
         for (LocalNode node : nodes) {
             deleteRecursively(node.directory());
         }

@@ -117,7 +117,7 @@ public final class LocalCommand {
         for (LocalNode localNode : selected) {
             cluster.stop(localNode, false);
         }
-        cli.console().done(joinNames(selected) + (selected.size() == 1 ? " has stopped" : " have stopped"));
+        cli.console().reportSuccess(joinNames(selected) + (selected.size() == 1 ? " has stopped" : " have stopped"));
         return ExitCodes.OK;
     }
 
@@ -134,7 +134,7 @@ public final class LocalCommand {
         LocalCluster cluster = requireCluster();
         LocalNode victim = cluster.node(node);
         boolean wasRunning = victim.managedDirectory().stop(victim.name(), true);
-        cli.console().done(wasRunning ? "killed " + victim.name() : victim.name() + " is not running");
+        cli.console().reportSuccess(wasRunning ? "killed " + victim.name() : victim.name() + " is not running");
         cli.console()
                 .suggestNext("gramme cluster status" + endpointOption(cluster) + "; gramme local start " + node
                         + directoryOption());
@@ -154,7 +154,7 @@ public final class LocalCommand {
             }
         }
         cluster.awaitReady(cli.timeoutOr(START_TIMEOUT), cli.target().credentials());
-        cli.console().done(joinNames(selected) + (selected.size() == 1 ? " is ready" : " are ready"));
+        cli.console().reportSuccess(joinNames(selected) + (selected.size() == 1 ? " is ready" : " are ready"));
         return ExitCodes.OK;
     }
 
@@ -165,9 +165,9 @@ public final class LocalCommand {
             cluster.stop(node, false);
         }
         if (purge) {
-            cluster.purge();
+            cluster.deleteFiles();
         }
-        cli.console().done("all nodes have stopped" + (purge ? "; their data was deleted" : ""));
+        cli.console().reportSuccess("all nodes have stopped" + (purge ? "; their data was deleted" : ""));
         return ExitCodes.OK;
     }
 

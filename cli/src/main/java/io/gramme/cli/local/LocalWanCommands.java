@@ -56,7 +56,7 @@ final class LocalWanCommands {
             cutOffRegions.add(name);
             regions.setCutOffRegions(cutOffRegions);
             Thread.sleep(PROPAGATION_MILLIS);
-            cli.console().done(name + " is cut off from the other regions");
+            cli.console().reportSuccess(name + " is cut off from the other regions");
             cli.console()
                     .suggestNext("gramme cluster regions" + local.endpointOption(cluster) + "; gramme local heal"
                             + local.directoryOption());
@@ -78,7 +78,7 @@ final class LocalWanCommands {
         public Integer call() {
             LocalCluster cluster = local.requireCluster();
             regionsOf(cluster).setCutOffRegions(Set.of());
-            cli.console().done("all regions are connected");
+            cli.console().reportSuccess("all regions are connected");
             cli.console().suggestNext("gramme cluster wait --for caught-up" + local.endpointOption(cluster));
             return ExitCodes.OK;
         }

@@ -4,7 +4,7 @@ import io.gramme.cli.api.DocumentSupport;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp;
 import io.gramme.cli.api.NodeHttp.CliRequest;
-import io.gramme.cli.api.Retries;
+import io.gramme.cli.api.RetryingSender;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import java.io.IOException;
@@ -65,7 +65,7 @@ final class TourCounter {
                     // However fast the clients are, some increments follow the kill.
                     killed.join();
                 }
-                Retries.patch(http, nodes, KEY, request()).orFail();
+                RetryingSender.patch(http, nodes, KEY, request()).orFail();
                 if (i == INCREMENTS_BEFORE_KILL) {
                     killPoint.complete(null);
                 }

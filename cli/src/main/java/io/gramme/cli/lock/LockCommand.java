@@ -10,7 +10,7 @@ import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.PrintableName;
 import io.gramme.cli.api.QueryStringBuilder;
-import io.gramme.cli.api.Retries;
+import io.gramme.cli.api.RetryingSender;
 import io.gramme.cli.api.StrongSupport;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
@@ -55,7 +55,7 @@ public final class LockCommand {
     private JsonNode fetchLease(KeyName name) {
         CliRequest read =
                 CliRequest.get(LOCKS_ROUTE + name.path() + new QueryStringBuilder().add("timeout", cli.timeout));
-        CliResponse response = Retries.strongRead(cli, read);
+        CliResponse response = RetryingSender.strongRead(cli, read);
         if (response.problemType().equals("key-not-found")) {
             throw new CommandFailure(ExitCodes.NOT_FOUND, "the lock " + name + " is not held");
         }
@@ -126,8 +126,8 @@ public final class LockCommand {
                 "to break it");
         QueryStringBuilder query = new QueryStringBuilder().add("token", token).add("timeout", cli.timeout);
         CliRequest release = new CliRequest("DELETE", LOCKS_ROUTE + name.path() + query, Map.of(), null);
-        String showCommand = "gramme lock show " + name.arguments();
-        CliResponse response = Retries.strongChange(cli, release, showCommand);
+        String showCommand = "gramme lock show " + name.toCliArguments();
+        CliResponse response = RetryingSender.strongChange(cli, release, showCommand);
         if (response.problemType().equals("lock-lost")) {
             throw new CommandFailure(
                     ExitCodes.CONFLICT,
@@ -146,7 +146,7 @@ public final class LockCommand {
         TextTable table = new TextTable("NAME", "OWNER", "TOKEN", "EXPIRES");
         for (JsonNode lock : locks) {
             table.row(
-                    PrintableName.part(lock, "name"),
+                    PrintableName.ofField(lock, "name"),
                     owner(lock),
                     lock.path("token").asText(),
                     lock.path("expires").asText());
@@ -155,7 +155,7 @@ public final class LockCommand {
     }
 
     private static String owner(JsonNode lock) {
-        String owner = PrintableName.part(lock, "owner");
+        String owner = PrintableName.ofField(lock, "owner");
         return owner.isEmpty() ? "-" : owner;
     }
 }

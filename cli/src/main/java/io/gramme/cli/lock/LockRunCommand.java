@@ -151,7 +151,7 @@ final class LockRunCommand implements Callable<Integer> {
                     ExitCodes.LOCK_HELD,
                     "the lock " + name + " is held" + ownerSuffix(client, name)
                             + (wait == null ? "" : " after a wait of " + wait) + ", so the command was not started",
-                    wait == null ? "add --wait TIME to wait for it" : "gramme lock show " + name.arguments());
+                    wait == null ? "add --wait TIME to wait for it" : "gramme lock show " + name.toCliArguments());
         } catch (GrammeException failure) {
             throw acquireFailure(name, failure);
         }

@@ -107,7 +107,7 @@ public final class Console {
     }
 
     /** Reports the success of a command that has no data: as a note in table format, otherwise as a document. */
-    public void done(String text) {
+    public void reportSuccess(String text) {
         if (isTable()) {
             note(text);
         } else {

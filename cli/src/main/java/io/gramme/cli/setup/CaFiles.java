@@ -1,9 +1,9 @@
 package io.gramme.cli.setup;
 
 import io.gramme.cli.certificates.CertificateAuthority;
+import io.gramme.cli.certificates.CertificateKind;
 import io.gramme.cli.certificates.IssuedCertificate;
 import io.gramme.cli.certificates.Keys;
-import io.gramme.cli.certificates.Kind;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.command.PrivateFiles;
@@ -60,7 +60,7 @@ final class CaFiles {
         Instant now = Instant.now();
         return Files.exists(dir.resolve(KEY_FILE))
                 ? new CertificateAuthority(readValid(dir), now)
-                : CertificateAuthority.create("Gramme " + name, Kind.AUTHORITY.defaultDays(), now);
+                : CertificateAuthority.create("Gramme " + name, CertificateKind.AUTHORITY.defaultDays(), now);
     }
 
     static void write(Path dir, IssuedCertificate ca) throws IOException {

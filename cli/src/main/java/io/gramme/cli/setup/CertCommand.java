@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.certificates.CertificateAuthority;
+import io.gramme.cli.certificates.CertificateKind;
 import io.gramme.cli.certificates.CertificateText;
 import io.gramme.cli.certificates.IssuedCertificate;
-import io.gramme.cli.certificates.Kind;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.command.PrivateFiles;
@@ -73,9 +73,9 @@ public final class CertCommand {
         checkOverwrite(directory.resolve(CaFiles.CERTIFICATE_FILE), force);
         PrivateFiles.createDirectory(directory);
         CertificateAuthority created = CertificateAuthority.create(
-                name == null ? "Gramme" : name, daysOr(Kind.AUTHORITY.defaultDays()), Instant.now());
+                name == null ? "Gramme" : name, daysOr(CertificateKind.AUTHORITY.defaultDays()), Instant.now());
         CaFiles.write(directory, created.root());
-        cli.console().done("created " + directory.resolve(CaFiles.CERTIFICATE_FILE) + " and its key, ca.key");
+        cli.console().reportSuccess("created " + directory.resolve(CaFiles.CERTIFICATE_FILE) + " and its key, ca.key");
         cli.console().suggestNext("gramme cert node HOST for each node; give ca.crt to clients (--ca)");
         return ExitCodes.OK;
     }
@@ -91,7 +91,7 @@ public final class CertCommand {
             @Option(names = "--force", description = FORCE_DESCRIPTION) boolean force)
             throws IOException {
         List<String> names = hosts.stream().map(CertCommand::parseHost).toList();
-        Path basePath = issue(Kind.NODE, names, dir, force);
+        Path basePath = issue(CertificateKind.NODE, names, dir, force);
         cli.console()
                 .suggestNext("in the node's gramme.yaml: tls: {cert: " + basePath + ".crt, key: " + basePath + ".key}");
         return ExitCodes.OK;
@@ -109,7 +109,7 @@ public final class CertCommand {
             throw new CommandFailure(
                     ExitCodes.USAGE, "invalid client name; use up to 64 letters, digits, spaces and . _ - @");
         }
-        Path basePath = issue(Kind.CLIENT, List.of(name), dir, force);
+        Path basePath = issue(CertificateKind.CLIENT, List.of(name), dir, force);
         cli.console().suggestNext("gramme cluster status --cert " + basePath + ".crt --key " + basePath + ".key");
         return ExitCodes.OK;
     }
@@ -120,7 +120,7 @@ public final class CertCommand {
      * @param dir the output directory, or {@code null} for the current directory
      * @return the path of the two files, without extension
      */
-    private Path issue(Kind kind, List<String> names, @Nullable Path dir, boolean force) throws IOException {
+    private Path issue(CertificateKind kind, List<String> names, @Nullable Path dir, boolean force) throws IOException {
         String name = names.get(0).replace('*', '_').replace(' ', '_');
         Path basePath = dir == null ? Path.of(name) : dir.resolve(name);
         Path certificate = Path.of(basePath + ".crt");
@@ -139,7 +139,8 @@ public final class CertCommand {
         PrivateFiles.write(key, Pem.format(issued.key()));
         PrivateFiles.writePublic(certificate, Pem.format(issued.certificate()));
         cli.console()
-                .done("created " + certificate + " and " + key + ", valid until " + expiryDate(issued.certificate()));
+                .reportSuccess(
+                        "created " + certificate + " and " + key + ", valid until " + expiryDate(issued.certificate()));
     }
 
     @Command(name = "renew", description = "Renews a certificate with a new validity period and the same key.")
@@ -152,7 +153,8 @@ public final class CertCommand {
         List<X509Certificate> certificates = PemFile.read(file).certificates();
         CertificateAuthority ca = openCa();
         X509Certificate caCertificate = ca.root().certificate();
-        X509Certificate old = Kind.of(certificates.get(0)) == Kind.AUTHORITY && certificates.contains(caCertificate)
+        X509Certificate old = CertificateKind.of(certificates.get(0)) == CertificateKind.AUTHORITY
+                        && certificates.contains(caCertificate)
                 ? caCertificate
                 : certificates.get(0);
         int previousDays = CertificateAuthority.validityDays(old);
@@ -160,8 +162,8 @@ public final class CertCommand {
         if (!newKey) {
             X509Certificate renewed = signingCa.renew(old, daysOr(previousDays));
             replace(file, certificates, old, renewed);
-            cli.console().done(file + " is valid until " + expiryDate(renewed));
-        } else if (Kind.of(old) == Kind.AUTHORITY) {
+            cli.console().reportSuccess(file + " is valid until " + expiryDate(renewed));
+        } else if (CertificateKind.of(old) == CertificateKind.AUTHORITY) {
             throw new CommandFailure(
                     ExitCodes.USAGE,
                     "cannot renew a CA with a new key: the certificates that it has signed would no longer be trusted",

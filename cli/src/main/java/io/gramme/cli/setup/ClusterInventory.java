@@ -2,9 +2,9 @@ package io.gramme.cli.setup;
 
 import io.gramme.cli.api.TargetCluster;
 import io.gramme.cli.certificates.CertificateAuthority;
+import io.gramme.cli.certificates.CertificateKind;
 import io.gramme.cli.certificates.IssuedCertificate;
 import io.gramme.cli.certificates.Keys;
-import io.gramme.cli.certificates.Kind;
 import io.gramme.cli.command.CliDirectory;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
@@ -207,7 +207,8 @@ final class ClusterInventory {
     NodeSetup createSetup(int number) {
         Machine machine = machines.get(number);
         // Valid for as long as the CA, because nothing renews certificates on the other machines.
-        IssuedCertificate issued = ca.issue(Kind.NODE, certificateNames(machine.host()), Kind.AUTHORITY.defaultDays());
+        IssuedCertificate issued = ca.issue(
+                CertificateKind.NODE, certificateNames(machine.host()), CertificateKind.AUTHORITY.defaultDays());
         return new NodeSetup(
                         cluster,
                         "n" + (number + 1),

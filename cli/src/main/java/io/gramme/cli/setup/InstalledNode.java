@@ -131,7 +131,7 @@ record InstalledNode(
         return settings.path(section).path(key).asText("");
     }
 
-    /** The host that the {@code dataUri} or {@code adminUri} listener binds, without brackets. */
+    /** The host that the {@code data} or {@code admin} listener binds, without brackets. */
     String listenHost(String listener) {
         String host = hostOf(setting("listen", listener)).replaceAll("[\\[\\]]", "");
         return host.isEmpty() || host.equals("localhost") ? "127.0.0.1" : host;

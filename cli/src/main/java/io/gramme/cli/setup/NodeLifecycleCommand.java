@@ -75,10 +75,11 @@ public final class NodeLifecycleCommand implements Callable<Integer> {
             starter.start();
             starter.warnIfOutOfService();
             cli.console()
-                    .done(node.name() + (wasRunning ? " is already running" : " is running") + " at " + node.dataUri());
+                    .reportSuccess(node.name() + (wasRunning ? " is already running" : " is running") + " at "
+                            + node.dataUri());
         } else {
             boolean wasRunning = node.managedDirectory().stop(node.name(), cli.timeoutOr(Duration.ZERO));
-            cli.console().done(node.name() + (wasRunning ? " has stopped" : " is not running"));
+            cli.console().reportSuccess(node.name() + (wasRunning ? " has stopped" : " is not running"));
         }
         return ExitCodes.OK;
     }
@@ -119,7 +120,7 @@ public final class NodeLifecycleCommand implements Callable<Integer> {
         node.managedDirectory().stop(node.name(), cli.timeoutOr(Duration.ZERO));
         starter.start();
         InstalledNodeStarter.StartupState status = starter.awaitCluster(false);
-        cli.console().done(node.name() + " has restarted at " + node.dataUri());
+        cli.console().reportSuccess(node.name() + " has restarted at " + node.dataUri());
         if (!status.missingHosts().isEmpty()) {
             cli.console().warn(status.waitingNote());
         }

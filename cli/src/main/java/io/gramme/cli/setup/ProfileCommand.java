@@ -65,7 +65,7 @@ public final class ProfileCommand {
         Profiles profiles = Profiles.open();
         profiles.use(name.equals("-") ? null : profiles.select(name).orElse(null));
         profiles.save();
-        cli.console().done(name.equals("-") ? "no profile is active" : "profile " + name + " is now active");
+        cli.console().reportSuccess(name.equals("-") ? "no profile is active" : "profile " + name + " is now active");
         warnIfOverridden(cli, name);
         return ExitCodes.OK;
     }
@@ -121,7 +121,7 @@ public final class ProfileCommand {
                     ExitCodes.USAGE, "profile " + name + " would have no settings", "gramme profile delete " + name);
         }
         profiles.save();
-        cli.console().done("saved profile " + name);
+        cli.console().reportSuccess("saved profile " + name);
         if (!name.equals(profiles.current())) {
             cli.console().suggestNext("gramme profile use " + name);
         }
@@ -134,7 +134,7 @@ public final class ProfileCommand {
             return value.replaceAll("[^,/]*@", "");
         }
         if (Redaction.mayBeSecret(value) && !Files.exists(Path.of(value))) {
-            throw new CommandFailure(ExitCodes.USAGE, key + ": " + Redaction.NOT_A_FILE);
+            throw new CommandFailure(ExitCodes.USAGE, key + ": " + Redaction.NOT_A_FILE_MESSAGE);
         }
         return value;
     }
@@ -145,7 +145,7 @@ public final class ProfileCommand {
         profiles.select(name);
         profiles.delete(name);
         profiles.save();
-        cli.console().done("deleted profile " + name);
+        cli.console().reportSuccess("deleted profile " + name);
         return ExitCodes.OK;
     }
 }

@@ -36,7 +36,7 @@ final class OperationCounts {
         return failed;
     }
 
-    synchronized long unknown() {
+    synchronized long unknownOutcomes() {
         return unknown;
     }
 

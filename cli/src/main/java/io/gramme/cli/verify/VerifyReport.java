@@ -36,7 +36,7 @@ record VerifyReport(String bucket, List<Check> checks) {
                     .put("result", check.verdict().result().toString())
                     .put("completed", check.counts().completed())
                     .put("failed", check.counts().failed())
-                    .put("unknown", check.counts().unknown())
+                    .put("unknown", check.counts().unknownOutcomes())
                     .put("detail", check.verdict().detail())
                     .put("counterexample", String.join("\n", check.verdict().counterexample()));
         }
@@ -49,7 +49,7 @@ record VerifyReport(String bucket, List<Check> checks) {
         for (Check check : checks) {
             Verdict verdict = check.verdict();
             OperationCounts counts = check.counts();
-            table.row(check.name(), verdict.result(), counts.completed(), counts.failed(), counts.unknown());
+            table.row(check.name(), verdict.result(), counts.completed(), counts.failed(), counts.unknownOutcomes());
             if (!verdict.detail().isEmpty()) {
                 details.append('\n').append(check.name()).append(": ").append(verdict.detail());
                 verdict.counterexample().forEach(line -> details.append("\n  ").append(line));

@@ -71,9 +71,9 @@ final class VerifyRun implements Closeable {
         for (long atNanos = startNanos + PROGRESS_INTERVAL_NANOS;
                 atNanos < endNanos && clock.sleepUntil(atNanos);
                 atNanos += PROGRESS_INTERVAL_NANOS) {
-            console.note(
-                    (atNanos - startNanos) / SECOND_NANOS + " s: " + sum(OperationCounts::completed) + " completed, "
-                            + sum(OperationCounts::failed) + " failed, " + sum(OperationCounts::unknown) + " unknown");
+            console.note((atNanos - startNanos) / SECOND_NANOS + " s: " + sum(OperationCounts::completed)
+                    + " completed, " + sum(OperationCounts::failed) + " failed, "
+                    + sum(OperationCounts::unknownOutcomes) + " unknown");
         }
         try {
             CompletableFuture.allOf(running.toArray(CompletableFuture<?>[]::new))

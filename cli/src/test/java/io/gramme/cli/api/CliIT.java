@@ -409,12 +409,12 @@ class CliIT {
     void purgeKeepsUnrelatedFiles(@TempDir Path dir) throws IOException {
         LocalCluster cluster = LocalCluster.create(dir, 2, 9);
         Path unrelatedFile = Files.writeString(dir.resolve("letter.txt"), "dear");
-        cluster.purge();
+        cluster.deleteFiles();
         try (Stream<Path> remaining = Files.list(dir)) {
             assertThat(remaining).containsExactly(unrelatedFile);
         }
         Files.delete(unrelatedFile);
-        LocalCluster.create(dir, 2, 9).purge();
+        LocalCluster.create(dir, 2, 9).deleteFiles();
         assertThat(dir).doesNotExist();
     }
 }

@@ -12,14 +12,14 @@ class ClusterStatusTest {
     void readsAnOlderStatusThatLacksFields() throws IOException {
         ClusterStatus status = ClusterStatus.of(Json.read("""
                 {"members":[{"name":"n1","state":"dead"}],"reasons":["n1 is dead"]}"""));
-        assertThat(status.level()).isZero();
+        assertThat(status.featureLevel()).isZero();
         assertThat(status.strongKeys()).isNull();
         assertThat(status.membership().regions()).isEmpty();
         assertThat(status.reasons()).containsExactly("n1 is dead");
         assertThat(status.members()).singleElement().satisfies(member -> {
             assertThat(member.region()).isEmpty();
             assertThat(member.isBeingRemoved()).isFalse();
-            assertThat(member.hints()).isEqualTo(-1);
+            assertThat(member.pendingHints()).isEqualTo(-1);
         });
     }
 

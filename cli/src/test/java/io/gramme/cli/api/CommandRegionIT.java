@@ -73,7 +73,8 @@ class CommandRegionIT {
         stubUnavailable(0, "PATCH /v1/kv/b/k", "quorum-failed");
         CliRequest patch = new CliRequest("PATCH", "/v1/kv/b/k", Map.of(), new byte[] {1});
 
-        assertThat(Retries.patch(http, endpoints, KeyName.of("b/k"), patch).from())
+        assertThat(RetryingSender.patch(http, endpoints, KeyName.of("b/k"), patch)
+                        .baseUri())
                 .isEqualTo(endpoints.get(2));
     }
 }

@@ -99,7 +99,7 @@ class PatchRetriesIT {
         NodeHttp http = new NodeHttp(Duration.ofMinutes(1));
         List<URI> endpoints = List.of(URI.create("http://" + first.address()));
         CliRequest patch = new CliRequest("PATCH", "/v1/kv/b/k", Map.of(), new byte[0]);
-        assertThatThrownBy(() -> Retries.patch(http, endpoints, KeyName.of("b/k"), patch, Duration.ZERO))
+        assertThatThrownBy(() -> RetryingSender.patch(http, endpoints, KeyName.of("b/k"), patch, Duration.ZERO))
                 .hasMessageContaining("the outcome is unknown");
         assertThat(idempotencyKeys(first)).hasSize(1);
     }

@@ -8,8 +8,8 @@ import io.gramme.cli.InProcessCli;
 import io.gramme.cli.InProcessCli.Result;
 import io.gramme.cli.TlsNode;
 import io.gramme.cli.certificates.CertificateAuthority;
+import io.gramme.cli.certificates.CertificateKind;
 import io.gramme.cli.certificates.IssuedCertificate;
-import io.gramme.cli.certificates.Kind;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.client.Bucket;
@@ -51,7 +51,7 @@ class TlsIT {
 
     @BeforeEach
     void createCertificates() throws IOException {
-        node = authority.issue(Kind.NODE, List.of("127.0.0.1"), 365);
+        node = authority.issue(CertificateKind.NODE, List.of("127.0.0.1"), 365);
         ca = Files.writeString(
                 dir.resolve("ca.crt"), Pem.format(authority.root().certificate()));
     }
@@ -111,7 +111,7 @@ class TlsIT {
         }
         CertificateAuthority pastAuthority =
                 new CertificateAuthority(authority.root(), Instant.now().minus(30, ChronoUnit.DAYS));
-        try (TlsNode server = start(pastAuthority.issue(Kind.NODE, List.of("127.0.0.1"), 10), false)) {
+        try (TlsNode server = start(pastAuthority.issue(CertificateKind.NODE, List.of("127.0.0.1"), 10), false)) {
             assertThat(run("get", "b/k", "-e", server.url(), "--ca", ca.toString())
                             .err())
                     .contains("expired");
@@ -140,7 +140,7 @@ class TlsIT {
 
     @Test
     void presentsAClientCertificateWhenRequired() throws Exception {
-        IssuedCertificate alice = authority.issue(Kind.CLIENT, List.of("alice"), 365);
+        IssuedCertificate alice = authority.issue(CertificateKind.CLIENT, List.of("alice"), 365);
         Path certAndKey =
                 Files.writeString(dir.resolve("alice.pem"), Pem.format(alice.certificate()) + Pem.format(alice.key()));
         try (TlsNode server = start(node, true)) {

@@ -26,14 +26,15 @@ class CertificateAuthorityTest {
 
     @Test
     void theJdkValidatesThePathToTheAuthority() throws GeneralSecurityException {
-        for (Kind kind : List.of(Kind.NODE, Kind.CLIENT)) {
+        for (CertificateKind kind : List.of(CertificateKind.NODE, CertificateKind.CLIENT)) {
             IssuedCertificate issued = authority.issue(kind, HOSTS, 365);
             validate(issued.certificate(), authority.root().certificate());
-            assertThat(Kind.of(issued.certificate())).isEqualTo(kind);
+            assertThat(CertificateKind.of(issued.certificate())).isEqualTo(kind);
         }
-        assertThat(Kind.of(authority.root().certificate())).isEqualTo(Kind.AUTHORITY);
+        assertThat(CertificateKind.of(authority.root().certificate())).isEqualTo(CertificateKind.AUTHORITY);
         CertificateAuthority otherAuthority = CertificateAuthority.create("Gramme shop", 3650, NOW);
-        X509Certificate foreign = otherAuthority.issue(Kind.NODE, HOSTS, 365).certificate();
+        X509Certificate foreign =
+                otherAuthority.issue(CertificateKind.NODE, HOSTS, 365).certificate();
         assertThatThrownBy(() -> validate(foreign, authority.root().certificate()))
                 .isInstanceOf(GeneralSecurityException.class);
     }
@@ -48,14 +49,15 @@ class CertificateAuthorityTest {
 
     @Test
     void aNodesCertificateNamesItsHosts() throws GeneralSecurityException {
-        X509Certificate certificate = authority.issue(Kind.NODE, HOSTS, 365).certificate();
+        X509Certificate certificate =
+                authority.issue(CertificateKind.NODE, HOSTS, 365).certificate();
         assertThat(certificate.getSubjectAlternativeNames())
                 .extracting(name -> String.valueOf(name.get(1)))
                 .containsExactly("db1.shop.example", "10.0.0.1", "fd00:0:0:0:0:0:0:1", "*.shop.example");
         assertThat(certificate.getNotAfter()).isBetween(daysFromNow(364), daysFromNow(366));
         // A machine whose clock is a few hours behind also accepts it.
         assertThat(certificate.getNotBefore()).isBefore(Date.from(NOW.minus(12, ChronoUnit.HOURS)));
-        assertThatThrownBy(() -> authority.issue(Kind.NODE, List.of("10.0.0.300"), 365))
+        assertThatThrownBy(() -> authority.issue(CertificateKind.NODE, List.of("10.0.0.300"), 365))
                 .hasMessageContaining("10.0.0.300");
     }
 
@@ -65,7 +67,7 @@ class CertificateAuthorityTest {
 
     @Test
     void issuedCertificatesStayValidAfterTheCaIsRenewed() throws GeneralSecurityException {
-        IssuedCertificate node = authority.issue(Kind.NODE, HOSTS, 365);
+        IssuedCertificate node = authority.issue(CertificateKind.NODE, HOSTS, 365);
         CertificateAuthority laterAuthority = new CertificateAuthority(authority.root(), NOW.plus(20, ChronoUnit.DAYS));
         X509Certificate renewed = laterAuthority.renew(authority.root().certificate(), 3650);
         assertThat(renewed.getNotAfter()).isAfter(authority.root().certificate().getNotAfter());

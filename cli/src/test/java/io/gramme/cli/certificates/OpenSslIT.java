@@ -30,8 +30,8 @@ class OpenSslIT {
         Assumptions.assumeTrue(Files.isExecutable(Path.of("/usr/bin/openssl")), "no openssl here");
         Path ca = Files.writeString(
                 dir.resolve("ca.crt"), Pem.format(authority.root().certificate()));
-        IssuedCertificate node = authority.issue(Kind.NODE, HOSTS, 365);
-        IssuedCertificate client = authority.issue(Kind.CLIENT, List.of("alice"), 365);
+        IssuedCertificate node = authority.issue(CertificateKind.NODE, HOSTS, 365);
+        IssuedCertificate client = authority.issue(CertificateKind.CLIENT, List.of("alice"), 365);
         Path serverCert = Files.writeString(dir.resolve("n.crt"), Pem.format(node.certificate()));
         Path clientCert = Files.writeString(dir.resolve("c.crt"), Pem.format(client.certificate()));
         String[] verifyArgs = {"verify", "-x509_strict", "-CAfile", ca.toString(), "-purpose"};

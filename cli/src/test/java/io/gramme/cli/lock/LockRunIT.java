@@ -24,7 +24,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code process lock run} as a process: its command's streams, signals and children. */
+/** {@code gramme lock run} as a process: its command's streams, signals and children. */
 @EnabledOnOs(OS.LINUX)
 class LockRunIT {
     private static final String LOCK_PATH = " /v1/locks/jobs/nightly";

@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.InProcessCli;
 import io.gramme.cli.InProcessCli.Result;
 import io.gramme.cli.certificates.CertificateAuthority;
+import io.gramme.cli.certificates.CertificateKind;
 import io.gramme.cli.certificates.IssuedCertificate;
-import io.gramme.cli.certificates.Kind;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
 import io.gramme.common.pem.Pem;
@@ -364,7 +364,7 @@ class InitIT {
     void addingAMachineKeepsAndCopiesOtherTrustedAuthorities() throws IOException {
         init();
         CertificateAuthority companyCa = CertificateAuthority.create("company", 2, Instant.now());
-        IssuedCertificate issued = companyCa.issue(Kind.NODE, List.of("127.0.0.1"), 1);
+        IssuedCertificate issued = companyCa.issue(CertificateKind.NODE, List.of("127.0.0.1"), 1);
         String trusted = Pem.format(companyCa.root().certificate()) + Files.readString(node(1).resolve("ca.crt"));
         Files.writeString(node(1).resolve("ca.crt"), trusted);
         Files.writeString(node(1).resolve("node.crt"), Pem.format(issued.certificate()));

@@ -51,7 +51,7 @@ public final class GrammeSourceConnector extends SourceConnector {
 
     @Override
     public List<Map<String, String>> taskConfigs(int maxTasks) {
-        int partCount = Settings.of(properties).parts();
+        int partCount = Settings.of(properties).partCount();
         int taskCount = Math.min(partCount, maxTasks);
         List<Map<String, String>> configs = new ArrayList<>();
         for (int task = 1; task <= taskCount; task++) {

@@ -29,11 +29,11 @@ final class Offsets {
         this.storage = storage;
         boundSettings.put(SettingDefinitions.BUCKET, settings.bucket());
         boundSettings.put(SettingDefinitions.PREFIX, settings.prefix());
-        boundSettings.put(SettingDefinitions.PARTS, Integer.toString(settings.parts()));
+        boundSettings.put(SettingDefinitions.PARTS, Integer.toString(settings.partCount()));
         boundSettings.put(SettingDefinitions.TOPIC, settings.topic());
     }
 
-    static Map<String, String> partition(int part) {
+    static Map<String, String> sourcePartition(int part) {
         return Map.of(PART, Integer.toString(part));
     }
 
@@ -50,12 +50,12 @@ final class Offsets {
      */
     Map<Integer, String> committedCursors() {
         List<Map<String, String>> partitions = IntStream.rangeClosed(1, SettingDefinitions.MAX_PARTS)
-                .mapToObj(Offsets::partition)
+                .mapToObj(Offsets::sourcePartition)
                 .toList();
         Map<Map<String, String>, Map<String, Object>> stored = storage.offsets(partitions);
         Map<Integer, String> cursors = new TreeMap<>();
         for (int part = 1; part <= partitions.size(); part++) {
-            Map<String, Object> offset = stored.get(partition(part));
+            Map<String, Object> offset = stored.get(sourcePartition(part));
             if (offset != null) {
                 cursors.put(part, validatedCursor(part, offset));
             }

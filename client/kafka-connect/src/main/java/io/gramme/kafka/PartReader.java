@@ -219,7 +219,7 @@ final class PartReader implements AutoCloseable {
     }
 
     private String name() {
-        return "Part " + part + "/" + settings.parts() + " of the bucket " + settings.bucket();
+        return "Part " + part + "/" + settings.partCount() + " of the bucket " + settings.bucket();
     }
 
     @Override

@@ -68,13 +68,13 @@ final class Records {
                 .addString("gramme.bucket", settings.bucket())
                 .addLong("gramme.behind.ms", page.behind().toMillis())
                 .addBoolean("gramme.copying", page.copying());
-        String key = settings.topic() + "/" + part + "/" + settings.parts();
+        String key = settings.topic() + "/" + part + "/" + settings.partCount();
         return record(settings.heartbeatTopic(), key, SchemaAndValue.NULL, headers, page.cursor());
     }
 
     private SourceRecord record(String topic, String key, SchemaAndValue value, Headers headers, String cursor) {
         return new SourceRecord(
-                Offsets.partition(part),
+                Offsets.sourcePartition(part),
                 offsets.offset(cursor),
                 topic,
                 null,

@@ -30,7 +30,7 @@ final class SdkFeeds implements Feeds {
 
     SdkFeeds(Settings settings) {
         this.settings = settings;
-        this.client = settings.client().build();
+        this.client = settings.clientBuilder().build();
         this.bucket =
                 client.bucket(settings.bucket(), Codec.bytes(), Codec.bytes()).async();
     }
@@ -39,7 +39,7 @@ final class SdkFeeds implements Feeds {
     public Feed open(int part, From from) {
         ChangeOptions options = ChangeOptions.defaults()
                 .withPrefix(settings.prefix())
-                .withPart(part, settings.parts())
+                .withPart(part, settings.partCount())
                 .withHeartbeat(Collections.min(List.of(settings.heartbeatInterval(), MAX_FEED_HEARTBEAT)));
         SubscribedFeed feed = new SubscribedFeed();
         bucket.changes(from, options).subscribe(feed);

@@ -70,7 +70,7 @@ final class SettingChecks {
         check(SettingDefinitions.ENDPOINTS, () -> settings.addEndpoints(builder));
         check(SettingDefinitions.REGION, () -> settings.addRegion(builder));
         check(SettingDefinitions.TOKEN, () -> settings.addToken(builder));
-        check(SettingDefinitions.CA, () -> settings.addAuthorities(builder));
+        check(SettingDefinitions.CA, () -> settings.addTrustedCas(builder));
         check(SettingDefinitions.CERT, () -> settings.addCertificate(builder));
         checkLength(SettingDefinitions.BUCKET, settings.bucket(), Key.MAX_BUCKET_BYTES);
         checkLength(SettingDefinitions.PREFIX, settings.prefix(), Key.MAX_KEY_BYTES);

@@ -33,7 +33,7 @@ final class Settings {
         return prefix;
     }
 
-    int parts() {
+    int partCount() {
         return values.getInt(SettingDefinitions.PARTS);
     }
 
@@ -63,12 +63,12 @@ final class Settings {
     }
 
     /** Returns a builder with all connection settings. Reads the TLS files, but does not connect. */
-    GrammeClient.Builder client() {
+    GrammeClient.Builder clientBuilder() {
         GrammeClient.Builder builder = GrammeClient.builder();
         addEndpoints(builder);
         addRegion(builder);
         addToken(builder);
-        addAuthorities(builder);
+        addTrustedCas(builder);
         addCertificate(builder);
         return builder;
     }
@@ -89,7 +89,7 @@ final class Settings {
         builder.token(token == null ? null : token.value());
     }
 
-    void addAuthorities(GrammeClient.Builder builder) {
+    void addTrustedCas(GrammeClient.Builder builder) {
         String file = text(SettingDefinitions.CA);
         if (!file.isEmpty()) {
             builder.trust(Path.of(file));

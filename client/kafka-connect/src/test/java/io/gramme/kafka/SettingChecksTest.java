@@ -89,7 +89,7 @@ class SettingChecksTest {
     void passesAValidRegionToTheClient() {
         settings.put("gramme.region", "eu");
         assertThat(invalidSettings()).isEmpty();
-        assertThat(Settings.of(settings).client()).extracting("region").isEqualTo("eu");
+        assertThat(Settings.of(settings).clientBuilder()).extracting("region").isEqualTo("eu");
 
         settings.put("gramme.region", "eu,us");
         assertThat(invalidSettings()).extracting(ConfigValue::name).containsExactly("gramme.region");

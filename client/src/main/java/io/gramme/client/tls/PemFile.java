@@ -62,7 +62,7 @@ public record PemFile(String name, List<Block> blocks) {
     /** Returns the first private key. */
     public PrivateKey key() throws IOException {
         try {
-            return Pem.key(pemBlocks());
+            return Pem.privateKey(pemBlocks());
         } catch (PemException e) {
             throw new IOException(name + " " + e.description());
         }

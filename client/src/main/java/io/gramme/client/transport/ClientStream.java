@@ -109,7 +109,7 @@ final class ClientStream implements Exchange.Carrier {
         RawRequest request = exchange.request;
         if (exchange.isLongPoll() && pollsInFlight >= maxRequests / 2) {
             // Long polls must not starve other requests, and over HTTP each would occupy a thread.
-            exchange.dropWait();
+            exchange.disableLongPoll();
         }
         Fields fields = new Fields();
         boolean matchesToken = token.isEmpty();
@@ -180,13 +180,13 @@ final class ClientStream implements Exchange.Carrier {
     /** Delivers frames. Meanwhile this thread counts as a waking caller, for the callers that it has yet to wake. */
     private void deliver(FrameReader reader) throws IOException {
         WriteCoalescer coalescer = pool.pools().coalescer();
-        coalescer.onWoken();
+        coalescer.onCallerWoken();
         try {
             for (Frame frame = reader.next(); frame != null; frame = reader.next()) {
                 onFrame(frame);
             }
         } finally {
-            coalescer.onRunning();
+            coalescer.onCallerRunning();
         }
     }
 
@@ -195,7 +195,7 @@ final class ClientStream implements Exchange.Carrier {
             onResponse(response);
         } else if (frame instanceof Frame.Limits limits) {
             synchronized (this) {
-                maxRequests = Math.max(1, limits.requests());
+                maxRequests = Math.max(1, limits.maxRequests());
                 maxBytes = limits.bytes();
             }
             pool.onServing();
@@ -219,7 +219,7 @@ final class ClientStream implements Exchange.Carrier {
             hadQueued = !queued.isEmpty();
             exchange = inFlight.remove(response.id());
             if (exchange != null) {
-                writer.onArrived(exchange.frameEndPosition);
+                writer.onFrameAcknowledged(exchange.frameEndPosition);
                 pollsInFlight -= exchange.isLongPoll() ? 1 : 0;
             }
             isLast = onSlotFreed();
@@ -267,7 +267,7 @@ final class ClientStream implements Exchange.Carrier {
             }
             retired = true;
         }
-        pool.onSilent(this, connection);
+        pool.onStreamUnresponsive(this, connection);
     }
 
     @Override

@@ -127,7 +127,7 @@ final class Exchange extends CompletableFuture<RawAnswer> implements Runnable {
      * Turns a long poll that is not in flight into a request that the node responds to at once. Callers expect that,
      * because a node at its own limit of long polls also ignores the preference.
      */
-    void dropWait() {
+    void disableLongPoll() {
         waitDropped = true;
     }
 

@@ -143,7 +143,7 @@ final class NodeConnectionPool {
                 return;
             }
             // In a queue behind other long polls, it would time out without being sent.
-            exchange.dropWait();
+            exchange.disableLongPoll();
         }
         httpPool.send(exchange);
     }
@@ -162,7 +162,7 @@ final class NodeConnectionPool {
     private void startOpening(Map<String, String> headers) {
         if (!pools.tryExecute(new OpenStreamTask(headers))) {
             IOException reason = pools.noThreadException();
-            pools.deliverFailure(() -> finishOpening(reason));
+            pools.deliverFailure(() -> failOpening(reason));
         }
     }
 
@@ -184,7 +184,7 @@ final class NodeConnectionPool {
         try {
             connection = pools.connector().open(node);
         } catch (IOException | RuntimeException | Error connectFailure) {
-            finishOpening(connectFailure);
+            failOpening(connectFailure);
             return;
         }
         UpgradeTimeout timeout = new UpgradeTimeout(connection);
@@ -205,10 +205,10 @@ final class NodeConnectionPool {
         } catch (IOException | RuntimeException | Error e) {
             if (timeout.hasFired) {
                 // Waiting requests fail over to other nodes. Later ones use HTTP, in case a proxy blocks the upgrade.
-                finishOpening(new IOException("no response to the client stream upgrade request"));
+                failOpening(new IOException("no response to the client stream upgrade request"));
                 fallBackToHttp(NO_RESPONSE_RETRY_NANOS);
             } else if (TlsFault.of(e).isPresent()) {
-                finishOpening(e);
+                failOpening(e);
             } else {
                 fallBackToHttp(UPGRADE_WAIT_NANOS);
             }
@@ -255,7 +255,7 @@ final class NodeConnectionPool {
     }
 
     /** Fails the waiting requests because the connection could not be opened. */
-    private void finishOpening(Throwable failure) {
+    private void failOpening(Throwable failure) {
         synchronized (this) {
             nextUpgradeNanos = System.nanoTime() + UPGRADE_WAIT_NANOS;
         }
@@ -316,7 +316,7 @@ final class NodeConnectionPool {
         }
     }
 
-    void onSilent(ClientStream stream, Connection connection) {
+    void onStreamUnresponsive(ClientStream stream, Connection connection) {
         onEnd(stream, connection);
     }
 

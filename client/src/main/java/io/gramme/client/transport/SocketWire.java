@@ -134,12 +134,12 @@ public final class SocketWire implements Wire {
 
     @Override
     public void onCallerWoken() {
-        pools.coalescer().onWoken();
+        pools.coalescer().onCallerWoken();
     }
 
     @Override
     public void onCallerRunning() {
-        pools.coalescer().onRunning();
+        pools.coalescer().onCallerRunning();
     }
 
     @Override

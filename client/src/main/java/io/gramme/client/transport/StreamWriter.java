@@ -52,7 +52,7 @@ final class StreamWriter {
     }
 
     /** Records that the node responded to the frame that ends at the given position. */
-    synchronized void onArrived(long position) {
+    synchronized void onFrameAcknowledged(long position) {
         arrivedBytes = Math.max(arrivedBytes, position);
     }
 

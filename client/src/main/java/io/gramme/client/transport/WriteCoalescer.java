@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
  * Responses arrive in batches, and most callers immediately send another request. If the last of them writes for all,
  * requests leave in batches too, and so do the node's replica messages and fsyncs. Thread-safe.
  *
- * <p>A write is deferred until no caller is waking or {@value #MAX_AWAITED} callers have run; it never waits for a
- * response. If the callers do not run, for example under a debugger, a timer flushes and resets the count.
+ * <p>A write is deferred until no caller is waking or {@value #MAX_AWAITED_CALLERS} callers have run; it never waits
+ * for a response. If the callers do not run, for example under a debugger, a timer flushes and resets the count.
  */
 final class WriteCoalescer {
     /** Bounds the wait, because in a busy application some caller is always waking. */
-    static final int MAX_AWAITED = 32;
+    static final int MAX_AWAITED_CALLERS = 32;
 
     private final UnaryOperator<Runnable> timer;
     private final List<Runnable> writes = new ArrayList<>();
@@ -30,12 +30,12 @@ final class WriteCoalescer {
         this.timer = timer;
     }
 
-    synchronized void onWoken() {
+    synchronized void onCallerWoken() {
         wakingCallers++;
     }
 
     /** Called on the woken caller's thread, which may then perform the deferred writes. */
-    void onRunning() {
+    void onCallerRunning() {
         List<Runnable> due;
         synchronized (this) {
             wakingCallers = Math.max(0, wakingCallers - 1);
@@ -63,7 +63,7 @@ final class WriteCoalescer {
             if (wakingCallers == 0) {
                 return false;
             }
-            awaitedCallers = MAX_AWAITED;
+            awaitedCallers = MAX_AWAITED_CALLERS;
             cancelTimer = timer.apply(this::onOverdue);
         }
         writes.add(write);

@@ -17,7 +17,7 @@ class WriteCoalescerTest {
 
     private void wake(int count) {
         for (int i = 0; i < count; i++) {
-            coalescer.onWoken();
+            coalescer.onCallerWoken();
         }
     }
 
@@ -29,7 +29,7 @@ class WriteCoalescerTest {
     void writesAtOnceWhenNoCallerIsWaking() {
         write("a");
         wake(1);
-        coalescer.onRunning();
+        coalescer.onCallerRunning();
         write("b");
         assertThat(written).containsExactly("a", "b");
         assertThat(timers).isEmpty();
@@ -39,10 +39,10 @@ class WriteCoalescerTest {
     void theLastCallerWritesForAll() {
         wake(2);
         write("a");
-        coalescer.onRunning();
+        coalescer.onCallerRunning();
         write("b");
         assertThat(written).isEmpty();
-        coalescer.onRunning();
+        coalescer.onCallerRunning();
         assertThat(written).containsExactly("a", "b");
         assertThat(timers).isEmpty();
     }
@@ -51,10 +51,10 @@ class WriteCoalescerTest {
     void writesEventuallyEvenIfACallerIsAlwaysWaking() {
         wake(1);
         write("a");
-        for (int i = 0; i < WriteCoalescer.MAX_AWAITED; i++) {
+        for (int i = 0; i < WriteCoalescer.MAX_AWAITED_CALLERS; i++) {
             assertThat(written).isEmpty();
             wake(1);
-            coalescer.onRunning();
+            coalescer.onCallerRunning();
         }
         assertThat(written).containsExactly("a");
     }
@@ -77,10 +77,10 @@ class WriteCoalescerTest {
             int choice = random.nextInt(20);
             if (choice < 6) {
                 waking++;
-                coalescer.onWoken();
+                coalescer.onCallerWoken();
             } else if (choice < 14 && waking > 0) {
                 waking--;
-                coalescer.onRunning();
+                coalescer.onCallerRunning();
             } else if (choice == 19 && !timers.isEmpty()) {
                 timers.get(0).run();
             } else {

@@ -71,12 +71,12 @@ public class ByteReader<X extends Exception> {
     }
 
     /** Reads a count of elements of at least {@code bytesEach} bytes, and checks that they fit in the rest. */
-    public final int count(int bytesEach) throws X {
+    public final int readCount(int bytesEach) throws X {
         return boundedInt(remaining() / bytesEach);
     }
 
-    /** As {@link #count(int)}, for at most {@code max} elements. */
-    public final int count(int max, int bytesEach) throws X {
+    /** As {@link #readCount(int)}, for at most {@code max} elements. */
+    public final int readCount(int max, int bytesEach) throws X {
         return boundedInt(Math.min(max, remaining() / bytesEach));
     }
 
@@ -116,7 +116,7 @@ public class ByteReader<X extends Exception> {
 
     /** Reads a varint length, then that many bytes of UTF-8. */
     public final String text(int maxBytes) throws X {
-        return utf8(count(maxBytes, 1));
+        return utf8(readCount(maxBytes, 1));
     }
 
     /** Reads {@code length} bytes of UTF-8. */

@@ -113,19 +113,19 @@ public final class Pem {
     }
 
     /** Returns the first private key. */
-    public static PrivateKey key(String text) throws PemException {
+    public static PrivateKey privateKey(String text) throws PemException {
         List<Block> blocks = blocks(text);
         if (blocks.stream().noneMatch(Pem::isKey)) {
             checkComplete(text, blocks);
         }
-        return key(blocks);
+        return privateKey(blocks);
     }
 
     /** Returns the first private key. */
-    public static PrivateKey key(List<Block> blocks) throws PemException {
+    public static PrivateKey privateKey(List<Block> blocks) throws PemException {
         for (Block block : blocks) {
             if (isKey(block)) {
-                return key(block);
+                return privateKey(block);
             }
         }
         throw missing(blocks, "private key");
@@ -136,7 +136,7 @@ public final class Pem {
     }
 
     /** Parses a key. Errors omit their cause, because it may contain key material. */
-    private static PrivateKey key(Block block) throws PemException {
+    private static PrivateKey privateKey(Block block) throws PemException {
         if (block.type.startsWith(ENCRYPTED)) {
             throw new PemException(
                     "is encrypted, and Gramme cannot read a key that is protected by a password; decrypt it"

@@ -30,10 +30,10 @@ public sealed interface Frame {
     /**
      * The stream's limits, which the node sends as its first frame and whenever they change.
      *
-     * @param requests the maximum number of requests in flight on this stream
+     * @param maxRequests the maximum number of requests in flight on this stream
      * @param bytes the maximum size of a frame, excluding its length field
      */
-    record Limits(int requests, int bytes) implements Frame {}
+    record Limits(int maxRequests, int bytes) implements Frame {}
 
     /** The node has a newer ring than it last announced. */
     record RingChanged(String epoch) implements Frame {}

@@ -85,7 +85,7 @@ public final class FrameWriter {
             putHeader(PONG, pong.id());
         } else if (frame instanceof Frame.Limits limits) {
             putHeader(LIMITS, 0);
-            putInt(limits.requests());
+            putInt(limits.maxRequests());
             putInt(limits.bytes());
         } else if (frame instanceof Frame.RingChanged ring) {
             putHeader(RING_CHANGED, 0);

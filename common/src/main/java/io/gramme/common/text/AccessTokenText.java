@@ -15,7 +15,7 @@ public final class AccessTokenText {
      * @param allowSpaces whether the token may contain spaces
      * @throws IllegalArgumentException if the token contains an invalid character; the message omits the token
      */
-    public static String read(String text, boolean allowSpaces) {
+    public static String normalize(String text, boolean allowSpaces) {
         String token = SURROUNDING_BLANKS.matcher(text).replaceAll("");
         for (int i = 0; i < token.length(); i++) {
             char c = token.charAt(i);

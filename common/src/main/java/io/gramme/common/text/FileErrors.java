@@ -76,7 +76,7 @@ public final class FileErrors {
      */
     public static IOException ofSecretFile(String file, IOException error) {
         return mustHideName(file, error)
-                ? new IOException(Redaction.NOT_A_FILE)
+                ? new IOException(Redaction.NOT_A_FILE_MESSAGE)
                 : new IOException(describe(file, error), error);
     }
 

@@ -11,7 +11,7 @@ public final class Redaction {
     public static final String MASK = "***";
 
     /** The reason to report, in place of the name, if a file that {@link #mayBeSecret} cannot be read. */
-    public static final String NOT_A_FILE = "no such file can be read; give the name of a file, not its content"
+    public static final String NOT_A_FILE_MESSAGE = "no such file can be read; give the name of a file, not its content"
             + " (the value is hidden because it may be a secret)";
 
     private static final Pattern GENERATED_SECRET = Pattern.compile(String.join(

@@ -62,8 +62,8 @@ class ByteReaderTest {
         assertThatIOException()
                 .isThrownBy(() -> reader("05").boundedInt(4))
                 .withMessage("number 5 at byte 0, at most 4");
-        assertThatIOException().isThrownBy(() -> reader("020000").count(4));
-        assertThatIOException().isThrownBy(() -> reader("020000").count(1, 1));
+        assertThatIOException().isThrownBy(() -> reader("020000").readCount(4));
+        assertThatIOException().isThrownBy(() -> reader("020000").readCount(1, 1));
         assertThatIOException().isThrownBy(() -> reader("00").array(-1));
         assertThatIOException().isThrownBy(() -> reader("00").array(Integer.MAX_VALUE));
     }

@@ -26,7 +26,7 @@ class PemTest {
                 generator.initialize(1024);
             }
             PrivateKey key = generator.generateKeyPair().getPrivate();
-            assertThat(Pem.key(Pem.format(key))).as(algorithm).isEqualTo(key);
+            assertThat(Pem.privateKey(Pem.format(key))).as(algorithm).isEqualTo(key);
         }
     }
 
@@ -52,7 +52,7 @@ class PemTest {
         assertThatThrownBy(() -> Pem.certificates(text.replace("X", "CERTIFICATE")))
                 .hasMessageContaining("not valid Base64");
         for (String type : List.of("PRIVATE KEY", "RSA PRIVATE KEY", "EC PRIVATE KEY")) {
-            assertThatThrownBy(() -> Pem.key(text.replace("X", type)))
+            assertThatThrownBy(() -> Pem.privateKey(text.replace("X", type)))
                     .isInstanceOf(PemException.class)
                     .hasMessageContaining("malformed");
         }
@@ -62,9 +62,10 @@ class PemTest {
     void rejectsAChainThatIsStillBeingWritten() throws Exception {
         String truncated = readFile("ec.crt") + readFile("ec.crt").substring(0, 100);
         assertThatThrownBy(() -> Pem.certificates(truncated)).hasMessageContaining("is truncated");
-        assertThatThrownBy(() -> Pem.key(truncated)).hasMessageContaining("is truncated");
+        assertThatThrownBy(() -> Pem.privateKey(truncated)).hasMessageContaining("is truncated");
         assertThat(Pem.certificates(Pem.blocks(truncated))).hasSize(1);
-        assertThat(Pem.key(readFile("ec-sec1.key") + truncated).getAlgorithm()).isEqualTo("EC");
+        assertThat(Pem.privateKey(readFile("ec-sec1.key") + truncated).getAlgorithm())
+                .isEqualTo("EC");
     }
 
     @Test
@@ -73,7 +74,9 @@ class PemTest {
         byte[] whole = blocks.get(blocks.size() - 1).der();
         for (int length = 0; length < whole.length; length++) {
             String text = Pem.format("EC PRIVATE KEY", Arrays.copyOf(whole, length));
-            assertThatThrownBy(() -> Pem.key(text)).as("%d bytes", length).isInstanceOf(PemException.class);
+            assertThatThrownBy(() -> Pem.privateKey(text))
+                    .as("%d bytes", length)
+                    .isInstanceOf(PemException.class);
         }
     }
 }

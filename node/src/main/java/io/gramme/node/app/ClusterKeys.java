@@ -9,7 +9,7 @@ import java.nio.ByteOrder;
 
 /**
  * The hash keys that all replicas share. They can never change, because hashes computed with them are stored.
- * {@link io.gramme.node.cluster.membership.SharedKeys} provides them.
+ * {@link io.gramme.node.cluster.membership.HashKeySource} provides them.
  *
  * @param treeKey the key for Merkle tree hashes
  * @param versionKey the key for records' version hashes

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  * The services that the engine needs before the node exists: corruption reporting, the background budget and slow fsync
  * tracking.
  */
-record EngineHooks(DamageReports damage, BackgroundBudget budget, SlowSyncs syncs) {
+record EngineHooks(DamageReports damageReports, BackgroundBudget budget, SlowSyncs slowSyncs) {
     static EngineHooks of(GrammeConfig config, NodePorts ports, Consumer<RecoveryProgress> onRecovery) {
         BackgroundBudget.Ports budgetPorts = new BackgroundBudget.Ports(
                 ports.clock(),

@@ -109,7 +109,7 @@ public final class Main {
         HangupSignal hangup = HangupSignal.install();
         ConfigResult result = load(arguments);
         if (result instanceof Rejected rejected) {
-            System.err.println(ConfigError.message(rejected.errors()));
+            System.err.println(ConfigError.formatAll(rejected.errors()));
             return FAILED;
         }
         Loaded loaded = (Loaded) result;
@@ -153,7 +153,7 @@ public final class Main {
         }
         ConfigResult result = load(remaining);
         if (result instanceof Rejected rejected) {
-            System.err.println(ConfigError.message(rejected.errors()));
+            System.err.println(ConfigError.formatAll(rejected.errors()));
             return FAILED;
         }
         Loaded loaded = (Loaded) result;
@@ -162,7 +162,7 @@ public final class Main {
             StartChecks checks = StartChecks.of(loaded.config());
             checks.warnings().forEach(warning -> System.err.println("warning: " + warning));
             if (!checks.errors().isEmpty()) {
-                System.err.println(ConfigError.message(checks.errors()));
+                System.err.println(ConfigError.formatAll(checks.errors()));
                 return FAILED;
             }
         }
@@ -179,7 +179,7 @@ public final class Main {
         withInsecure.add("--insecure");
         ConfigResult result = load(withInsecure);
         if (result instanceof Rejected rejected) {
-            System.err.println(ConfigError.message(rejected.errors()));
+            System.err.println(ConfigError.formatAll(rejected.errors()));
             return FAILED;
         }
         return HealthCommand.run(((Loaded) result).config(), System.out);

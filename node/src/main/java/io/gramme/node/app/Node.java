@@ -16,13 +16,13 @@ import io.gramme.node.cluster.membership.ClusterViewPublisher;
 import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.cluster.membership.CounterRangeReserver;
 import io.gramme.node.cluster.membership.DiskIdentity;
+import io.gramme.node.cluster.membership.HashKeySource;
 import io.gramme.node.cluster.membership.HelloFactory;
 import io.gramme.node.cluster.membership.KnownRing;
 import io.gramme.node.cluster.membership.LocalIdentity;
 import io.gramme.node.cluster.membership.MemberHandshakePolicy;
 import io.gramme.node.cluster.membership.Membership;
 import io.gramme.node.cluster.membership.NodeProfile;
-import io.gramme.node.cluster.membership.SharedKeys;
 import io.gramme.node.cluster.membership.WriteBlock;
 import io.gramme.node.cluster.topology.BootstrapGuard.FormerMembership;
 import io.gramme.node.cluster.topology.RingRegister;
@@ -76,14 +76,14 @@ public final class Node {
     private final ClusterViewPublisher publisher;
     private final NodeTransport transport;
     private final Membership membership;
-    private final SharedKeys keys;
+    private final HashKeySource keys;
     private final RingService rings;
     private final CounterRangeReserver counterRange;
     private final Rebalancer rebalancer;
     private final NodeRegions regions;
     private final AuditLog audit;
     private final Tasks tasks;
-    final NodeMaps maps;
+    final NodeMetadataMaps metadataMaps;
     final NodeShards shards;
     private boolean fromSnapshot;
     private boolean joined;
@@ -96,14 +96,14 @@ public final class Node {
         this.hooks = hooks;
         this.secret = ClusterSettings.secret(config);
         this.activation = new NodeActivation(config, ports, hooks, disk.store());
+        DiskIdentity stored = disk.identity();
         this.identity = new LocalIdentity(
-                disk.identity(), ports.randomness().fork("nonce").nextLong(), NodeDisk.Cell.IDENTITY.writer(ports));
+                stored, ports.randomness().fork("nonce").nextLong(), NodeDisk.Cell.IDENTITY.writer(ports));
         this.events = new ClusterEvents(ports.clock());
         var viewPorts =
                 new ClusterViewPublisher.Ports(ports.clock(), ports.control().timers(), ports.loops());
-        NodeId self = disk.identity().node();
-        this.publisher =
-                new ClusterViewPublisher(viewPorts, self, disk.identity().bootCounter() == 1);
+        NodeId self = stored.node();
+        this.publisher = new ClusterViewPublisher(viewPorts, self, stored.bootCounter() == 1);
         MemberHandshakePolicy handshakes = new MemberHandshakePolicy(self);
         this.transport = ports.transport().create(secret, HelloFactory.initial(disk.ring(), identity), handshakes);
         var parts = new Membership.Parts(identity, handshakes, publisher, events, NodeDisk.Cell.PEERS.writer(ports));
@@ -113,24 +113,25 @@ public final class Node {
                         monitoredLoops(),
                         transport,
                         ports.randomness().fork("membership"),
-                        activation::openedEnd,
+                        activation::logEndAtOpen,
                         activation::syncedEnd,
                         ports.metrics().membership(),
                         ports.fatal()),
                 parts);
-        this.keys = new SharedKeys(secret, transport.shard(0), ports.control().timers(), self, disk.keys());
+        this.keys =
+                new HashKeySource(secret, transport.shard(0), ports.control().timers(), self, disk.clusterKeys());
         this.rings = RingWiring.create(
                 config, ports, disk, new RingWiring.Dependencies(membership, parts, transport.shard(0)));
         this.counterRange = new CounterRangeReserver(
-                identity, publisher, ports.randomness().fork("lease"), membership::publishMarks);
-        this.maps = new NodeMaps(
-                config, ports, disk, new NodeMaps.Shared(membership, transport.shard(0), events, publisher));
-        this.audit = new AuditLog(ports.files(), ports.cells());
+                identity, publisher, ports.randomness().fork("lease"), membership::publishWatermarks);
+        this.metadataMaps = new NodeMetadataMaps(
+                config, ports, disk, new NodeMetadataMaps.Shared(membership, transport.shard(0), events, publisher));
+        this.audit = new AuditLog(ports.files(), ports.cellExecutor());
         String nonce = Integer.toHexString(ports.randomness().fork("tasks").nextInt(1 << 24));
         this.tasks = new Tasks(ports.clock(), nonce);
         NodeShard.Shared shared = shared();
         this.shards = new NodeShards(
-                config, shared, membership, tasks, disk.untrusted().orElse(new byte[0]));
+                config, shared, membership, tasks, disk.untrustedPartitions().orElse(new byte[0]));
         this.rebalancer = RebalancerWiring.create(
                 config,
                 ports,
@@ -162,12 +163,12 @@ public final class Node {
                 ports,
                 transport,
                 publisher,
-                maps.buckets(),
+                metadataMaps.buckets(),
                 counterRange,
                 hooks.budget(),
                 disk.stores(config, ports),
                 events,
-                hooks.syncs());
+                hooks.slowSyncs());
     }
 
     /**
@@ -196,7 +197,7 @@ public final class Node {
 
     private void connectListeners() {
         rings.ringStore().onRing(this::onRing);
-        publisher.onRingRequested(rings::fetchIfNewer);
+        publisher.setRingRequestListener(rings::fetchIfNewer);
         membership.setListener(new Membership.Listener() {
             @Override
             public void onRingAnnounced(NodeId member, Epoch epoch, long hash) {
@@ -205,14 +206,14 @@ public final class Node {
 
             @Override
             public void onAnnouncement(Announcement announcement, NodeId from) {
-                maps.onAnnouncement(announcement, from);
+                metadataMaps.onAnnouncement(announcement, from);
             }
 
             @Override
             public void onNewGeneration(DiskIdentity raised) {
-                rebalancer.onGenerationRaised();
+                rebalancer.onNewGeneration();
                 counterRange.onNewGeneration();
-                shards.trust().onGenerationRaised(engine());
+                shards.trust().onNewGeneration(engine());
                 announceHello();
                 activation.activate(() -> publisher.setWriteBlock(WriteBlock.RESTORED, false));
             }
@@ -223,7 +224,7 @@ public final class Node {
             fromSnapshot = engine.wasRestored();
             shards.onStore(engine);
         });
-        hooks.damage().reportTo(shards.trust()::onLogDamage, new DiskMonitor(publisher, events));
+        hooks.damageReports().reportTo(shards.trust()::onLogDamage, new DiskMonitor(publisher, events));
     }
 
     private void onRing(KnownRing ring) {
@@ -238,7 +239,7 @@ public final class Node {
             rebalancer.start();
             membership.join(
                     ring, ClusterSettings.joinParameters(config, secret, ring.ring(), membership.self(), disk.peers()));
-            maps.start();
+            metadataMaps.start();
         }
         shards.trust().onRing(ring.ring(), identity.current());
         activation.onRing(ring.ring(), keys);
@@ -303,10 +304,10 @@ public final class Node {
                 rings.stop();
                 keys.stop();
                 rebalancer.stop();
-                maps.stop();
+                metadataMaps.stop();
                 audit.close();
                 Engine engine = engine();
-                ports.cells().execute(() -> {
+                ports.cellExecutor().execute(() -> {
                     if (engine == null) {
                         ports.background().execute(() -> releaseLock(onStopped));
                     } else {
@@ -352,17 +353,17 @@ public final class Node {
 
     /** Returns the editor of bucket settings, for use on the shard's event loop. */
     public BucketEditor bucketEditor(int shard) {
-        return maps.buckets().editor(shard);
+        return metadataMaps.buckets().editor(shard);
     }
 
     /** Returns the bucket settings that reads and writes use, for use on the shard's event loop. */
     public BucketViews bucketViews(int shard) {
-        return maps.buckets().views(shard);
+        return metadataMaps.buckets().views(shard);
     }
 
     /** Returns a shard's view of the access tokens, for use on its event loop. */
     public Supplier<AccessTokenTable> tokens(int shard) {
-        return maps.tokens().tables(shard);
+        return metadataMaps.tokens().tables(shard);
     }
 
     /** Returns a shard's statistics of recent requests, for use on its event loop. */
@@ -400,10 +401,7 @@ public final class Node {
         return shards.hints(shard);
     }
 
-    /**
-     * Returns a shard's records, for use on its event loop; {@code null} until the node has joined the ring and opened
-     * its store.
-     */
+    /** Returns a shard's records, for use on its event loop; {@code null} until the shard is activated. */
     public @Nullable RecordStore records(int shard) {
         return shards.get(shard).records();
     }
@@ -462,12 +460,12 @@ public final class Node {
     }
 
     /** Returns the ring components, which include bootstrap. */
-    RingService rings() {
+    RingService ringService() {
         return rings;
     }
 
     /** Returns the register in which the next ring version is proposed. Control loop only. */
-    public RingRegister register() {
+    public RingRegister ringRegister() {
         return rings.register();
     }
 

@@ -2,7 +2,7 @@ package io.gramme.node.app;
 
 import io.gramme.node.base.config.GrammeConfig;
 import io.gramme.node.base.runtime.ScatterGather;
-import io.gramme.node.cluster.membership.SharedKeys;
+import io.gramme.node.cluster.membership.HashKeySource;
 import io.gramme.node.store.causality.ActorIdentity;
 import io.gramme.node.store.storage.engine.Engine;
 import io.gramme.ring.Ring;
@@ -65,7 +65,7 @@ final class NodeActivation {
     }
 
     /** Returns the end position of the log when it was opened, or 0 if it is not open yet. */
-    long openedEnd() {
+    long logEndAtOpen() {
         return store == null ? 0 : store.engine().logEndAtOpen();
     }
 
@@ -75,11 +75,11 @@ final class NodeActivation {
     }
 
     /** Handles a new ring: opens the store if necessary, and updates the shards' identity. */
-    void onRing(Ring ring, SharedKeys keys) {
+    void onRing(Ring ring, HashKeySource keys) {
         if (store != null) {
             activate(this::becomeReady);
         } else {
-            keys.find(ring, keyBytes -> ports.cells().execute(() -> open(keyBytes)));
+            keys.find(ring, keyBytes -> ports.cellExecutor().execute(() -> open(keyBytes)));
         }
     }
 
@@ -100,7 +100,7 @@ final class NodeActivation {
     void activate(Runnable onActivated) {
         ActorIdentity identity = actorIdentity.get();
         NodeStore openStore = store;
-        ScatterGather.<Boolean>onLoops(
+        ScatterGather.<Boolean>queryLoops(
                 ports.loops(),
                 ports.control().loop(),
                 shard -> {

@@ -10,7 +10,7 @@ import io.gramme.node.cluster.membership.DiskIdentity;
 import io.gramme.node.cluster.membership.LocalIdentity;
 import io.gramme.node.cluster.topology.RingService;
 import io.gramme.node.replication.purge.PurgeHorizonStore;
-import io.gramme.node.replication.rebalance.Rebalancer.SavedRoles;
+import io.gramme.node.replication.rebalance.Rebalancer.SavedOwnerships;
 import io.gramme.node.replication.region.SavedReports;
 import io.gramme.node.replication.restore.QuarantineFiles;
 import io.gramme.node.replication.strong.PromiseStore;
@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
 record NodeDisk(
         AutoCloseable lock,
         @Nullable NodeStore store,
-        Optional<byte[]> keys,
+        Optional<byte[]> clusterKeys,
         DiskIdentity identity,
         @Nullable Ring ring,
         RingService.StoredState ringState,
@@ -58,8 +58,8 @@ record NodeDisk(
         Optional<byte[]> buckets,
         Optional<byte[]> tokens,
         Optional<byte[]> horizons,
-        Optional<byte[]> untrusted,
-        SavedRoles savedRoles,
+        Optional<byte[]> untrustedPartitions,
+        SavedOwnerships savedRoles,
         byte[] lagReports,
         List<PromiseStore.Entry> promises) {
     static final String META = "meta";
@@ -71,14 +71,14 @@ record NodeDisk(
     enum Cell {
         IDENTITY("identity", "the node's identity"),
         RING("ring", "the ring"),
-        REGISTER("register", "the state of the ring register"),
-        FOUNDING("founding", "the state of the bootstrap register"),
+        RING_REGISTER("register", "the state of the ring register"),
+        BOOTSTRAP_REGISTER("founding", "the state of the bootstrap register"),
         INITIAL_MEMBERS("founders", "the list of initial members"),
         PEERS("peers", "the list of known peers"),
         BUCKETS("buckets", "the bucket settings"),
         TOKENS("tokens", "the access tokens"),
         PURGE_HORIZONS("fences", "the purge horizons"),
-        TENURES("tenures", "this node's partition roles"),
+        PARTITION_OWNERSHIP("tenures", "this node's partition roles"),
         UNTRUSTED_PARTITIONS("doubts", "the list of untrusted partitions"),
         PROMISES("promises", "the promises for strong keys"),
         LAG_REPORTS("lags", "the lag reports"),
@@ -105,7 +105,7 @@ record NodeDisk(
             return new CellWriter(
                             in(ports.files()),
                             description,
-                            ports.cells(),
+                            ports.cellExecutor(),
                             ports.control().loop(),
                             (message, cause) -> ports.fatal().onFatal(message, cause))
                     .waitingForSpace(ports.files(), ports.control().timers());
@@ -175,13 +175,15 @@ record NodeDisk(
                 identity,
                 ring,
                 RingService.StoredState.read(
-                        Cell.REGISTER.in(files), Cell.FOUNDING.in(files), Cell.INITIAL_MEMBERS.in(files)),
+                        Cell.RING_REGISTER.in(files),
+                        Cell.BOOTSTRAP_REGISTER.in(files),
+                        Cell.INITIAL_MEMBERS.in(files)),
                 Cell.PEERS.in(files).read(),
                 Cell.BUCKETS.in(files).read(),
                 Cell.TOKENS.in(files).read(),
                 Cell.PURGE_HORIZONS.in(files).read(),
                 Cell.UNTRUSTED_PARTITIONS.in(files).read(),
-                SavedRoles.read(Cell.TENURES.in(files)),
+                SavedOwnerships.read(Cell.PARTITION_OWNERSHIP.in(files)),
                 SavedReports.read(Cell.LAG_REPORTS.in(files)),
                 PromiseStore.read(
                         Cell.PROMISES.in(files), config.replication().partitions(), generation, identity.generation()));
@@ -192,7 +194,7 @@ record NodeDisk(
         SerialExecutor control = ports.control().loop();
         return new NodeShard.SharedStores(
                 new QuarantineFiles(
-                        new QuarantineFiles.Ports(ports.files(), ports.clock(), ports.cells(), ports.fatal())),
+                        new QuarantineFiles.Ports(ports.files(), ports.clock(), ports.cellExecutor(), ports.fatal())),
                 new PurgeHorizonStore(
                         config.replication().partitions(), horizons, Cell.PURGE_HORIZONS.writer(ports), control),
                 new PromiseStore(promises, Cell.PROMISES.writer(ports), control));

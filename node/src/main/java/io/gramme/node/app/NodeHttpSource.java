@@ -43,7 +43,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Exposes a node's components to its HTTP servers. */
-final class NodeHttpSource implements HttpAssembly.Source {
+final class NodeHttpSource implements HttpAssembly.ComponentSource {
     private final Node node;
     private final Snapshots snapshots;
     private final OperatorRoutes.Settings settings;
@@ -92,12 +92,12 @@ final class NodeHttpSource implements HttpAssembly.Source {
     }
 
     @Override
-    public HttpAssembly.@Nullable Shard shard(int shard) {
+    public HttpAssembly.@Nullable ShardComponents shard(int shard) {
         Ring ring = ready ? node.views(shard).current().ring() : null;
         if (ring == null) {
             return null;
         }
-        return new HttpAssembly.Shard(
+        return new HttpAssembly.ShardComponents(
                 node.coordinator(shard),
                 node.feeds(shard),
                 node.views(shard),
@@ -121,7 +121,7 @@ final class NodeHttpSource implements HttpAssembly.Source {
 
     @Override
     public String noRingReason() {
-        return node.rings().bootstrapStatus().text();
+        return node.ringService().bootstrapStatus().text();
     }
 
     @Override
@@ -173,11 +173,11 @@ final class NodeHttpSource implements HttpAssembly.Source {
                 new SnapshotRoutes(snapshots),
                 new DrainRoutes(node.shards.drain()),
                 new EventRoutes(node.events()),
-                new TokenRoutes(node.maps.tokens(), new SystemRandomness()),
+                new TokenRoutes(node.metadataMaps.tokens(), new SystemRandomness()),
                 new AuditRoutes(node.audit(), node.control(), node.clock()),
                 new PlanRoutes(node.rebalancer().plans(), views()),
-                new BootstrapRoutes(node.rings()),
-                new UpgradeRoutes(node.rebalancer().levels()),
+                new BootstrapRoutes(node.ringService()),
+                new UpgradeRoutes(node.rebalancer().featureLevels()),
                 new RegionRoutes(node::regionStatus, views()),
                 new TransferRoutes(node.rebalancer()),
                 new RepairRoutes(node.shards.repair(), views()),
@@ -187,6 +187,6 @@ final class NodeHttpSource implements HttpAssembly.Source {
 
     @Override
     public List<HintTarget> hints() {
-        return node.shards.hints().view();
+        return node.shards.hints().totalsByTarget();
     }
 }

@@ -32,7 +32,7 @@ public final class NodeInspector {
     }
 
     /** Whether the node withholds a partition from its peers until all other owners have reported their state of it. */
-    public boolean withholds(int partition) {
+    public boolean withholdsPartition(int partition) {
         return node.shards.get(shards.of(partition)).trust().isUnchecked(partition);
     }
 
@@ -48,7 +48,7 @@ public final class NodeInspector {
 
     /** The timestamp of the last change of each of a bucket's settings. */
     public Map<BucketSetting, Long> bucketTimestamps(byte[] bucket) {
-        return node.maps.buckets().timestamps(bucket);
+        return node.metadataMaps.buckets().timestamps(bucket);
     }
 
     /** The budget of the node's background work. */

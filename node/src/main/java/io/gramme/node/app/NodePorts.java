@@ -25,7 +25,7 @@ import java.util.function.UnaryOperator;
  * @param shards the shards' event loops (1, 2, 4, 8 or 16); the first is also the control loop
  * @param writer the log writer's executor and timers; blocks on fsync
  * @param background runs flushes, merges and compaction; blocks on disk I/O
- * @param cells writes the small metadata files; blocks on fsync
+ * @param cellExecutor writes the small metadata files; blocks on fsync
  * @param readers reads data that is not in the page cache, on several threads
  * @param admin computes plans and large admin responses, which would delay the control loop
  * @param runStores opens the store of sorted runs in a directory
@@ -40,7 +40,7 @@ public record NodePorts(
         List<LoopPorts> shards,
         LoopPorts writer,
         SerialExecutor background,
-        SerialExecutor cells,
+        SerialExecutor cellExecutor,
         Executor readers,
         SerialExecutor admin,
         Function<String, RunStore> runStores,

@@ -99,7 +99,7 @@ final class NodeProcess {
     private final DropwizardMetrics metrics;
     private final VertxSockets sockets;
     private @Nullable EmulatedWan wan;
-    private final @Nullable TraceExport traces;
+    private final @Nullable SpanExporter traces;
     private OpenFiles.ConnectionLimits connectionLimits = OpenFiles.ConnectionLimits.NONE;
     private @Nullable CertificateReloader certificate;
 
@@ -125,7 +125,7 @@ final class NodeProcess {
                     context, taskFailure -> onFatal("an event loop task threw an exception", taskFailure)));
         }
         this.metrics = new DropwizardMetrics(new MetricRegistry(), Version.TEXT, Version.COMMIT);
-        this.traces = config.traces().isOn() ? new TraceExport(config, metrics.traces(), loops.get(0)) : null;
+        this.traces = config.traces().isOn() ? new SpanExporter(config, metrics.traces(), loops.get(0)) : null;
         this.sockets = new VertxSockets(
                 vertx,
                 TransportConfig.DEFAULTS,
@@ -259,7 +259,7 @@ final class NodeProcess {
         HttpTls tls = new HttpTls(config.tls().mode());
         HttpServers servers = new HttpServers(vertx, contexts, parts, connectionLimits.admin(), tls);
         Address earlyAdmin = listenWhileOpening(servers, tls);
-        wan = WanFile.open(config, loops.get(0), background::execute);
+        wan = WanEmulationFile.open(config, loops.get(0), background::execute);
         Node node = Node.open(
                 config,
                 ports(wrapFiles.apply(new NioFiles(directory))),
@@ -360,9 +360,9 @@ final class NodeProcess {
                 Path.of(config.node().dataDir()),
                 SnapshotCells.ALL);
         OperatorRoutes.Settings effectiveSettings =
-                new OperatorRoutes.Settings(loaded.settings(), Logging::level, Logging::recentLines);
+                new OperatorRoutes.Settings(loaded.settings(), Logging::setLevel, Logging::recentLines);
         NodeHttpSource source = new NodeHttpSource(node, snapshots, effectiveSettings);
-        metrics.clusterHealth(() -> ClusterHealthGauges.sample(
+        metrics.setClusterHealthSource(() -> ClusterHealthGauges.sample(
                 source.views().current(), source.unjoinedWithKeys(), source.hints(), source.lag()));
         return source;
     }

@@ -46,7 +46,7 @@ import io.gramme.node.replication.repair.ShardRepair;
 import io.gramme.node.replication.restore.QuarantineFiles;
 import io.gramme.node.replication.restore.ShardTrust;
 import io.gramme.node.replication.strong.PromiseStore;
-import io.gramme.node.replication.strong.ShardStrong;
+import io.gramme.node.replication.strong.ShardStrongKeys;
 import io.gramme.node.store.causality.ActorIdentity;
 import io.gramme.node.store.causality.CounterRangeAllocator.Granted;
 import io.gramme.node.store.causality.ShardActorNumbers;
@@ -94,7 +94,7 @@ final class NodeShard {
     private final ShardTrust trust;
     private final ShardRepair repair;
     private final ShardHandoff handoff;
-    private @Nullable ShardStrong strong;
+    private @Nullable ShardStrongKeys strong;
     private @Nullable ShardRegions regions;
     private List<ShardService> services = List.of();
     private Predicate<Key> acceptsRecord = key -> false;
@@ -114,7 +114,7 @@ final class NodeShard {
             BackgroundBudget budget,
             SharedStores stores,
             ClusterEvents events,
-            SlowSyncs syncs) {}
+            SlowSyncs slowSyncs) {}
 
     /** The stores of the files that the shards share. */
     record SharedStores(QuarantineFiles quarantine, PurgeHorizonStore horizons, PromiseStore promises) {}
@@ -147,7 +147,7 @@ final class NodeShard {
         this.recentRequests = new RecentRequests(
                 new BucketServiceLevels(buckets, config.objectives()),
                 ports.metrics().objectives());
-        this.tracer = TraceExport.tracer(config, ports, randomness.fork("traces"));
+        this.tracer = SpanExporter.tracer(config, ports, randomness.fork("traces"));
         this.coordinator = new ShardCoordinator(
                 new CoordinatorPorts(
                         ports.clock(),
@@ -177,11 +177,11 @@ final class NodeShard {
                 shardPartitions);
         this.repair = newRepair(randomness.fork("repair"), Math.max(1, MAX_EXCHANGES / shards.count()));
         this.handoff = newHandoff();
-        coordinator.setLastRepairSource(repair::lastRoundMillis);
+        coordinator.setLastRepairSource(repair::lastExchangeMillis);
     }
 
     private Background budget() {
-        return node.budget().port(loop.loop());
+        return node.budget().forLoop(loop.loop());
     }
 
     private ShardPurge newPurge() {
@@ -217,7 +217,7 @@ final class NodeShard {
     }
 
     private void raiseAlarm(String text) {
-        ports.control().loop().execute(() -> node.events().alarm(text));
+        ports.control().loop().execute(() -> node.events().reportAlarm(text));
     }
 
     LoopPorts loop() {
@@ -243,7 +243,7 @@ final class NodeShard {
         return trust;
     }
 
-    ShardStrong strong() {
+    ShardStrongKeys strong() {
         return Invariants.checkNotNull(strong, "the shard must be assembled first");
     }
 
@@ -274,7 +274,7 @@ final class NodeShard {
 
     boolean hasHints() {
         Hints stored = hints();
-        return stored != null && !stored.view().isEmpty();
+        return stored != null && !stored.totalsByTarget().isEmpty();
     }
 
     /**
@@ -284,15 +284,15 @@ final class NodeShard {
     void assemble(ShardRebalancer rebalancer) {
         trust.setUnsettledTest(rebalancer::hasUnpushedData);
         coordinator.setTrust(trust);
-        coordinator.setPurgeRequests(purge.peers()::queryLocally);
+        coordinator.setPurgeQueries(purge.peers()::queryLocally);
         acceptsRecord = key -> rebalancer.acceptsRecords(partitions.of(key.hash()));
-        strong = new ShardStrong(
+        strong = new ShardStrongKeys(
                 coordinator,
-                new ShardStrong.Ports(
+                new ShardStrongKeys.Ports(
                         node.stores().promises().forShard(loop.loop()),
                         horizon::newest,
                         ShardAdapters.partitionCopier(rebalancer),
-                        trust::setRestoredEpoch,
+                        trust::restoredEpoch,
                         trust::hasClusterResumed,
                         this::raiseAlarm),
                 shardPartitions);
@@ -375,7 +375,7 @@ final class NodeShard {
                 ledger,
                 ShardAdapters.horizons(horizon),
                 trust,
-                strong()::isWitness,
+                strong()::hasAllVotedRecords,
                 config.replication().w().orElse(Integer.MAX_VALUE)));
     }
 
@@ -389,7 +389,7 @@ final class NodeShard {
         return new ShardService(
                 store -> {
                     repair.open(store.records(), store.trees(), partitions, shardPartitions);
-                    trust.open(store.records(), openHints(), purge.ledgerCopy(store.records()));
+                    trust.open(store.records(), openHints(), purge.ledgerCopier(store.records()));
                 },
                 (before, after) -> {
                     repair.onView(before, after);
@@ -437,7 +437,7 @@ final class NodeShard {
         recordStore.onMarkerInvalidated(ports.metrics().coordinator()::markerInvalidated);
         recordStore.setLiveKeyFilter(acceptsRecord);
         recordStore.setTrust(trust, partitions);
-        recordStore.onDiscarded(count -> {
+        recordStore.onLwwDiscarded(count -> {
             for (int i = 0; i < count; i++) {
                 ports.metrics().coordinator().concurrentVersionDropped();
             }

@@ -80,7 +80,7 @@ final class NodeShards {
                         ports.control().loop(),
                         ports.control().timers(),
                         NodeDisk.Cell.UNTRUSTED_PARTITIONS.writer(ports),
-                        ports.cells(),
+                        ports.cellExecutor(),
                         ports.fatal()),
                 membership,
                 all.stream()
@@ -97,17 +97,17 @@ final class NodeShards {
                         tasks,
                         config.repair().scrubInterval().toMillis()),
                 all.stream().map(NodeShard::repair).toList());
-        repair.onStart(selected -> requestPushes(node.publisher().current(), selected));
+        repair.setStartListener(selected -> requestPushes(node.publisher().current(), selected));
         this.hints = new HintTotals(ports.loops(), this::hints);
         this.drain = new Drain(new Drain.Ports(
-                tasks, node.publisher(), ports.control().timers(), hints::view, this::setClientsPaused));
+                tasks, node.publisher(), ports.control().timers(), hints::totalsByTarget, this::setClientsPaused));
         this.unjoinedData = new UnjoinedDataDetector(ports.loops(), membership, node.events());
         this.requests = new NodeRequests(
                 ports.clock(),
                 ports.control().timers(),
                 ports.loops(),
                 all.stream().map(NodeShard::recentRequests).toList(),
-                node.syncs());
+                node.slowSyncs());
         this.rejoins = monitorRejoins(node, membership);
         this.notices = serveNotices(node, membership);
         this.feeds = connectFeeds(shardCoordinators, membership);
@@ -174,7 +174,7 @@ final class NodeShards {
                 .filter(member -> mayBeRestored.test(member.id()))
                 .map(Member::index)
                 .collect(Collectors.toSet());
-        return !ring.group().hasMajorityWithout(restored)
+        return !ring.voters().hasMajorityWithout(restored)
                 || !membership.membersWithRingAfter(ring.epoch()).isEmpty();
     }
 
@@ -218,7 +218,7 @@ final class NodeShards {
     /** Returns a shard's pending hints by target node. Call on the shard's event loop. */
     List<HintTarget> hints(int shard) {
         Hints stored = all.get(shard).hints();
-        return stored == null ? List.of() : stored.view();
+        return stored == null ? List.of() : stored.totalsByTarget();
     }
 
     /** Returns the pending hints of all shards. */

@@ -34,11 +34,12 @@ record NodeStore(Engine engine, ClusterKeys keys) {
                 ports.background(),
                 ports.runStores(),
                 hooks.throttle(),
-                hooks.damage(),
+                hooks.damageReports(),
                 ports.fatal(),
                 new EngineMeter(
                         ports.clock(),
-                        () -> hooks.syncs().observe(ports.metrics().storage().get())),
+                        () -> hooks.slowSyncs()
+                                .observe(ports.metrics().storage().get())),
                 ports.readers());
         Engine engine = Engine.open(
                 ports.engineSizes()

@@ -34,7 +34,7 @@ final class Readiness {
         ClusterView view = node.views(0).current();
         Ring ring = view.ring();
         if (ring == null) {
-            BootstrapStatus status = node.rings().bootstrapStatus();
+            BootstrapStatus status = node.ringService().bootstrapStatus();
             String code =
                     status.blocked() ? "bootstrap" : status.equals(BootstrapStatus.NOT_STARTED) ? "starting" : "ring";
             conditions.add(new UnmetCondition(code, "a ring: " + status.text()));
@@ -62,12 +62,12 @@ final class Readiness {
     private static Optional<UnmetCondition> checkStartup(Node node, ClusterView view) {
         if (!node.isReady()) {
             return unmet("store", "the store, or the end of draining");
-        } else if (!view.isDiskConfirmed() || !node.shards.rejoins().isUpToDate()) {
+        } else if (!view.isRestoreRuledOut() || !node.shards.rejoins().isUpToDate()) {
             // Until then its not-found responses do not count, and it does not vote on strong keys.
             return unmet("disk-check", "peers to confirm that this data directory is not an old copy");
         } else if (node.shards.drain().isDrained()) {
             return unmet("drained", "gramme node undrain");
-        } else if (node.isBlocked(WriteBlock.UNANSWERED) || node.isBlocked(WriteBlock.SETTINGS)) {
+        } else if (node.isBlocked(WriteBlock.NO_PEER_RESPONSE) || node.isBlocked(WriteBlock.NO_BUCKET_SETTINGS)) {
             // Until then it forwards writes, and right after bootstrap no node would accept them.
             return unmet("settings", "a first response from other nodes, with the bucket settings");
         }
@@ -100,13 +100,14 @@ final class Readiness {
     }
 
     private static Optional<UnmetCondition> checkMembership(Ring ring, ClusterView view, NodeProfile profile) {
-        if (ring.members().hasDeparted(view.self()) || view.otherClusters().removedBy(ring) != null) {
+        if (ring.members().hasDeparted(view.self())
+                || view.otherClusterEvidence().removedBy(ring) != null) {
             return unmet(
                     "removed",
                     "an empty data directory: this node was removed from the ring; stop it, and empty its data"
                             + " directory if it should join again");
         }
-        Caller caller = view.otherClusters().conflictingCaller();
+        Caller caller = view.otherClusterEvidence().conflictingCaller();
         // A stray node must not take an established cluster out of service, so only a lone, newer node gives way.
         if (caller != null && ring.members().all().size() == 1 && caller.epoch().isAfter(ring.epoch())) {
             return unmet(

@@ -12,7 +12,7 @@ import io.gramme.node.cluster.transport.NodeTransport;
 import io.gramme.node.replication.rebalance.Pacing;
 import io.gramme.node.replication.rebalance.RebalancePorts;
 import io.gramme.node.replication.rebalance.Rebalancer;
-import io.gramme.node.replication.rebalance.Rebalancer.SavedRoles;
+import io.gramme.node.replication.rebalance.Rebalancer.SavedOwnerships;
 import io.gramme.node.replication.rebalance.ShardRebalancePorts;
 import io.gramme.node.replication.strong.HandoverMonitor;
 import io.gramme.ring.Ring;
@@ -33,7 +33,7 @@ final class RebalancerWiring {
             RingService rings,
             NodeTransport transport,
             BackgroundBudget budget,
-            SavedRoles savedRoles) {}
+            SavedOwnerships savedRoles) {}
 
     /** Creates the rebalancer and registers its handlers. */
     static Rebalancer create(GrammeConfig config, NodePorts ports, Dependencies dependencies, List<NodeShard> shards) {
@@ -49,7 +49,7 @@ final class RebalancerWiring {
         Rebalancer.Dependencies parts = new Rebalancer.Dependencies(
                 dependencies.rings(),
                 dependencies.identity(),
-                NodeDisk.Cell.TENURES.writer(ports),
+                NodeDisk.Cell.PARTITION_OWNERSHIP.writer(ports),
                 dependencies.savedRoles(),
                 () -> dependencies.budget().state().fullBytesPerSecond(),
                 ports.supportedLevel(),
@@ -60,7 +60,7 @@ final class RebalancerWiring {
         for (int i = 0; i < shards.size(); i++) {
             NodeShard shard = shards.get(i);
             LoopPorts loop = shard.loop();
-            Background budget = dependencies.budget().port(loop.loop());
+            Background budget = dependencies.budget().forLoop(loop.loop());
             ShardRebalancePorts shardPorts = new ShardRebalancePorts(
                     ports.clock(),
                     loop.loop(),
@@ -86,7 +86,8 @@ final class RebalancerWiring {
         BiConsumer<Ring, Runnable> endHandover = (polledRing, onDone) -> {
             if (polledRing.equals(proposer.ring())) {
                 proposer.propose(
-                        ring -> HomeChanges.end(ring, proposer.unreliableMembers(ring)), proposed -> onDone.run());
+                        ring -> HomeChanges.endPendingChange(ring, proposer.unreliableMembers(ring)),
+                        proposed -> onDone.run());
             } else {
                 onDone.run();
             }

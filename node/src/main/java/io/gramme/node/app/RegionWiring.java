@@ -30,7 +30,7 @@ final class RegionWiring {
                         ports(shared, 0, "regions"),
                         node.ports.loops(),
                         node.events(),
-                        new RingProposer(node.ringStore(), node.register(), node.membership(), node.publisher())),
+                        new RingProposer(node.ringStore(), node.ringRegister(), node.membership(), node.publisher())),
                 node.shards.all().stream().map(NodeShard::regions).toList(),
                 new SavedReports(savedReports, NodeDisk.Cell.LAG_REPORTS.writer(node.ports)),
                 writeQuorum(config));

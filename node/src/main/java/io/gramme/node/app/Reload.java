@@ -36,7 +36,9 @@ record Reload(Supplier<ConfigResult> configLoader, @Nullable RotatingLogFile log
         Node node = running.node();
         node.control().execute(() -> {
             if (result instanceof Rejected rejected) {
-                node.events().alarm("the access tokens were not reloaded: " + ConfigError.message(rejected.errors()));
+                node.events()
+                        .reportAlarm(
+                                "the access tokens were not reloaded: " + ConfigError.formatAll(rejected.errors()));
             } else {
                 reloadTokens(node, ((Loaded) result).config().auth().tokens());
             }
@@ -44,14 +46,15 @@ record Reload(Supplier<ConfigResult> configLoader, @Nullable RotatingLogFile log
     }
 
     private static void reloadTokens(Node node, List<Token> tokens) {
-        if (node.maps.tokens().reconfigure(tokens)) {
+        if (node.metadataMaps.tokens().reconfigure(tokens)) {
             node.events()
                     .report("reloaded the configured access tokens (" + tokens.size()
                             + "); changes to other settings need a restart");
         } else {
             node.events()
-                    .alarm("the access tokens were not reloaded: the configuration has none, which would open this"
-                            + " node to everyone; restart the node if that is intended");
+                    .reportAlarm(
+                            "the access tokens were not reloaded: the configuration has none, which would open this"
+                                    + " node to everyone; restart the node if that is intended");
         }
     }
 }

@@ -37,8 +37,8 @@ final class RingWiring {
                         dependencies.parts().identity(),
                         dependencies.membership(),
                         dependencies.parts().events(),
-                        NodeDisk.Cell.REGISTER.writer(ports),
-                        NodeDisk.Cell.FOUNDING.writer(ports),
+                        NodeDisk.Cell.RING_REGISTER.writer(ports),
+                        NodeDisk.Cell.BOOTSTRAP_REGISTER.writer(ports),
                         NodeDisk.Cell.INITIAL_MEMBERS.writer(ports)),
                 disk.ringState());
     }

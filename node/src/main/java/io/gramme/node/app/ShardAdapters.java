@@ -6,7 +6,7 @@ import io.gramme.node.replication.coordinator.shard.TargetMisses;
 import io.gramme.node.replication.purge.PurgeHorizon;
 import io.gramme.node.replication.rebalance.PurgeHorizons;
 import io.gramme.node.replication.rebalance.ShardRebalancer;
-import io.gramme.node.replication.strong.ShardStrong;
+import io.gramme.node.replication.strong.ShardStrongKeys;
 import java.util.function.Consumer;
 
 /** Adapts the configuration and a shard's rebalancer for services that must not depend on them. */
@@ -43,20 +43,20 @@ final class ShardAdapters {
         };
     }
 
-    static ShardStrong.PartitionCopier partitionCopier(ShardRebalancer rebalancer) {
-        return new ShardStrong.PartitionCopier() {
+    static ShardStrongKeys.PartitionCopier partitionCopier(ShardRebalancer rebalancer) {
+        return new ShardStrongKeys.PartitionCopier() {
             @Override
             public boolean hasCopied(int partition) {
                 return rebalancer.hasCopied(partition);
             }
 
             @Override
-            public void catchUp(int partition, int owner, ShardStrong.OnCaughtUp onEnd) {
+            public void catchUp(int partition, int owner, ShardStrongKeys.OnCaughtUp onEnd) {
                 rebalancer.catchUp(partition, owner, onEnd::onEnd);
             }
 
             @Override
-            public void fetchStrongKeys(int partition, int owner, ShardStrong.OnCaughtUp onEnd) {
+            public void fetchStrongKeys(int partition, int owner, ShardStrongKeys.OnCaughtUp onEnd) {
                 rebalancer.fetchStrongKeys(partition, owner, onEnd::onEnd);
             }
         };

@@ -19,7 +19,7 @@ final class SnapshotCells {
             RING,
             cell(NodeDisk.Cell.KEYS, BEFORE),
             // A transfer's cursor asserts which keys are present.
-            cell(NodeDisk.Cell.TENURES, BEFORE),
+            cell(NodeDisk.Cell.PARTITION_OWNERSHIP, BEFORE),
             // Copied afterwards, so that all dots in the data belong to this generation or an older one.
             cell(NodeDisk.Cell.IDENTITY, AFTER),
             cell(NodeDisk.Cell.PURGE_HORIZONS, AFTER),

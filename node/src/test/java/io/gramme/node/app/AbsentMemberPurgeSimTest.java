@@ -44,7 +44,7 @@ class AbsentMemberPurgeSimTest {
         int absent = RingChangeFixture.index(fixture.nodes.get(ABSENT));
         return IntStream.range(0, 1_000)
                 .mapToObj(i -> Key.of("cart", "k" + i))
-                .filter(candidate -> fixture.ring().lookup(candidate).contains(absent) == ownedByAbsentNode)
+                .filter(candidate -> fixture.ring().ownersOf(candidate).contains(absent) == ownedByAbsentNode)
                 .findFirst()
                 .orElseThrow();
     }
@@ -132,7 +132,7 @@ class AbsentMemberPurgeSimTest {
                 31, 4, FeatureLevel.SUPPORTED, "repair.ledgerKeep", "1d", "repair.interval", repairInterval);
         key = findKey(false);
         List<SimFiles> backups = IntStream.range(0, 3)
-                .mapToObj(node -> fixture.nodes.get(node).spec.files.image(Crash.syncedOnly()))
+                .mapToObj(node -> fixture.nodes.get(node).spec.files.crashImage(Crash.syncedOnly()))
                 .toList();
         killWithHintForNodeTwo(put());
         fixture.delete(0, key);

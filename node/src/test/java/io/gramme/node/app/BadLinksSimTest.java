@@ -51,7 +51,8 @@ class BadLinksSimTest {
     void onlyTheIsolatedNodeReportsALostMajorityWithinSeconds() {
         Process isolated = nodes.get(2);
         assertThat(lostMajority(isolated)).isEmpty();
-        cluster.cut(List.of(isolated.spec.address), List.of(nodes.get(0).spec.address, nodes.get(1).spec.address));
+        cluster.partition(
+                List.of(isolated.spec.address), List.of(nodes.get(0).spec.address, nodes.get(1).spec.address));
         cluster.run(Duration.ofSeconds(4));
         assertThat(lostMajority(isolated))
                 .startsWith("n3 cannot reach a majority of the nodes: no contact with n1, n2");
@@ -63,7 +64,7 @@ class BadLinksSimTest {
         cluster.net.heal();
         cluster.run(Duration.ofSeconds(35));
         assertThat(lostMajority(isolated)).isEmpty();
-        assertThat(isolated.node.events().since(0))
+        assertThat(isolated.node.events().eventsAfter(0))
                 .anyMatch(event -> event.text().startsWith("resolved: n3 cannot reach a majority"));
         assertThat(nodes.get(0).alarms()).noneMatch(text -> text.contains("majority"));
     }
@@ -74,16 +75,16 @@ class BadLinksSimTest {
         Process receiver = nodes.get(1);
         cluster.net.blockOneWay(List.of(host(sender)), List.of(host(receiver)));
         cluster.run(Duration.ofSeconds(7));
-        assertThat(problems(receiver, sender)).contains(PeerProblem.UNHEARD);
-        assertThat(problems(sender, receiver)).contains(PeerProblem.DEAF);
+        assertThat(problems(receiver, sender)).contains(PeerProblem.INBOUND_BLOCKED);
+        assertThat(problems(sender, receiver)).contains(PeerProblem.OUTBOUND_BLOCKED);
         assertThat(receiver.alarms())
                 .anyMatch(text -> text.startsWith("n1 reaches other nodes, but its packets do not reach n2"));
         assertThat(sender.alarms()).anyMatch(text -> text.startsWith("n2 is alive, but receives no packets from n1"));
         assertThat(problems(nodes.get(2), sender)).isEmpty();
         cluster.net.heal();
         cluster.run(Duration.ofSeconds(10));
-        assertThat(problems(sender, receiver)).doesNotContain(PeerProblem.DEAF);
-        assertThat(problems(receiver, sender)).doesNotContain(PeerProblem.UNHEARD);
+        assertThat(problems(sender, receiver)).doesNotContain(PeerProblem.OUTBOUND_BLOCKED);
+        assertThat(problems(receiver, sender)).doesNotContain(PeerProblem.INBOUND_BLOCKED);
     }
 
     @Test

@@ -11,7 +11,7 @@ import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.cluster.transport.ClockMessage.ClockReply;
 import io.gramme.node.cluster.transport.ClockMessage.ClockRequest;
-import io.gramme.node.cluster.transport.Outcome;
+import io.gramme.node.cluster.transport.PeerOutcome;
 import io.gramme.node.cluster.transport.sim.Link;
 import io.gramme.ring.ClusterId;
 import io.gramme.ring.Ring;
@@ -108,7 +108,7 @@ class BootstrapSimTest {
         SimCluster cluster = new SimCluster(12);
         List<Spec> specs = specs(5);
         specs.forEach(spec -> spec.with("cluster.bootstrapExpect", "2"));
-        cluster.cut(
+        cluster.partition(
                 specs.subList(0, 2).stream().map(spec -> spec.address).toList(),
                 specs.subList(2, 5).stream().map(spec -> spec.address).toList());
         List<Process> nodes = start(cluster, specs);
@@ -165,7 +165,7 @@ class BootstrapSimTest {
                 running.set(victim, cluster.start(running.get(victim).spec));
             }
             case 1 ->
-                cluster.cut(
+                cluster.partition(
                         List.of(running.get(victim).spec.address),
                         List.of(running.get((victim + 1 + random.nextInt(running.size() - 1)) % running.size())
                                 .spec
@@ -239,7 +239,7 @@ class BootstrapSimTest {
         Process third = cluster.start(specs.get(2));
         cluster.run(Duration.ofMillis(300));
         assertThat(third.ring()).isNull();
-        cluster.cut(List.of(specs.get(2).address), List.of(specs.get(0).address, specs.get(1).address));
+        cluster.partition(List.of(specs.get(2).address), List.of(specs.get(0).address, specs.get(1).address));
         Process first = cluster.start(specs.get(0));
         awaitReady(cluster, List.of(first, second));
         ClusterId clusterId = first.knownRing().shape().cluster();
@@ -303,7 +303,7 @@ class BootstrapSimTest {
         List<Process> seeds = start(cluster, specs(3));
         awaitReady(cluster, seeds);
         cluster.run(Duration.ofSeconds(10));
-        List<Outcome> outcomes = new ArrayList<>();
+        List<PeerOutcome> outcomes = new ArrayList<>();
         for (Process from : seeds) {
             for (Process to : seeds) {
                 if (from != to) {

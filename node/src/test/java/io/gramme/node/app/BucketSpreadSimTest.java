@@ -86,7 +86,7 @@ class BucketSpreadSimTest {
     @Test
     void anUnreachableNodeIsReportedInBoundedTimeAndCatchesUp() throws Exception {
         PurgeFixture fixture = PurgeFixture.threeNodes(16);
-        fixture.cut(2);
+        fixture.isolate(2);
         long startMillis = fixture.nodes.get(0).clock.monotonicMillis();
         Saved saved = awaitSaved(fixture.cluster, changeSettings(fixture.nodes.get(0), before -> LWW));
         assertThat(fixture.nodes.get(0).clock.monotonicMillis() - startMillis).isBetween(1_400L, 1_600L);
@@ -96,7 +96,7 @@ class BucketSpreadSimTest {
         fixture.run(Duration.ofSeconds(2));
         assertThat(hasSettings(fixture.nodes.get(2))).isTrue();
 
-        fixture.cut(2);
+        fixture.isolate(2);
         fixture.run(Duration.ofSeconds(40));
         startMillis = fixture.nodes.get(0).clock.monotonicMillis();
         saved = awaitSaved(fixture.cluster, changeSettings(fixture.nodes.get(0), before -> ttl(7)));

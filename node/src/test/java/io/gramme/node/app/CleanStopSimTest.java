@@ -2,7 +2,7 @@ package io.gramme.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.cluster.transport.TransferMessage.TreeSumsRequest;
 import io.gramme.node.replication.coordinator.ListPosition;
 import io.gramme.node.replication.coordinator.ListRequest;
@@ -35,7 +35,7 @@ class CleanStopSimTest {
                 null,
                 10_000,
                 "list",
-                new Phases());
+                new RequestTimeline());
         List<String> events = new ArrayList<>();
         stopping.node.control().execute(() -> stopping.node.coordinator(0).list(request, page -> events.add("listed")));
         fixture.run(Duration.ofMillis(10));

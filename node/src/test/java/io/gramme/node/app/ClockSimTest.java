@@ -80,11 +80,11 @@ class ClockSimTest {
         fixture.run(Duration.ofSeconds(6));
         assertThat(jumped.alarms())
                 .anyMatch(text -> text.matches("this node's clock is 3(600|599) s ahead of its peers.*"));
-        assertThat(jumped.node.publisher().writeBlocks()).contains(WriteBlock.CLOCK);
+        assertThat(jumped.node.publisher().writeBlocks()).contains(WriteBlock.CLOCK_AHEAD);
 
         jumped.clock.stepWall(-HOUR_MILLIS);
         fixture.run(Duration.ofSeconds(6));
-        assertThat(jumped.node.publisher().writeBlocks()).doesNotContain(WriteBlock.CLOCK);
+        assertThat(jumped.node.publisher().writeBlocks()).doesNotContain(WriteBlock.CLOCK_AHEAD);
         fixture.put(0, Key.of("cart", "again"), "v");
     }
 
@@ -105,7 +105,7 @@ class ClockSimTest {
         fixture.run(Duration.ofSeconds(10));
         assertThat(List.of(0, 1, 2))
                 .filteredOn(node ->
-                        process(fixture, node).node.publisher().writeBlocks().contains(WriteBlock.CLOCK))
+                        process(fixture, node).node.publisher().writeBlocks().contains(WriteBlock.CLOCK_AHEAD))
                 .containsExactly(1);
     }
 

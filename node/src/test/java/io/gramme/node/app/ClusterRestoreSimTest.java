@@ -288,7 +288,7 @@ class ClusterRestoreSimTest {
         List<Integer> untrusted = lateNode.node.shards.get(0).trust().untrusted();
         assertThat(untrusted).isNotEmpty();
         lateNode.kill();
-        cluster.cut(
+        cluster.partition(
                 List.of(lateSpec.address),
                 restored.stream().map(node -> node.spec.address).toList());
         Process isolated = cluster.start(lateSpec);
@@ -314,7 +314,7 @@ class ClusterRestoreSimTest {
         List<Process> restored = restart(nodes, disks, 0, 1, 2);
         awaitAllKeys(restored);
         awaitTerm(restored, 2);
-        cluster.cut(
+        cluster.partition(
                 List.of(restored.get(0).spec.address),
                 List.of(restored.get(1).spec.address, restored.get(2).spec.address));
         assertThat(RingChangeFixture.put(cluster, restored.get(1), key(0), "newer", 2))
@@ -389,7 +389,7 @@ class ClusterRestoreSimTest {
     @Test
     void aClusterWhoseVotersWereRestoredOneByOneChangesItsRing() throws Exception {
         List<Process> nodes = startCluster(6);
-        for (int voter : nodes.get(0).knownRing().group().nodes().subList(0, 2)) {
+        for (int voter : nodes.get(0).knownRing().voters().nodes().subList(0, 2)) {
             Process victim = nodes.stream()
                     .filter(node -> RingChangeFixture.index(node) == voter)
                     .findFirst()

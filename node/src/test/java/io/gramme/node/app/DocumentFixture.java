@@ -122,7 +122,7 @@ final class DocumentFixture {
         private @Nullable RequestId id;
         private @Nullable Integer w;
         private Preconditions conditions = Preconditions.NONE;
-        private WriteRequest.Attempt attempt = WriteRequest.Attempt.FIRST;
+        private WriteRequest.RetryStatus attempt = WriteRequest.RetryStatus.FIRST;
         private boolean sequenced;
         private long ttlMillis;
         private int budgetMillis = 2_000;
@@ -163,7 +163,7 @@ final class DocumentFixture {
             return this;
         }
 
-        Write as(WriteRequest.Attempt writeAttempt) {
+        Write as(WriteRequest.RetryStatus writeAttempt) {
             attempt = writeAttempt;
             return this;
         }
@@ -196,7 +196,7 @@ final class DocumentFixture {
                     mutation(node(coordinator).clock.wallMillis()),
                     context,
                     id,
-                    new WriteRequest.Options(w, null, conditions, false).withAttempt(attempt),
+                    new WriteRequest.Options(w, null, conditions, false).withRetryStatus(attempt),
                     budgetMillis,
                     "test");
             node.control().execute(() -> node.coordinator(0).execute(request, onResult));
@@ -302,7 +302,7 @@ final class DocumentFixture {
         var isolatedAddresses = Arrays.stream(isolatedNodes)
                 .mapToObj(index -> node(index).spec.address)
                 .toList();
-        cluster.cut(
+        cluster.partition(
                 isolatedAddresses,
                 purgeFixture.nodes.stream()
                         .map(process -> process.spec.address)
@@ -326,7 +326,7 @@ final class DocumentFixture {
     }
 
     void slowDownFsyncs(int node, Duration latency) {
-        node(node).spec.files.slowDown(new SlowDisk(cluster.loop, DiskLatency.Access.FORCE, latency));
+        node(node).spec.files.setLatency(new SlowDisk(cluster.loop, DiskLatency.Access.FORCE, latency));
     }
 
     void run(Duration duration) {

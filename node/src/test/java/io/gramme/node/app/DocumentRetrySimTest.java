@@ -142,7 +142,7 @@ class DocumentRetrySimTest {
         DocumentFixture fixture = new DocumentFixture(4);
         fixture.node(B).kill();
         fixture.node(C).kill();
-        assertThat(fixture.increment(1).succeedsAt(A).achieved().hinted()).isEqualTo(1);
+        assertThat(fixture.increment(1).succeedsAt(A).achievedQuorum().hinted()).isEqualTo(1);
         fixture.node(A).kill();
         fixture.run(Duration.ofSeconds(30));
 

@@ -40,7 +40,7 @@ class EpochGossipSimTest {
         proposer.node
                 .control()
                 .execute(() -> plans.stage(
-                        new PlanEdit.Weight("n1", 101),
+                        new PlanEdit.SetWeight("n1", 101),
                         staged ->
                                 plans.commit(((PlanResult.Staged) staged).plan().etag(), false, result -> {})));
         cluster.runUntil(
@@ -55,7 +55,7 @@ class EpochGossipSimTest {
     }
 
     private static boolean isVoter(Process node) {
-        return node.knownRing().group().contains(RingChangeFixture.index(node));
+        return node.knownRing().voters().contains(RingChangeFixture.index(node));
     }
 
     private static boolean announces(Process node, Epoch epoch) {

@@ -44,7 +44,7 @@ class EpochSimTest {
 
     private static List<ProposalResult> propose(Process proposer, Ring next) {
         List<ProposalResult> results = new ArrayList<>();
-        proposer.node.control().execute(() -> proposer.node.register().propose(next, results::add));
+        proposer.node.control().execute(() -> proposer.node.ringRegister().propose(next, results::add));
         return results;
     }
 
@@ -95,7 +95,7 @@ class EpochSimTest {
         SimCluster cluster = new SimCluster(45);
         List<Process> nodes = startThreeNodes(cluster);
         nodes.get(1).kill();
-        nodes.get(2).spec.files.slowDown(new SlowDisk(cluster.loop, Access.FORCE, Duration.ofMillis(600)));
+        nodes.get(2).spec.files.setLatency(new SlowDisk(cluster.loop, Access.FORCE, Duration.ofMillis(600)));
         Ring next = readdressedRing(nodes.get(0), 1, 9999);
         List<ProposalResult> result = propose(nodes.get(0), next);
         cluster.runUntil("the proposal completes", () -> !result.isEmpty());
@@ -107,7 +107,7 @@ class EpochSimTest {
         SimCluster cluster = new SimCluster(44);
         List<Process> nodes = startThreeNodes(cluster);
         Process victim = nodes.get(2);
-        SimFiles oldDisk = victim.spec.files.image(new Crash.SyncedOnly());
+        SimFiles oldDisk = victim.spec.files.crashImage(new Crash.SyncedOnly());
         victim.kill();
         Process restarted = cluster.start(victim.spec);
         cluster.run(Duration.ofSeconds(4));
@@ -120,7 +120,8 @@ class EpochSimTest {
                         && !restored.node.publisher().writeBlocks().contains(WriteBlock.RESTORED));
         cluster.run(Duration.ofSeconds(3));
 
-        cluster.cut(List.of(nodes.get(1).spec.address), List.of(nodes.get(0).spec.address, restored.spec.address));
+        cluster.partition(
+                List.of(nodes.get(1).spec.address), List.of(nodes.get(0).spec.address, restored.spec.address));
         List<ProposalResult> withoutMajority = propose(nodes.get(0), readdressedRing(nodes.get(0), 1, 9999));
         cluster.runUntil("the proposal completes", () -> !withoutMajority.isEmpty());
         assertThat(withoutMajority.get(0)).isInstanceOf(ProposalResult.Unknown.class);
@@ -132,7 +133,8 @@ class EpochSimTest {
         assertThat(afterHeal.get(0)).isInstanceOf(ProposalResult.Decided.class);
 
         cluster.run(Duration.ofSeconds(3));
-        cluster.cut(List.of(nodes.get(1).spec.address), List.of(nodes.get(0).spec.address, restored.spec.address));
+        cluster.partition(
+                List.of(nodes.get(1).spec.address), List.of(nodes.get(0).spec.address, restored.spec.address));
         List<ProposalResult> withRestoredVoter = propose(nodes.get(0), readdressedRing(nodes.get(0), 0, 9997));
         cluster.runUntil("the proposal completes", () -> !withRestoredVoter.isEmpty());
         assertThat(withRestoredVoter.get(0)).isInstanceOf(ProposalResult.Decided.class);

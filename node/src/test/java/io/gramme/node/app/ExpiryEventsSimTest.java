@@ -3,7 +3,7 @@ package io.gramme.node.app;
 import static io.gramme.node.app.DocumentFixture.A;
 import static io.gramme.node.app.DocumentFixture.B;
 import static io.gramme.node.app.ExpiryFixture.KEY;
-import static io.gramme.node.replication.feed.FeedStart.Fresh.NOW;
+import static io.gramme.node.replication.feed.FeedStart.Initial.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.cluster.buckets.BucketSettings;

@@ -145,7 +145,7 @@ class ExpirySimTest {
         fixture.run(Duration.ofSeconds(1));
         KeyRecord recordWithValue = storedRecord(2);
         fixture.kill(2);
-        fixture.cut(2);
+        fixture.isolate(2);
         fixture.nodes.set(2, fixture.cluster.start(fixture.nodes.get(2).spec));
         fixture.run(Duration.ofMinutes(2));
         assertThat(emptiedByNode()).containsExactly(true, true, false);

@@ -162,7 +162,7 @@ class ExpirySweepSimTest {
     void leavesUncachedRecordsToTheReaderThreads() {
         SimFiles files = fixture.nodes.get(0).spec.files;
         List<Key> items = putExpiringItems(300);
-        files.slowDown(new SlowDisk(fixture.cluster.loop, DiskLatency.Access.UNCACHED_READ, Duration.ofMillis(1)));
+        files.setLatency(new SlowDisk(fixture.cluster.loop, DiskLatency.Access.UNCACHED_READ, Duration.ofMillis(1)));
 
         fixture.run(TWO_MINUTES);
 

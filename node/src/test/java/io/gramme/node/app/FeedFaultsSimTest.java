@@ -1,7 +1,7 @@
 package io.gramme.node.app;
 
-import static io.gramme.node.replication.feed.FeedStart.Fresh.COPY;
-import static io.gramme.node.replication.feed.FeedStart.Fresh.NOW;
+import static io.gramme.node.replication.feed.FeedStart.Initial.COPY;
+import static io.gramme.node.replication.feed.FeedStart.Initial.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
@@ -131,7 +131,7 @@ class FeedFaultsSimTest {
     void stallsWithoutAMajorityAndReportsHowFarBehindItIs() throws Exception {
         start(3);
         consumer.open(node(0), NOW).awaitCaughtUp();
-        fixture.cut(0);
+        fixture.isolate(0);
         RingChangeFixture.put(fixture.cluster, node(0), KEY, "1", 1);
         fixture.run(Duration.ofMinutes(1));
         assertThat(consumer.events).isEmpty();
@@ -153,7 +153,7 @@ class FeedFaultsSimTest {
         fixture.put(1, KEY, "1");
         fixture.run(Duration.ofMillis(150));
 
-        fixture.cut(0);
+        fixture.isolate(0);
         fixture.run(Duration.ofSeconds(30));
 
         assertThat(consumer.events).isEmpty();
@@ -168,7 +168,7 @@ class FeedFaultsSimTest {
             node(slowNode)
                     .spec
                     .files
-                    .slowDown(new SlowDisk(fixture.cluster.loop, DiskLatency.Access.FORCE, ONE_SECOND));
+                    .setLatency(new SlowDisk(fixture.cluster.loop, DiskLatency.Access.FORCE, ONE_SECOND));
         }
         RingChangeFixture.put(fixture.cluster, node(0), KEY, "1", 1);
         fixture.run(Duration.ofMillis(500));
@@ -184,14 +184,14 @@ class FeedFaultsSimTest {
         fixture.run(ONE_SECOND);
         node(0).spec
                 .files
-                .slowDown(new SlowDisk(fixture.cluster.loop, DiskLatency.Access.FORCE, Duration.ofMillis(500)));
+                .setLatency(new SlowDisk(fixture.cluster.loop, DiskLatency.Access.FORCE, Duration.ofMillis(500)));
         Content value = Content.value(ValueBytes.of("1"), "text/plain", 0);
         WriteRequest write = new WriteRequest(
                 KEY, Mutation.of(value, false), null, null, WriteRequest.Options.DEFAULT, 2_000, "write");
         node(0).node.control().execute(() -> node(0).node.coordinator(0).execute(write, result -> {}));
         fixture.run(Duration.ofMillis(100));
 
-        consumer.open(node(0), FeedStart.Fresh.COPY).awaitCaughtUp();
+        consumer.open(node(0), FeedStart.Initial.COPY).awaitCaughtUp();
         fixture.run(ONE_SECOND);
 
         assertThat(consumer.events).containsExactly("k=1");
@@ -215,7 +215,7 @@ class FeedFaultsSimTest {
         assertThat(consumer.events)
                 .hasSizeLessThan(40)
                 .containsExactlyInAnyOrderElementsOf(IntStream.range(0, 40)
-                        .filter(i -> fixture.ring().lookup(key("k" + i)).contains(RingChangeFixture.index(joining)))
+                        .filter(i -> fixture.ring().ownersOf(key("k" + i)).contains(RingChangeFixture.index(joining)))
                         .mapToObj(i -> "k" + i + "=v")
                         .toList());
     }
@@ -249,7 +249,7 @@ class FeedFaultsSimTest {
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElseThrow();
-        int leaving = fixture.ring().lookup(KEY).owner(0);
+        int leaving = fixture.ring().ownersOf(KEY).owner(0);
         int staying = RingChangeFixture.index(node(0)) == leaving ? 1 : 0;
         consumer.open(node(staying), NOW).awaitCaughtUp();
 
@@ -344,7 +344,7 @@ class FeedFaultsSimTest {
         resumed.reopen(node(1)).awaitCaughtUp();
         assertThat(resumed.valuesByKey).hasSize(1_199).doesNotContainKey(deletedKey);
         assertThat(resumed.events).hasSize(201);
-        assertThat(resumed.pages).filteredOn(FeedPage::synced).hasSize(1);
+        assertThat(resumed.pages).filteredOn(FeedPage::endsInitialCopy).hasSize(1);
     }
 
     /** DynamoDB Streams also fails a reader whose records were trimmed, instead of skipping them. */
@@ -392,8 +392,8 @@ class FeedFaultsSimTest {
         FeedCursor aheadCursor = new FeedCursor(
                 lastCursor.epoch(),
                 lastCursor.region(),
-                lastCursor.completeMillis() + 5_000,
-                lastCursor.horizonMillis(),
+                lastCursor.completeUntilMillis() + 5_000,
+                lastCursor.purgeHorizonMillis(),
                 lastCursor.positions(),
                 null);
         FeedRequest request = new FeedRequest(FeedConsumer.WHOLE_BUCKET, aheadCursor, 5_000);

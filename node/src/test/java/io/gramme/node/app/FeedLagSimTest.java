@@ -1,7 +1,7 @@
 package io.gramme.node.app;
 
-import static io.gramme.node.replication.feed.FeedStart.Fresh.COPY;
-import static io.gramme.node.replication.feed.FeedStart.Fresh.NOW;
+import static io.gramme.node.replication.feed.FeedStart.Initial.COPY;
+import static io.gramme.node.replication.feed.FeedStart.Initial.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.runtime.sim.SimFiles;
@@ -41,12 +41,12 @@ class FeedLagSimTest {
     private KeyRecord newRecord(String value) {
         Key key = Key.of("other", "k");
         RingChangeFixture.put(fixture.cluster, fixture.a.process(), key, value, 3);
-        return ownersOf(key).get(0).stored(key).record();
+        return ownersOf(key).get(0).storedRecord(key).record();
     }
 
     private List<StrongNode> ownersOf(Key key) {
         return fixture.nodes.stream()
-                .filter(node -> node.ring().lookup(key).contains(node.index()))
+                .filter(node -> node.ring().ownersOf(key).contains(node.index()))
                 .toList();
     }
 
@@ -139,16 +139,16 @@ class FeedLagSimTest {
         start(StrongFixture.withThreeNodes());
         consumer.open(fixture.c.process(), NOW);
         fixture.run(Duration.ofSeconds(6));
-        assertThat(consumer.lastPage().slowestBehindMillis()).isBetween(0L, 3_000L);
+        assertThat(consumer.lastPage().maxMemberLagMillis()).isBetween(0L, 3_000L);
 
         fixture.b.kill();
         fixture.run(Duration.ofSeconds(20));
         assertThat(consumer.lastPage().behindMillis()).isLessThan(3_000);
-        assertThat(consumer.lastPage().slowestBehindMillis()).isGreaterThan(15_000);
+        assertThat(consumer.lastPage().maxMemberLagMillis()).isGreaterThan(15_000);
 
         consumer.close();
         consumer.reopen(fixture.a.process()).awaitCaughtUp();
-        assertThat(consumer.lastPage().slowestBehindMillis()).isEqualTo(FeedPage.UNKNOWN);
+        assertThat(consumer.lastPage().maxMemberLagMillis()).isEqualTo(FeedPage.UNKNOWN);
     }
 
     @Test

@@ -1,6 +1,6 @@
 package io.gramme.node.app;
 
-import static io.gramme.node.replication.feed.FeedStart.Fresh.NOW;
+import static io.gramme.node.replication.feed.FeedStart.Initial.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.store.storage.KeySpace;

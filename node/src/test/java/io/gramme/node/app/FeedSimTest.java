@@ -1,7 +1,7 @@
 package io.gramme.node.app;
 
-import static io.gramme.node.replication.feed.FeedStart.Fresh.COPY;
-import static io.gramme.node.replication.feed.FeedStart.Fresh.NOW;
+import static io.gramme.node.replication.feed.FeedStart.Initial.COPY;
+import static io.gramme.node.replication.feed.FeedStart.Initial.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
@@ -68,7 +68,7 @@ class FeedSimTest {
                     open(part - 1, FeedConsumer.selection("in", part, 3), COPY).awaitCaughtUp();
             assertThat(consumer.events).isNotEmpty();
             assertThat(consumer.pages.get(0).cursor().isCopying()).isTrue();
-            assertThat(consumer.pages).filteredOn(FeedPage::synced).hasSize(1);
+            assertThat(consumer.pages).filteredOn(FeedPage::endsInitialCopy).hasSize(1);
             events.addAll(consumer.events);
         }
         assertThat(events).containsExactlyInAnyOrderElementsOf(expected);

@@ -53,7 +53,7 @@ class HiddenFilesSimTest {
             throws IOException {
         ScriptedFaults faults = new ScriptedFaults();
         faults.failLookups(hiddenPath);
-        spec.files = disk.image(new Crash.SyncedOnly());
+        spec.files = disk.crashImage(new Crash.SyncedOnly());
         spec.files.inject(faults);
         cluster.start(spec);
     }

@@ -108,7 +108,7 @@ class HostNamesSimTest {
         cluster.addressesByHost.clear();
         assertStaysReachable(cluster, nodes.get(0), nodes.get(1), Duration.ofSeconds(60));
         List<PeerAddress> isolated = List.of(nodes.get(1).spec.address);
-        cluster.cut(isolated, List.of(nodes.get(0).spec.address, nodes.get(2).spec.address));
+        cluster.partition(isolated, List.of(nodes.get(0).spec.address, nodes.get(2).spec.address));
         cluster.run(Duration.ofSeconds(30));
         cluster.net.heal();
         cluster.run(Duration.ofSeconds(10));

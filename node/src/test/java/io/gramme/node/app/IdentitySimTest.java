@@ -59,7 +59,7 @@ class IdentitySimTest {
         SimCluster cluster = new SimCluster(32);
         List<Process> nodes = startThreeNodes(cluster);
         Process victim = nodes.get(2);
-        SimFiles oldDisk = victim.spec.files.image(new Crash.SyncedOnly());
+        SimFiles oldDisk = victim.spec.files.crashImage(new Crash.SyncedOnly());
         for (int i = 0; i < 2; i++) {
             Process last = cluster.alive().get(cluster.alive().size() - 1);
             last.kill();
@@ -84,7 +84,7 @@ class IdentitySimTest {
         Process original = nodes.get(2);
         original.kill();
         Spec copySpec = new Spec("n3", 7972, PORTS);
-        copySpec.files = original.spec.files.image(new Crash.SyncedOnly());
+        copySpec.files = original.spec.files.crashImage(new Crash.SyncedOnly());
         Process restarted = cluster.start(original.spec);
         awaitServing(cluster, List.of(restarted));
         cluster.run(Duration.ofSeconds(2));
@@ -102,7 +102,7 @@ class IdentitySimTest {
         List<Process> nodes = startThreeNodes(cluster);
         Process original = nodes.get(2);
         Spec copySpec = new Spec("n3", 7972, PORTS);
-        copySpec.files = original.spec.files.image(new Crash.SyncedOnly());
+        copySpec.files = original.spec.files.crashImage(new Crash.SyncedOnly());
 
         Process clone = cluster.start(copySpec);
         cluster.runUntil("refused", () -> !clone.fatalFaults.isEmpty());
@@ -135,7 +135,8 @@ class IdentitySimTest {
         SimCluster cluster = new SimCluster(35);
         List<Process> nodes = startThreeNodes(cluster);
         byte[] bucket = "cart".getBytes(StandardCharsets.UTF_8);
-        cluster.cut(List.of(nodes.get(2).spec.address), List.of(nodes.get(0).spec.address, nodes.get(1).spec.address));
+        cluster.partition(
+                List.of(nodes.get(2).spec.address), List.of(nodes.get(0).spec.address, nodes.get(1).spec.address));
         edit(cluster, nodes.get(0), bucket, settings(1, BucketSettings.Siblings.LWW));
         cluster.run(Duration.ofMillis(500));
         edit(cluster, nodes.get(2), bucket, settings(3, BucketSettings.Siblings.KEEP));

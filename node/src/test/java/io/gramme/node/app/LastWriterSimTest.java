@@ -2,7 +2,7 @@ package io.gramme.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.cluster.buckets.BucketEditor.EditResult;
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.replication.coordinator.ListPosition;
@@ -69,7 +69,7 @@ class LastWriterSimTest {
                 null,
                 2_000,
                 "list",
-                new Phases());
+                new RequestTimeline());
         Node node = fixture.nodes.get(index).node;
         node.control().execute(() -> node.coordinator(0).list(request, results::add));
         fixture.cluster.runUntil("a page", () -> !results.isEmpty());
@@ -83,7 +83,7 @@ class LastWriterSimTest {
         Key key = Key.of("flags", "deleted");
         fixture.put(0, key, "first");
         fixture.run(Duration.ofSeconds(1));
-        fixture.cut(2);
+        fixture.isolate(2);
         fixture.put(0, key, "older");
         fixture.run(Duration.ofMillis(100));
         fixture.delete(2, key);
@@ -104,7 +104,7 @@ class LastWriterSimTest {
             PurgeFixture fixture = PurgeFixture.threeNodes(seed, "replication.w", "1");
             Key key = Key.of("flags", "apart");
             fixture.put(0, key, "before");
-            fixture.cut(2);
+            fixture.isolate(2);
             Node first = fixture.nodes.get(0).node;
             byte[] bucketName = key.bucket();
             first.control().execute(() -> first.bucketEditor(0).replace(bucketName, LWW, edited -> {}));

@@ -57,7 +57,7 @@ class LeaseClocksSimTest {
 
     @Test
     void aShortRenewalAfterAJumpKeepsTheRestOfTheLease() {
-        long token = a.apply(acquire("holder", TTL_MILLIS)).number();
+        long token = a.apply(acquire("holder", TTL_MILLIS)).sumOrToken();
         fixture.stepClocks(HOUR);
         runSeconds(10);
 
@@ -86,7 +86,7 @@ class LeaseClocksSimTest {
     void aProposerThatMissedTheGrantCountsTheLeaseFromItsFirstRead() {
         runSeconds(70);
         fixture.stopRepair();
-        fixture.without(a, () -> b.apply(acquire("holder", TTL_MILLIS)));
+        fixture.runWithout(a, () -> b.apply(acquire("holder", TTL_MILLIS)));
         fixture.stepClocks(HOUR);
         runSeconds(10);
 

@@ -57,7 +57,7 @@ class LevelSimTest {
 
     private static PlanResult raiseLevel(SimCluster cluster, Process node) {
         List<PlanResult> results = new ArrayList<>();
-        node.node.control().execute(() -> node.node.rebalancer().levels().raise(results::add));
+        node.node.control().execute(() -> node.node.rebalancer().featureLevels().raise(results::add));
         cluster.runUntil("the request completes", () -> !results.isEmpty());
         return results.get(0);
     }
@@ -67,7 +67,7 @@ class LevelSimTest {
     }
 
     private static FeatureLevelService.FeatureLevelStatus levelStatus(Process node) {
-        return Objects.requireNonNull(node.node.rebalancer().levels().status());
+        return Objects.requireNonNull(node.node.rebalancer().featureLevels().status());
     }
 
     @Test
@@ -103,7 +103,7 @@ class LevelSimTest {
         load.stop();
         load.assertNothingLost();
         assertThat(nodes)
-                .allSatisfy(node -> assertThat(node.node.events().since(0))
+                .allSatisfy(node -> assertThat(node.node.events().eventsAfter(0))
                         .anyMatch(event -> event.text().contains("is now at feature level 2")));
     }
 

@@ -7,7 +7,7 @@ import io.gramme.node.base.config.ConfigResult;
 import io.gramme.node.base.config.ConfigSources;
 import io.gramme.node.cluster.transport.ClockMessage.ClockReply;
 import io.gramme.node.cluster.transport.ClockMessage.ClockRequest;
-import io.gramme.node.cluster.transport.Outcome;
+import io.gramme.node.cluster.transport.PeerOutcome;
 import io.gramme.ring.NodeId;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -117,8 +117,8 @@ public final class LiveCluster implements AutoCloseable {
                 .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
-    private static Outcome requestClock(Node from, NodeId to) throws Exception {
-        CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+    private static PeerOutcome requestClock(Node from, NodeId to) throws Exception {
+        CompletableFuture<PeerOutcome> outcome = new CompletableFuture<>();
         from.control().execute(() -> from.transport(0).request(to, new ClockRequest(), 5_000, outcome::complete));
         return outcome.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }

@@ -72,7 +72,7 @@ class LostNodesSimTest {
         fixture.leave(3, 4, 5);
         fixture.cluster.run(Duration.ofSeconds(40));
 
-        assertThat(fixture.ring().ownership().pendingCount())
+        assertThat(fixture.ring().ownership().movingCount())
                 .as("the owners may still return")
                 .isPositive();
         assertThat(SimHealth.reasons(fixture.firstAlive().node))
@@ -207,7 +207,7 @@ class LostNodesSimTest {
         fixture.killAndAwaitDead(3);
         fixture.leave(3);
         fixture.awaitNoTransfers();
-        assertThat(fixture.ring().group().nodes()).containsExactly(RingChangeFixture.index(fixture.node(1)));
+        assertThat(fixture.ring().voters().nodes()).containsExactly(RingChangeFixture.index(fixture.node(1)));
         assertRecovers(fixture, 1, 2);
     }
 

@@ -60,7 +60,7 @@ class MoveRulesSimTest {
         Process fourth = RingChangeFixture.startJoiningNode(cluster, 4);
         cluster.run(Duration.ofSeconds(2));
         Process isolated = members.get(2);
-        cluster.cut(
+        cluster.partition(
                 List.of(isolated.spec.address),
                 List.of(members.get(0).spec.address, members.get(1).spec.address, fourth.spec.address));
         RingChangeFixture.commit(cluster, members.get(0), RingChangeFixture.joinPlan(fourth));
@@ -68,7 +68,7 @@ class MoveRulesSimTest {
             cluster.run(Duration.ofMillis(50));
             assertThat(receivedBytes(fourth)).isZero();
         }
-        assertThat(isolated.knownRing().ownership().pendingCount())
+        assertThat(isolated.knownRing().ownership().movingCount())
                 .as("it has not received the new ring")
                 .isZero();
         cluster.net.heal();
@@ -92,7 +92,7 @@ class MoveRulesSimTest {
         cluster.run(Duration.ofSeconds(2));
         Ring ring = RingChangeFixture.commit(cluster, first, RingChangeFixture.joinPlan(nodes.get(3), nodes.get(4)));
         List<Integer> gapsInQuarterSeconds = new ArrayList<>();
-        for (int quarters = 0; ring.ownership().pendingCount() > 0; quarters++) {
+        for (int quarters = 0; ring.ownership().movingCount() > 0; quarters++) {
             cluster.run(Duration.ofMillis(250));
             if (!first.knownRing().equals(ring)) {
                 ring = first.knownRing();
@@ -113,7 +113,7 @@ class MoveRulesSimTest {
         cluster.run(Duration.ofSeconds(2));
         Process isolated = members.get(2);
         List<Process> others = List.of(members.get(0), members.get(1), fourth);
-        cluster.cut(List.of(isolated.spec.address), addresses(others));
+        cluster.partition(List.of(isolated.spec.address), addresses(others));
         cluster.run(Duration.ofSeconds(15));
         Ring moving = RingChangeFixture.commit(cluster, members.get(0), RingChangeFixture.joinPlan(fourth));
         Key key = keyThatMoves(moving, RingChangeFixture.index(isolated), 3);
@@ -129,7 +129,7 @@ class MoveRulesSimTest {
         cluster.net.heal();
         cluster.runUntil(
                 "pushed",
-                () -> isolated.knownRing().ownership().pendingCount() == 0
+                () -> isolated.knownRing().ownership().movingCount() == 0
                         && isolated.node.rebalancer().transfers().retired().stream()
                                 .allMatch(progress -> progress.state().equals("pushed"))
                         && !isolated.node.rebalancer().transfers().retired().isEmpty());

@@ -23,7 +23,7 @@ class MovedPurgeHorizonSimTest {
         fixture.put(0, DELETED_KEY, "deleted");
         fixture.put(0, LIVE_KEY, "kept");
         fixture.run(Duration.ofSeconds(1));
-        SimFiles backup = fixture.nodes.get(2).spec.files.image(Crash.syncedOnly());
+        SimFiles backup = fixture.nodes.get(2).spec.files.crashImage(Crash.syncedOnly());
         fixture.delete(0, DELETED_KEY);
         fixture.run(PurgeFixture.PURGE_CYCLE);
         assertThat(fixture.isPurged(DELETED_KEY)).isTrue();

@@ -85,7 +85,7 @@ class MovesUnderDeathSimTest {
                 boolean noMoves = nodes.stream()
                         .filter(cluster.alive()::contains)
                         .allMatch(node -> node.ring() != null
-                                && node.knownRing().ownership().pendingCount() == 0);
+                                && node.knownRing().ownership().movingCount() == 0);
                 if (noMoves) {
                     return;
                 }
@@ -154,7 +154,7 @@ class MovesUnderDeathSimTest {
             run.nodes.get(3).kill();
             run.runRandomTime(15_000);
             Ring ring = run.nodes.get(0).knownRing();
-            if (ring.ownership().pendingCount() > 0) {
+            if (ring.ownership().movingCount() > 0) {
                 ChangeResult cancelled = RingChanges.cancel(ring, Set.of(3));
                 RingChangeFixture.propose(run.cluster, run.nodes.get(0), cancelled);
             }

@@ -82,7 +82,7 @@ class OldSessionSimTest {
         fixture.put(0, KEY, "old");
         fixture.run(Duration.ofSeconds(1));
         List<SimFiles> backups = fixture.nodes.stream()
-                .map(node -> node.spec.files.image(Crash.syncedOnly()))
+                .map(node -> node.spec.files.crashImage(Crash.syncedOnly()))
                 .toList();
         fixture.put(0, KEY, "new", readContext(fixture, KEY));
         fixture.put(0, created, "new");

@@ -39,7 +39,7 @@ record PlanCalls(RegionFixture fixture, int node) {
 
     static String problem(Response response) {
         assertThat(response.status()).as(response.text()).isGreaterThanOrEqualTo(400);
-        return response.problem() + ": " + response.json().path("detail").asText();
+        return response.problemType() + ": " + response.json().path("detail").asText();
     }
 
     JsonNode clusterStatus() {

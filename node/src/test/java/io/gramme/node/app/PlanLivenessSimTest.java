@@ -200,7 +200,7 @@ class PlanLivenessSimTest {
     void refusesToRemoveAMemberWithoutWhichTheVotersHaveNoLiveMajority() {
         RegionFixture fixture = bootstrap("eu:4");
         int[] voters = IntStream.range(0, 4)
-                .filter(node -> fixture.ring(0).group().contains(fixture.ringIndex(node)))
+                .filter(node -> fixture.ring(0).voters().contains(fixture.ringIndex(node)))
                 .toArray();
         killAndWait(
                 fixture,

@@ -111,8 +111,8 @@ class PlanServiceSimTest {
     void anEditRightAfterACommitIsStagedOnTheNewRing() throws Exception {
         SimCluster cluster = new SimCluster(79);
         Process process = RingChangeFixture.startThreeNodes(cluster).get(0);
-        PlanView halfWeightPlan = stage(cluster, process, new PlanEdit.Weight("n2", 50));
-        PlanEdit restoreWeight = new PlanEdit.Weight("n2", 100);
+        PlanView halfWeightPlan = stage(cluster, process, new PlanEdit.SetWeight("n2", 50));
+        PlanEdit restoreWeight = new PlanEdit.SetWeight("n2", 100);
         PlanResult secondResult = call(
                 cluster,
                 process,
@@ -128,9 +128,9 @@ class PlanServiceSimTest {
     void theLaterOfTwoWeightsForANodeApplies() throws Exception {
         SimCluster cluster = new SimCluster(78);
         Process process = RingChangeFixture.startThreeNodes(cluster).get(0);
-        stage(cluster, process, new PlanEdit.Weight("n2", 50));
-        stage(cluster, process, new PlanEdit.Weight("n2", 80));
-        assertThat(stage(cluster, process, new PlanEdit.Weight("n2", 50)).edits())
+        stage(cluster, process, new PlanEdit.SetWeight("n2", 50));
+        stage(cluster, process, new PlanEdit.SetWeight("n2", 80));
+        assertThat(stage(cluster, process, new PlanEdit.SetWeight("n2", 50)).edits())
                 .containsExactly("weight of n2 0.5", "weight of n2 0.8", "weight of n2 0.5");
     }
 
@@ -175,7 +175,7 @@ class PlanServiceSimTest {
         cluster.run(Duration.ofSeconds(3));
         RingChangeFixture.commit(cluster, nodes.get(0), RingChangeFixture.joinPlan(fourth));
         cluster.run(Duration.ofMillis(200));
-        PlanView weightPlan = stage(cluster, nodes.get(0), new PlanEdit.Weight("n4", 50));
+        PlanView weightPlan = stage(cluster, nodes.get(0), new PlanEdit.SetWeight("n4", 50));
         RingChangeFixture.awaitBalanced(cluster, cluster.alive());
         assertThat(nodes.get(0).knownRing().epoch().isAfter(weightPlan.base())).isTrue();
         assertThat(call(
@@ -228,7 +228,7 @@ class PlanServiceSimTest {
         cluster.run(Duration.ofSeconds(1));
         process.node
                 .control()
-                .execute(() -> process.node.ringStore().onHash(moving.epoch(), RingCodec.hash(moving) + 1));
+                .execute(() -> process.node.ringStore().onPeerHash(moving.epoch(), RingCodec.hash(moving) + 1));
 
         List<PlanResult> results = submit(process, PlanService::cancelMoves);
         cluster.run(Duration.ofMillis(100));
@@ -272,9 +272,9 @@ class PlanServiceSimTest {
         SimExecutor admin = (SimExecutor) process.ports.admin();
         admin.pause();
         List<PlanResult> first =
-                submit(process, (plans, callback) -> plans.stage(new PlanEdit.Weight("n2", 50), callback));
+                submit(process, (plans, callback) -> plans.stage(new PlanEdit.SetWeight("n2", 50), callback));
         List<PlanResult> second =
-                submit(process, (plans, onResult) -> plans.stage(new PlanEdit.Weight("n3", 50), onResult));
+                submit(process, (plans, onResult) -> plans.stage(new PlanEdit.SetWeight("n3", 50), onResult));
         cluster.run(Duration.ofSeconds(5));
         assertThat(first).isEmpty();
         admin.resume();
@@ -292,7 +292,7 @@ class PlanServiceSimTest {
         admin.pause();
         List<PlanResult> results = submit(process, (plans, onResult) -> {
             for (int weight = 1; weight <= 258; weight++) {
-                plans.stage(new PlanEdit.Weight("n2", weight), onResult);
+                plans.stage(new PlanEdit.SetWeight("n2", weight), onResult);
             }
             plans.clear();
         });

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
-import io.gramme.node.cluster.transport.Outcome;
+import io.gramme.node.cluster.transport.PeerOutcome;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
 import io.gramme.node.cluster.transport.ReplicaSetVersion;
@@ -208,8 +208,8 @@ public final class PurgeFixture {
                         RecordCodec.encode(copy)));
     }
 
-    Outcome request(int from, int to, Request request) {
-        List<Outcome> outcomes = new ArrayList<>();
+    PeerOutcome request(int from, int to, Request request) {
+        List<PeerOutcome> outcomes = new ArrayList<>();
         Node node = nodes.get(from).node;
         node.control()
                 .execute(() -> node.transport(0)
@@ -219,12 +219,12 @@ public final class PurgeFixture {
     }
 
     /** Partitions these nodes from the others until {@link io.gramme.node.cluster.transport.sim.SimNetwork#heal}. */
-    public void cut(int... isolatedNodes) {
+    public void isolate(int... isolatedNodes) {
         List<Integer> isolated = new ArrayList<>();
         for (int node : isolatedNodes) {
             isolated.add(node);
         }
-        cluster.cut(
+        cluster.partition(
                 isolated.stream()
                         .map(isolatedNode -> nodes.get(isolatedNode).spec.address)
                         .toList(),

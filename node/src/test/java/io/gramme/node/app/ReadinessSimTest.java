@@ -88,7 +88,7 @@ class ReadinessSimTest {
 
         commit(cluster, nodes.get(0), RingChangeFixture.joinPlan(fourth));
         cluster.runUntil(
-                "it has the new ring", () -> fourth.knownRing().ownership().pendingCount() > 0);
+                "it has the new ring", () -> fourth.knownRing().ownership().movingCount() > 0);
         assertThat(unmetCodes(fourth)).isEmpty();
         nodes.add(fourth);
         awaitBalanced(cluster, nodes);
@@ -156,7 +156,7 @@ class ReadinessSimTest {
         SimCluster cluster = new SimCluster(5);
         List<Process> nodes = startThreeNodes(cluster);
         nodes.get(2).kill();
-        cluster.cut(List.of(nodes.get(1).spec.address), List.of(nodes.get(2).spec.address));
+        cluster.partition(List.of(nodes.get(1).spec.address), List.of(nodes.get(2).spec.address));
         Process restarted = cluster.start(nodes.get(2).spec);
 
         cluster.run(Duration.ofSeconds(55));

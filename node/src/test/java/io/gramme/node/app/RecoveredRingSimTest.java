@@ -42,7 +42,7 @@ class RecoveredRingSimTest {
         }
         Process sixth = RingChangeFixture.startJoiningNode(cluster, 6);
         Ring before = nodes.get(0).knownRing();
-        List<Process> voters = before.group().nodes().stream()
+        List<Process> voters = before.voters().nodes().stream()
                 .map(index -> nodes.stream()
                         .filter(node -> RingChangeFixture.index(node) == index)
                         .findFirst()
@@ -52,7 +52,7 @@ class RecoveredRingSimTest {
         List<Process> others = new ArrayList<>(nodes);
         others.remove(isolated);
         others.add(sixth);
-        cluster.cut(List.of(isolated.spec.address), addresses(others));
+        cluster.partition(List.of(isolated.spec.address), addresses(others));
         RingChangeFixture.commit(cluster, voters.get(1), RingChangeFixture.joinPlan(sixth));
         RingChangeFixture.awaitBalanced(cluster, others);
         Process formerOwner = others.stream()

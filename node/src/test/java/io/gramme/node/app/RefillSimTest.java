@@ -29,7 +29,7 @@ class RefillSimTest {
             fixture.run(Duration.ofSeconds(5));
             fixture.kill(2);
             fixture.nodes.get(2).spec.files =
-                    withoutRecords(fixture.nodes.get(2).spec.files.image(Crash.syncedOnly()));
+                    withoutRecords(fixture.nodes.get(2).spec.files.crashImage(Crash.syncedOnly()));
             fixture.nodes.set(2, fixture.cluster.start(fixture.nodes.get(2).spec));
             List<ReadResult> results = new ArrayList<>();
             for (int i = 0; i < 400; i++) {

@@ -59,12 +59,13 @@ class RegionBootstrapSimTest {
         fixture.run(Duration.ofSeconds(15));
         for (int node = 0; node < 6; node++) {
             assertThat(fixture.alarms(node)).isEmpty();
-            assertThat(fixture.node(node).views(0).current().otherClusters()).isEqualTo(OtherClusterEvidence.NONE);
+            assertThat(fixture.node(node).views(0).current().otherClusterEvidence())
+                    .isEqualTo(OtherClusterEvidence.NONE);
         }
     }
 
     private static List<String> events(RegionFixture fixture, int node) {
-        return fixture.node(node).events().since(0).stream()
+        return fixture.node(node).events().eventsAfter(0).stream()
                 .map(event -> event.text())
                 .toList();
     }

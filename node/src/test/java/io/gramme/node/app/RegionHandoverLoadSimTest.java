@@ -2,7 +2,7 @@ package io.gramme.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.replication.coordinator.StrongRequest;
 import io.gramme.node.replication.coordinator.StrongResult;
@@ -56,7 +56,7 @@ class RegionHandoverLoadSimTest {
             int victim = victims.remove(random.nextInt(victims.size()));
             SimFiles backup = fixture.nodes.backUp(victim);
             runLoad(2_000);
-            fixture.commit(victim, new Edit.Home(strongFixture.regionId(home)));
+            fixture.commit(victim, new Edit.SetHome(strongFixture.regionId(home)));
             runLoad(random.nextInt(1_500));
             injectFault(victim, backup);
             for (int second = 0; !isSettled(strongFixture, home); second++) {
@@ -123,11 +123,11 @@ class RegionHandoverLoadSimTest {
                 StrongRequest.Attempt.NO_RETRY,
                 2_000,
                 "test",
-                new Phases());
+                new RequestTimeline());
         node.control()
                 .execute(() -> node.coordinator(0).execute(request, result -> {
                     if (result instanceof StrongResult.Applied applied) {
-                        long sum = applied.number();
+                        long sum = applied.sumOrToken();
                         if (sum <= previousMax || sum > attempts[counter] || !sums.add(counter + "=" + sum)) {
                             violations.add("counter " + counter + " returned " + sum + " after " + previousMax);
                         }

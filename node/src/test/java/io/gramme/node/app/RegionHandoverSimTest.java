@@ -25,7 +25,7 @@ class RegionHandoverSimTest {
     }
 
     private void handOver(int node, String region) {
-        fixture.commit(node, new Edit.Home(strong.regionId(region)));
+        fixture.commit(node, new Edit.SetHome(strong.regionId(region)));
     }
 
     private void awaitHandover(String home) {
@@ -119,7 +119,7 @@ class RegionHandoverSimTest {
         fixture.run(Duration.ofSeconds(30));
 
         assertThat(strong.get(3).text()).contains("no-majority", "new home region us is still taking over");
-        assertThat(strong.send(3, "GET", "/v1/strong/b", "").problem()).isEqualTo("no-majority");
+        assertThat(strong.send(3, "GET", "/v1/strong/b", "").problemType()).isEqualTo("no-majority");
         assertThat(strong.health(3)).contains("strong-handover", "start n2, n3");
         assertThat(IntStream.of(fixture.nodesIn("us")).allMatch(fixture.nodes::isReady))
                 .isTrue();
@@ -147,7 +147,7 @@ class RegionHandoverSimTest {
         fixture.http.await(
                 "a recovery is needed", () -> strong.health(3), health -> health.contains("cluster recover, which"));
 
-        assertThat(strong.get(3).problem()).isEqualTo("no-majority");
+        assertThat(strong.get(3).problemType()).isEqualTo("no-majority");
         strong.recover(3, "{}");
         assertThat(strong.readWhenAvailable(3).text()).isEqualTo("new");
         fixture.runUntil("an alarm is raised", () -> !strong.lossAlarms().isEmpty());
@@ -187,7 +187,7 @@ class RegionHandoverSimTest {
         }
         fixture.run(Duration.ofSeconds(40));
 
-        assertThat(strong.get(3).problem()).isEqualTo("no-majority");
+        assertThat(strong.get(3).problemType()).isEqualTo("no-majority");
         assertThat(strong.health(3)).contains("strong-needs-recovery");
     }
 

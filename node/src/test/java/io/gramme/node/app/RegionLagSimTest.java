@@ -73,7 +73,7 @@ class RegionLagSimTest {
         bootstrap("eu:3,us:3");
         fixture.spec(3)
                 .files
-                .slowDown(new SlowDisk(fixture.cluster.loop, DiskLatency.Access.FORCE, Duration.ofMillis(900)));
+                .setLatency(new SlowDisk(fixture.cluster.loop, DiskLatency.Access.FORCE, Duration.ofMillis(900)));
         fixture.cut("us");
         // The keys are in different partitions, and cover the seconds in which eu is unreachable but not yet dead.
         List<String> keys = IntStream.range(0, 12).mapToObj(i -> "k" + i).toList();
@@ -177,7 +177,7 @@ class RegionLagSimTest {
     }
 
     private void cutWithinEu(int[] side, int[] otherSide) {
-        fixture.cluster.cut(
+        fixture.cluster.partition(
                 IntStream.of(side).mapToObj(node -> fixture.spec(node).address).toList(),
                 IntStream.of(otherSide)
                         .mapToObj(node -> fixture.spec(node).address)
@@ -221,9 +221,9 @@ class RegionLagSimTest {
         replicas.put(0, key, "v");
         long writeMillis = wallMillis(2);
         fixture.run(Duration.ofSeconds(5));
-        fixture.cluster.cut(List.of(fixture.spec(1).address), List.of(fixture.spec(2).address));
+        fixture.cluster.partition(List.of(fixture.spec(1).address), List.of(fixture.spec(2).address));
 
-        fixture.commit(0, new Edit.Weight(fixture.ringIndex(0), 1));
+        fixture.commit(0, new Edit.SetWeight(fixture.ringIndex(0), 1));
         fixture.awaitBalanced();
         fixture.run(Duration.ofSeconds(20));
 

@@ -76,7 +76,7 @@ class RegionMembersSimTest {
     @Test
     void aRegionThatIsCutOffKeepsItsVotersWhenANodeChangesItsAddress() {
         fixture = RegionFixture.bootstrap("eu:5,us:2", ROUND_TRIP);
-        List<Integer> voters = fixture.ring(0).group().nodes();
+        List<Integer> voters = fixture.ring(0).voters().nodes();
         cutUntilDetected();
         fixture.nodes.stop(2);
         fixture.spec(2).address = SimCluster.address(9072);
@@ -86,7 +86,7 @@ class RegionMembersSimTest {
                 "the ring has the address",
                 () -> fixture.ring(0).member(moved).addresses().peer().endsWith(":9072"));
 
-        assertThat(fixture.ring(0).group().nodes()).containsExactlyInAnyOrderElementsOf(voters);
+        assertThat(fixture.ring(0).voters().nodes()).containsExactlyInAnyOrderElementsOf(voters);
     }
 
     @Test
@@ -97,7 +97,7 @@ class RegionMembersSimTest {
         fixture.commit(0, new Edit.Leave(leaving));
         fixture.runUntil(
                 "it owns nothing",
-                () -> fixture.ring(0).seenBy(leaving).ownership().pendingCount() == 0
+                () -> fixture.ring(0).seenBy(leaving).ownership().movingCount() == 0
                         && fixture.ring(0).member(leaving) != null);
         cutUntilDetected();
         fixture.run(Duration.ofSeconds(100));
@@ -195,7 +195,7 @@ class RegionMembersSimTest {
             }
         }
         assertThat(liveness(3, 0)).isEqualTo(Liveness.DEAD);
-        assertThat(fixture.node(0).events().since(0))
+        assertThat(fixture.node(0).events().eventsAfter(0))
                 .noneMatch(event -> event.text().matches("n[123] \\(.*(suspect|dead).*"));
     }
 

@@ -62,7 +62,7 @@ class RegionPlansSimTest {
                         "recover", "{\"lostRegion\":\"default\"}")
                 .forEach((path, body) -> assertThat(http.admin(0)
                                 .send("POST", "/v1/admin/" + path, body)
-                                .problem())
+                                .problemType())
                         .as(path)
                         .isEqualTo("older-members"));
     }

@@ -3,7 +3,7 @@ package io.gramme.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.api.http.Response;
-import io.gramme.node.cluster.transport.Outcome;
+import io.gramme.node.cluster.transport.PeerOutcome;
 import io.gramme.node.cluster.transport.Request;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.storage.KeySpace;
@@ -122,8 +122,8 @@ final class RegionPurgeFixture {
                                 && process.knownRing().regions().all().stream().allMatch(Region::isServing)));
     }
 
-    Outcome request(int from, int to, Request request) {
-        List<Outcome> outcomes = new ArrayList<>();
+    PeerOutcome request(int from, int to, Request request) {
+        List<PeerOutcome> outcomes = new ArrayList<>();
         Node node = regionFixture.node(from);
         node.control()
                 .execute(() -> node.transport(0)

@@ -165,7 +165,7 @@ class RegionRefillSimTest {
                 0,
                 new Edit.Leave(fixture.ringIndex(4)),
                 new Edit.Leave(fixture.ringIndex(5)),
-                new Edit.Replicas(replicas.regionId("us"), 1));
+                new Edit.SetReplicas(replicas.regionId("us"), 1));
 
         awaitAllKeys(3);
     }
@@ -240,7 +240,7 @@ class RegionRefillSimTest {
         bootstrap("eu:3,us:3,za:1", 3);
         Map<Integer, SimFiles> backups = new TreeMap<>();
         for (int node = 0; node < 6; node++) {
-            if (fixture.ring(0).group().contains(fixture.ringIndex(node))) {
+            if (fixture.ring(0).voters().contains(fixture.ringIndex(node))) {
                 backups.put(node, fixture.nodes.backUp(node));
             }
         }

@@ -50,7 +50,7 @@ class RegionStrongSimTest {
 
         for (int node : fixture.nodesIn("us")) {
             assertThat(strong.storedValue(node)).isEqualTo("second");
-            assertThat(strong.stored(node).isVote()).isFalse();
+            assertThat(strong.storedRecord(node).isVote()).isFalse();
         }
     }
 
@@ -65,7 +65,7 @@ class RegionStrongSimTest {
                         .asText())
                 .isEqualTo("unknown");
         fixture.run(Duration.ofSeconds(1));
-        KeyRecord copy = strong.stored(3).record();
+        KeyRecord copy = strong.storedRecord(3).record();
         assertThat(strong.storedValue(3)).isEqualTo("stranded");
 
         for (int node : fixture.nodesIn("eu")) {
@@ -76,9 +76,9 @@ class RegionStrongSimTest {
         assertThat(IntStream.of(fixture.nodesIn("eu")).mapToObj(strong::storedValue))
                 .containsOnly("stranded");
         assertThat(IntStream.of(fixture.nodesIn("eu"))
-                        .filter(node -> strong.stored(node).isVote()))
+                        .filter(node -> strong.storedRecord(node).isVote()))
                 .hasSize(1);
-        assertThat(strong.get(3).problem()).isIn("no-majority", "quorum-timeout");
+        assertThat(strong.get(3).problemType()).isIn("no-majority", "quorum-timeout");
     }
 
     @Test
@@ -93,7 +93,7 @@ class RegionStrongSimTest {
     }
 
     private boolean isPurged() {
-        return IntStream.range(0, 6).allMatch(node -> strong.stored(node) == null);
+        return IntStream.range(0, 6).allMatch(node -> strong.storedRecord(node) == null);
     }
 
     @Test
@@ -101,8 +101,8 @@ class RegionStrongSimTest {
         Response lease = strong.send(4, "POST", "/v1/locks/b/job?owner=us", "");
         assertThat(lease.status()).isEqualTo(201);
 
-        assertThat(strong.send(0, "POST", "/v1/locks/b/job", "").problem()).isEqualTo("lock-held");
-        assertThat(strong.send(5, "POST", "/v1/locks/b/job", "").problem()).isEqualTo("lock-held");
+        assertThat(strong.send(0, "POST", "/v1/locks/b/job", "").problemType()).isEqualTo("lock-held");
+        assertThat(strong.send(5, "POST", "/v1/locks/b/job", "").problemType()).isEqualTo("lock-held");
         assertThat(strong.send(3, "GET", "/v1/locks/b", "").json().at("/locks/0/token"))
                 .isEqualTo(lease.json().path("token"));
     }
@@ -154,7 +154,7 @@ class RegionStrongSimTest {
             assertThat(elapsed).isLessThan(Duration.ofSeconds(1));
             assertThat(responses.get(0).json().path("outcome").asText()).isEqualTo("none");
             assertThat(responses).allSatisfy(response -> {
-                assertThat(response.problem()).isEqualTo("no-majority");
+                assertThat(response.problemType()).isEqualTo("no-majority");
                 assertThat(response.text()).contains("home region eu, which this node cannot reach");
             });
         }
@@ -200,7 +200,7 @@ class RegionStrongSimTest {
 
         fixture.commit(3, new Edit.Replace(fixture.ringIndex(5), fixture.joiningNode(addedNode)));
         fixture.runUntil(
-                "the partitions have moved", () -> fixture.ring(3).ownership().pendingCount() == 0);
+                "the partitions have moved", () -> fixture.ring(3).ownership().movingCount() == 0);
 
         strong.put(addedNode, "value");
         assertThat(strong.isVoting(addedNode)).isFalse();

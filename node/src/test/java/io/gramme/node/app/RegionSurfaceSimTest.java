@@ -36,7 +36,7 @@ class RegionSurfaceSimTest {
     void aFeedReadsOnlyItsRegionAndDeliversTheChangesOfAll() {
         put(0, "old", "1");
         fixture.run(Duration.ofSeconds(2));
-        FeedConsumer consumer = openFeed(3, FeedStart.Fresh.COPY).awaitCaughtUp();
+        FeedConsumer consumer = openFeed(3, FeedStart.Initial.COPY).awaitCaughtUp();
         put(1, "remote", "2");
         fixture.runUntil("the change arrives", () -> consumer.valuesByKey.size() == 2);
 
@@ -58,7 +58,7 @@ class RegionSurfaceSimTest {
     @Test
     void aCursorIsRefusedInAnotherRegion() {
         for (int issuer : List.of(0, 3)) {
-            FeedConsumer consumer = openFeed(issuer, FeedStart.Fresh.NOW);
+            FeedConsumer consumer = openFeed(issuer, FeedStart.Initial.NOW);
             consumer.close();
 
             consumer.reopen(fixture.process(3 - issuer));
@@ -71,7 +71,7 @@ class RegionSurfaceSimTest {
 
     @Test
     void aFeedEndsWhenItsRegionStartsToLeave() {
-        FeedConsumer consumer = openFeed(3, FeedStart.Fresh.NOW);
+        FeedConsumer consumer = openFeed(3, FeedStart.Initial.NOW);
 
         fixture.commit(0, new Edit.RemoveRegion(fixture.ring(3).region().id(), false));
 

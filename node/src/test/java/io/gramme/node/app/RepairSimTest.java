@@ -156,7 +156,7 @@ class RepairSimTest {
         cluster.run(Duration.ofSeconds(1));
         Process node = nodes.get(0);
         ShardTrust trust = node.node.shards.get(0).trust();
-        cluster.cut(List.of(node.spec.address), List.of(nodes.get(2).spec.address));
+        cluster.partition(List.of(node.spec.address), List.of(nodes.get(2).spec.address));
         node.node.control().execute(() -> node.node.membership().onDamage());
         cluster.run(Duration.ofSeconds(20));
         assertThat(node.node.identity().current().generation()).isEqualTo(1);
@@ -228,7 +228,7 @@ class RepairSimTest {
                 "the task is over",
                 () -> !tasks.isEmpty() && tasks.get(0).state().isFinished());
         assertThat(tasks.get(0).state()).isEqualTo(Task.State.DONE);
-        assertThat(tasks.get(0).markDone()).isEqualTo(32);
+        assertThat(tasks.get(0).doneCount()).isEqualTo(32);
         assertThat(tasks.get(0).total()).isEqualTo(32);
         assertThat(tasks.get(0).detail()).contains("keys repaired");
         assertThat(keys).allMatch(key -> hasRecord(node, key));
@@ -239,7 +239,7 @@ class RepairSimTest {
         assertThat(views).hasSize(1);
         assertThat(views.get(0).pairs()).hasSize(32).allSatisfy(pair -> {
             assertThat(pair.due()).isFalse();
-            assertThat(pair.secondsAgo()).isNotNegative();
+            assertThat(pair.lastExchangeSecondsAgo()).isNotNegative();
         });
         assertThat(views.get(0).totals().rounds()).isGreaterThanOrEqualTo(32);
         assertThat(views.get(0).budget().fullBytesPerSecond()).isEqualTo(128 << 20);
@@ -265,7 +265,7 @@ class RepairSimTest {
         assertThat(tasks.get(0).state()).isEqualTo(Task.State.FAILED);
         assertThat(tasks.get(0).detail()).contains("1 failed").contains("unreachable");
         assertThat(tasks.get(1).state()).isEqualTo(Task.State.CANCELLED);
-        assertThat(tasks.get(1).markDone()).isLessThan(32);
+        assertThat(tasks.get(1).doneCount()).isLessThan(32);
     }
 
     @Test
@@ -277,7 +277,7 @@ class RepairSimTest {
         List<Task> tasks = repairAll(node, node.node.shards.repair());
         cluster.run(Duration.ofSeconds(12));
         assertThat(tasks.get(0).state()).as(tasks.get(0).detail()).isEqualTo(Task.State.FAILED);
-        assertThat(tasks.get(0).markDone()).isEqualTo(32);
+        assertThat(tasks.get(0).doneCount()).isEqualTo(32);
         assertThat(tasks.get(0).detail()).contains("16 failed");
     }
 

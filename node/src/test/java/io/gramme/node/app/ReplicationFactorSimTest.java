@@ -50,7 +50,7 @@ class ReplicationFactorSimTest {
 
     /** Reads every key at every node, again and again, while the partitions move and the writes go on. */
     private static void readUntilMoved(RegionFixture fixture, SimLoad load) {
-        for (int pass = 0; pass < 200 && fixture.ring(0).ownership().pendingCount() > 0; pass++) {
+        for (int pass = 0; pass < 200 && fixture.ring(0).ownership().movingCount() > 0; pass++) {
             load.assertNothingLost();
             fixture.run(Duration.ofMillis(300));
         }
@@ -150,7 +150,7 @@ class ReplicationFactorSimTest {
                 "some partitions have switched",
                 () -> replicaSetSizes(fixture.ring(0)).size() > 1);
         fixture.run(Duration.ofSeconds(10));
-        assertThat(fixture.ring(0).ownership().pendingCount()).isPositive();
+        assertThat(fixture.ring(0).ownership().movingCount()).isPositive();
         assertThat(fixture.http
                         .admin(0)
                         .send("DELETE", "/v1/admin/plan?cancel=true", "")
@@ -252,7 +252,7 @@ class ReplicationFactorSimTest {
         assertServes(fixture.http.data(0), "k");
 
         FeedConsumer consumer = new FeedConsumer(fixture.cluster, FeedConsumer.WHOLE_BUCKET)
-                .open(fixture.process(0), FeedStart.Fresh.COPY)
+                .open(fixture.process(0), FeedStart.Initial.COPY)
                 .awaitCaughtUp();
 
         assertThat(consumer.valuesByKey).hasSize(40);
@@ -266,7 +266,7 @@ class ReplicationFactorSimTest {
         fixture.nodes.kill(2);
 
         FeedConsumer consumer = new FeedConsumer(fixture.cluster, FeedConsumer.WHOLE_BUCKET)
-                .open(fixture.process(0), FeedStart.Fresh.COPY)
+                .open(fixture.process(0), FeedStart.Initial.COPY)
                 .awaitCaughtUp();
 
         assertThat(consumer.valuesByKey).hasSize(40);
@@ -307,7 +307,7 @@ class ReplicationFactorSimTest {
 
     @Test
     void aWriteAfterTheVerificationIsReadByAMajorityOfTheLargerReplicaSet() {
-        StrongFixture fixture = StrongFixture.withFiveNodesDisabled();
+        StrongFixture fixture = StrongFixture.withFiveNodesNoStrongKeys();
         Key key = Key.of(fixture.key.bucket(), fixture.key.name());
         fixture.stopRepair();
         Rule dropSeals = fixture.interceptor.drop(SealRequest.class);
@@ -332,7 +332,7 @@ class ReplicationFactorSimTest {
     void aStrongKeyKeepsAValueThatOnlyAMinorityOfTheLargerReplicaSetVotedFor() {
         StrongFixture fixture = StrongFixture.withFiveNodes();
         fixture.stopRepair();
-        fixture.without(fixture.c, () -> fixture.a.apply(put("v")));
+        fixture.runWithout(fixture.c, () -> fixture.a.apply(put("v")));
 
         setReplicas(fixture, fixture.b, 5);
         fixture.awaitMoved(fixture.nodes.toArray(StrongNode[]::new));
@@ -350,7 +350,7 @@ class ReplicationFactorSimTest {
         setReplicas(fixture, fixture.b, 5);
         fixture.awaitMoved(all);
         fixture.stopRepair();
-        PlanningResult planning = Planner.plan(fixture.b.ring(), PlanRequest.of(new Edit.Replicas(0, 3)));
+        PlanningResult planning = Planner.plan(fixture.b.ring(), PlanRequest.of(new Edit.SetReplicas(0, 3)));
         ReplicaSet smallerReplicaSet =
                 ((PlanningResult.Planned) planning).plan().owners().replicaSet(fixture.partition);
         List<StrongNode> staying = fixture.nodes.stream()
@@ -395,7 +395,7 @@ class ReplicationFactorSimTest {
     }
 
     private static void setReplicas(StrongFixture fixture, StrongNode node, int replicas) {
-        fixture.commit(node, PlanRequest.of(new Edit.Replicas(0, replicas)));
+        fixture.commit(node, PlanRequest.of(new Edit.SetReplicas(0, replicas)));
     }
 
     private static StrongNode[] others(StrongFixture fixture, StrongNode... excluded) {

@@ -4,8 +4,8 @@ import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.base.runtime.sim.SimLoop;
 import io.gramme.node.cluster.transport.Failure;
 import io.gramme.node.cluster.transport.NodeTransport;
-import io.gramme.node.cluster.transport.Outcome;
 import io.gramme.node.cluster.transport.PeerAddress;
+import io.gramme.node.cluster.transport.PeerOutcome;
 import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.Request;
 import io.gramme.node.cluster.transport.Transport;
@@ -42,7 +42,7 @@ final class RequestInterceptor {
         final long sentNanos = loop.nowNanos();
 
         @Nullable
-        Outcome outcome;
+        PeerOutcome outcome;
 
         long endedNanos;
         private final InterceptedTransport sender;
@@ -73,7 +73,7 @@ final class RequestInterceptor {
             sender.delegate.request(to, request, timeoutMillis, receiver);
         }
 
-        private void complete(Outcome result) {
+        private void complete(PeerOutcome result) {
             if (outcome == null) {
                 outcome = result;
                 endedNanos = loop.nowNanos();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.sim.Crash;
 import io.gramme.node.base.runtime.sim.SimFiles;
@@ -65,7 +65,7 @@ class RestoreDuringMoveSimTest {
 
     @Test
     void aRestoredOwnerDoesNotVoteUntilTheTargetOwnersHaveConfirmedItsRing() throws IOException {
-        SimFiles backup = nodes.get(1).spec.files.image(Crash.syncedOnly());
+        SimFiles backup = nodes.get(1).spec.files.crashImage(Crash.syncedOnly());
         nodes.get(1).kill();
         start(1);
         RingChangeFixture.awaitServing(cluster, nodes.subList(0, NEW_OWNER));
@@ -76,7 +76,7 @@ class RestoreDuringMoveSimTest {
         start(1);
 
         cluster.run(Duration.ofSeconds(40));
-        assertThat(moving.ownership().pendingCount()).isBetween(1, 15);
+        assertThat(moving.ownership().movingCount()).isBetween(1, 15);
         assertThat(IntStream.range(0, 16))
                 .allMatch(partition ->
                         votes(1, partition) == moving.target(partition).isEmpty());
@@ -129,14 +129,14 @@ class RestoreDuringMoveSimTest {
 
         cluster.run(Duration.ofSeconds(4));
 
-        assertThat(nodes.get(0).knownRing().ownership().pendingCount()).isZero();
+        assertThat(nodes.get(0).knownRing().ownership().movingCount()).isZero();
         assertThat(results).hasSizeGreaterThan(50).hasOnlyElementsOfType(StrongResult.Applied.class);
     }
 
     private void keepAdding(Key key, List<StrongResult> results) {
         Node node = nodes.get(0).node;
         StrongRequest add = new StrongRequest(
-                key, StrongCommand.add(1, 0), StrongRequest.Attempt.NO_RETRY, 2_000, "add", new Phases());
+                key, StrongCommand.add(1, 0), StrongRequest.Attempt.NO_RETRY, 2_000, "add", new RequestTimeline());
         nodes.get(0)
                 .ports
                 .control()

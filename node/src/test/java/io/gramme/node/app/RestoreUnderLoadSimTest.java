@@ -95,12 +95,12 @@ class RestoreUnderLoadSimTest {
         fixture.nodes.set(RESTORED_NODE, fixture.cluster.start(spec));
         fixture.run(Duration.ofSeconds(15));
         assertThat(new NodeInspector(fixture.nodes.get(RESTORED_NODE).node)
-                        .withholds(fixture.ring().partition(PURGED_KEY)))
+                        .withholdsPartition(fixture.ring().partition(PURGED_KEY)))
                 .isTrue();
     }
 
     private void cutRestoredFromSecond() {
-        fixture.cluster.cut(
+        fixture.cluster.partition(
                 List.of(fixture.nodes.get(1).spec.address), List.of(fixture.nodes.get(RESTORED_NODE).spec.address));
     }
 

@@ -142,7 +142,7 @@ class RestoredCopiesSimTest {
         start(FeatureLevel.SUPPORTED);
         fixture.put(0, purgedKey, "deleted");
         fixture.run(Duration.ofSeconds(1));
-        fixture.nodes.forEach(node -> backups.add(node.spec.files.image(Crash.syncedOnly())));
+        fixture.nodes.forEach(node -> backups.add(node.spec.files.crashImage(Crash.syncedOnly())));
         purge(PurgeFixture.PURGE_CYCLE);
 
         fixture.cluster.net.addLatency(fixture.nodes.get(2).spec.address.host(), Duration.ofMillis(20));
@@ -247,14 +247,14 @@ class RestoredCopiesSimTest {
         fixture.run(Duration.ofMinutes(1));
 
         RingChangeFixture.commit(
-                fixture.cluster, fixture.nodes.get(NON_OWNER), PlanRequest.of(new Edit.Weight(intact, 1)));
+                fixture.cluster, fixture.nodes.get(NON_OWNER), PlanRequest.of(new Edit.SetWeight(intact, 1)));
         fixture.run(Duration.ofMinutes(2));
 
         assertThat(fixture.read(NON_OWNER, laterKey, null)).isInstanceOf(RequestFailure.class);
         fixture.restart(2);
         fixture.run(Duration.ofMinutes(1));
         assertThat(fixture.get(NON_OWNER, laterKey)).containsExactly("later");
-        assertThat(fixture.ring().lookup(laterKey).contains(intact)).isFalse();
+        assertThat(fixture.ring().ownersOf(laterKey).contains(intact)).isFalse();
     }
 
     /** Returns a key that node 3 does not own. */
@@ -263,7 +263,7 @@ class RestoredCopiesSimTest {
         return IntStream.range(0, 1_000)
                 .mapToObj(i -> Key.of("b", "later" + i))
                 .filter(key -> ring.partition(key) != ring.partition(liveKey))
-                .filter(key -> !ring.lookup(key).contains(RingChangeFixture.index(fixture.nodes.get(NON_OWNER))))
+                .filter(key -> !ring.ownersOf(key).contains(RingChangeFixture.index(fixture.nodes.get(NON_OWNER))))
                 .findFirst()
                 .orElseThrow();
     }
@@ -325,14 +325,14 @@ class RestoredCopiesSimTest {
     }
 
     private void setReplicas(int n) {
-        RingChangeFixture.commit(fixture.cluster, fixture.nodes.get(0), PlanRequest.of(new Edit.Replicas(0, n)));
+        RingChangeFixture.commit(fixture.cluster, fixture.nodes.get(0), PlanRequest.of(new Edit.SetReplicas(0, n)));
         RingChangeFixture.awaitBalanced(fixture.cluster, fixture.nodes);
     }
 
     private void start(FeatureLevel level) throws Exception {
         fixture = PurgeFixture.of(31, 4, level, "repair.ledgerKeep", "1m");
         int nonOwnerIndex = RingChangeFixture.index(fixture.nodes.get(NON_OWNER));
-        purgedKey = keyOf("cart", key -> !fixture.ring().lookup(key).contains(nonOwnerIndex));
+        purgedKey = keyOf("cart", key -> !fixture.ring().ownersOf(key).contains(nonOwnerIndex));
         liveKey = keyOf(
                 "other", key -> fixture.ring().partition(key) == fixture.ring().partition(purgedKey));
         fixture.put(0, liveKey, "kept");
@@ -348,7 +348,7 @@ class RestoredCopiesSimTest {
 
     /** Returns the node in a slot of the replica set. Writes are forwarded to slot 0 first. */
     private int owner(int slot) {
-        int index = fixture.ring().lookup(purgedKey).owner(slot);
+        int index = fixture.ring().ownersOf(purgedKey).owner(slot);
         return IntStream.range(0, 3)
                 .filter(node -> RingChangeFixture.index(fixture.nodes.get(node)) == index)
                 .findFirst()
@@ -392,7 +392,7 @@ class RestoredCopiesSimTest {
     }
 
     private void cut(int one, int other) {
-        fixture.cluster.cut(
+        fixture.cluster.partition(
                 List.of(fixture.nodes.get(one).spec.address), List.of(fixture.nodes.get(other).spec.address));
     }
 

@@ -20,7 +20,7 @@ class RestoredNewOwnerSimTest {
         fixture.cluster.runUntil("n4 has a store", () -> fixture.node(4).node.records(0) != null);
         SimFiles snapshot = fixture.backUp(4);
         fixture.node(4).kill();
-        assertThat(fixture.ring().ownership().pendingCount()).isPositive();
+        assertThat(fixture.ring().ownership().movingCount()).isPositive();
 
         fixture.startWithDisk(4, snapshot);
 

@@ -66,7 +66,7 @@ class ResurrectionSimTest {
         PurgeFixture fixture = PurgeFixture.threeNodes(12);
         fixture.put(0, KEY, "dead");
         fixture.run(Duration.ofSeconds(1));
-        fixture.cut(2);
+        fixture.isolate(2);
         fixture.delete(0, KEY);
         fixture.run(PurgeFixture.PURGE_CYCLE);
         assertThat(storedRecord(fixture, 0).hasOnlyTombstones()).isTrue();
@@ -86,7 +86,7 @@ class ResurrectionSimTest {
         PurgeFixture fixture = PurgeFixture.threeNodes(21, "repair.interval", "1d");
         fixture.put(0, KEY, "dead");
         fixture.run(Duration.ofSeconds(1));
-        fixture.cut(2);
+        fixture.isolate(2);
         fixture.delete(0, KEY);
         fixture.run(Duration.ofSeconds(5));
         for (int node = 0; node < 2; node++) {
@@ -128,10 +128,11 @@ class ResurrectionSimTest {
         KeyRecord oldCopy = storedRecord(fixture, 0);
         fixture.delete(0, KEY);
         fixture.run(Duration.ofSeconds(30));
-        fixture.cut(2);
+        fixture.isolate(2);
         fixture.storeHint(0, 1, 2, KEY, oldCopy);
         fixture.cluster.net.heal();
-        fixture.cluster.cut(List.of(fixture.nodes.get(1).spec.address), List.of(fixture.nodes.get(2).spec.address));
+        fixture.cluster.partition(
+                List.of(fixture.nodes.get(1).spec.address), List.of(fixture.nodes.get(2).spec.address));
         fixture.run(PurgeFixture.PURGE_CYCLE);
         assertThat(storedRecord(fixture, 0).hasOnlyTombstones()).isTrue();
         assertThat(storedRecord(fixture, 2).hasOnlyTombstones()).isTrue();
@@ -149,7 +150,8 @@ class ResurrectionSimTest {
         fixture.delete(0, KEY);
         fixture.run(Duration.ofSeconds(100));
         assertThat(fixture.isPurged(KEY)).isTrue();
-        fixture.cluster.cut(List.of(fixture.nodes.get(1).spec.address), List.of(fixture.nodes.get(2).spec.address));
+        fixture.cluster.partition(
+                List.of(fixture.nodes.get(1).spec.address), List.of(fixture.nodes.get(2).spec.address));
         fixture.storeHint(0, 1, 2, KEY, oldCopy);
         fixture.run(Duration.ofMinutes(6));
         assertThat(fixture.isInLedger(2, KEY)).as("an old copy is still kept").isTrue();
@@ -190,7 +192,7 @@ class ResurrectionSimTest {
                 1,
                 new PurgeApply(fixture.ring().partition(KEY), fixture.ring().epoch(), List.of(item)));
         assertThat(applied).isInstanceOf(PurgeItemStates.class);
-        assertThat(((PurgeItemStates) applied).states()).containsExactly(PurgeItemState.LISTED);
+        assertThat(((PurgeItemStates) applied).states()).containsExactly(PurgeItemState.PURGED);
         fixture.deliver(0, 1, KEY, tombstone, WriteKind.ANTI_ENTROPY);
         assertThat(fixture.storedRecord(1, KEY)).isNull();
         assertThat(fixture.get(1, KEY)).isEmpty();
@@ -230,9 +232,9 @@ class ResurrectionSimTest {
         Ownership.ReplicaSets replicaSets = new Ownership.ReplicaSets(ring.current(partition), target);
         Epoch epoch = ring.epoch().next();
         Ownership ownership = ring.ownership().with(Map.of(partition, replicaSets), epoch);
-        Ring next = new Ring(ring.shape(), epoch, ring.members(), ownership, ring.group(), ring.level());
+        Ring next = new Ring(ring.shape(), epoch, ring.members(), ownership, ring.voters(), ring.level());
         List<ProposalResult> results = new ArrayList<>();
-        proposer.node.control().execute(() -> proposer.node.register().propose(next, results::add));
+        proposer.node.control().execute(() -> proposer.node.ringRegister().propose(next, results::add));
         fixture.cluster.runUntil("decided", () -> !results.isEmpty());
         assertThat(results.get(0)).isInstanceOf(ProposalResult.Decided.class);
         fixture.cluster.runUntil(
@@ -246,7 +248,7 @@ class ResurrectionSimTest {
     void aPurgeBlockedByALaggingOwnerCompletesLater() throws Exception {
         PurgeFixture fixture = PurgeFixture.threeNodes(19);
         fixture.put(0, KEY, "dead");
-        fixture.cut(2);
+        fixture.isolate(2);
         fixture.delete(0, KEY);
         fixture.run(Duration.ofSeconds(100));
         for (int node = 0; node < 3; node++) {
@@ -269,7 +271,7 @@ class ResurrectionSimTest {
         fixture.put(0, KEY, "dead");
         fixture.put(0, OTHER_KEY, "alive");
         fixture.run(Duration.ofSeconds(1));
-        SimFiles backup = fixture.nodes.get(2).spec.files.image(Crash.syncedOnly());
+        SimFiles backup = fixture.nodes.get(2).spec.files.crashImage(Crash.syncedOnly());
         fixture.delete(0, KEY);
         fixture.run(PurgeFixture.PURGE_CYCLE);
         fixture.run(PurgeFixture.PURGE_CYCLE);
@@ -296,7 +298,7 @@ class ResurrectionSimTest {
         PurgeFixture fixture = PurgeFixture.threeNodes(23, "repair.ledgerKeep", "2m");
         fixture.put(0, KEY, "dead");
         fixture.run(Duration.ofSeconds(1));
-        SimFiles backup = fixture.nodes.get(2).spec.files.image(Crash.syncedOnly());
+        SimFiles backup = fixture.nodes.get(2).spec.files.crashImage(Crash.syncedOnly());
         fixture.delete(0, KEY);
         fixture.run(PurgeFixture.PURGE_CYCLE);
         fixture.run(PurgeFixture.PURGE_CYCLE);

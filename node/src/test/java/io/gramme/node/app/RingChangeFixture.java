@@ -115,7 +115,7 @@ public final class RingChangeFixture {
         }
         Ring next = ((ChangeResult.Changed) change).next();
         List<ProposalResult> results = new ArrayList<>();
-        proposer.node.control().execute(() -> proposer.node.register().propose(next, results::add));
+        proposer.node.control().execute(() -> proposer.node.ringRegister().propose(next, results::add));
         cluster.runUntil("the proposal has a result", () -> !results.isEmpty());
         return results.get(0) instanceof ProposalResult.Decided decided ? decided.ring() : null;
     }
@@ -134,7 +134,7 @@ public final class RingChangeFixture {
                 "no partition is moving",
                 () -> nodes.stream()
                         .allMatch(node -> node.ring() != null
-                                && node.knownRing().ownership().pendingCount() == 0
+                                && node.knownRing().ownership().movingCount() == 0
                                 && node.knownRing()
                                         .epoch()
                                         .equals(nodes.get(0).knownRing().epoch())));

@@ -30,7 +30,7 @@ class RingChangeSimTest {
         Process fourth = RingChangeFixture.startJoiningNode(cluster, 4);
         List<Process> four = List.of(three.get(0), three.get(1), three.get(2), fourth);
         Ring movingRing = RingChangeFixture.commit(cluster, three.get(1), RingChangeFixture.joinPlan(fourth));
-        assertThat(movingRing.ownership().pendingCount()).isPositive();
+        assertThat(movingRing.ownership().movingCount()).isPositive();
         RingChangeFixture.awaitBalanced(cluster, four);
         int[] loads = fourth.knownRing().ownership().current().loads(8);
         assertThat(loads[3]).isEqualTo(12);
@@ -46,7 +46,7 @@ class RingChangeSimTest {
         assertThat(load.failures).isEmpty();
         assertThat(load.acknowledgedWrites).isGreaterThan(500);
         three.forEach(node -> assertThat(node.alarms()).isEmpty());
-        assertThat(three.get(0).node.events().since(0))
+        assertThat(three.get(0).node.events().eventsAfter(0))
                 .anyMatch(event -> event.text().equals("n4 has left the ring"));
     }
 
@@ -67,7 +67,7 @@ class RingChangeSimTest {
                 nodes.get(0),
                 PlanRequest.of(new Edit.Replace(deadIndex, RingChangeFixture.asJoiningNode(fourth))),
                 Set.of(deadIndex));
-        assertThat(movingRing.ownership().pendingCount()).isEqualTo(16);
+        assertThat(movingRing.ownership().movingCount()).isEqualTo(16);
         RingChangeFixture.awaitBalanced(cluster, remaining);
         load.stop();
         load.assertNothingLost();

@@ -81,7 +81,7 @@ class SecondClusterSimTest {
     }
 
     private void allowBootstrap(Process process) {
-        process.node.control().execute(() -> process.node.rings().allowBootstrap());
+        process.node.control().execute(() -> process.node.ringService().allowBootstrap());
     }
 
     @ParameterizedTest

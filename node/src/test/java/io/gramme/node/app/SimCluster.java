@@ -111,7 +111,7 @@ public final class SimCluster {
     }
 
     /** Partitions the network between two groups of nodes until {@link SimNetwork#heal}. */
-    public void cut(List<PeerAddress> side, List<PeerAddress> otherSide) {
+    public void partition(List<PeerAddress> side, List<PeerAddress> otherSide) {
         net.partition(hosts(side), hosts(otherSide));
     }
 

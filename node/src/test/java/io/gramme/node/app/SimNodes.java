@@ -58,7 +58,8 @@ public final class SimNodes {
     }
 
     /** The inputs of one node's {@link HttpAssembly}. */
-    public record HttpInputs(HttpAssembly.Source source, HttpAssembly.StaticServices services, Timers timers) {}
+    public record HttpInputs(
+            HttpAssembly.ComponentSource source, HttpAssembly.StaticServices services, Timers timers) {}
 
     private record Started(SimCluster.Process process, HttpInputs http) {}
 
@@ -171,7 +172,9 @@ public final class SimNodes {
                 Path.of("/"),
                 SnapshotCells.ALL);
         NodeHttpSource source = new NodeHttpSource(
-                node, snapshots, new OperatorRoutes.Settings(loaded.settings(), Logging::level, Logging::recentLines));
+                node,
+                snapshots,
+                new OperatorRoutes.Settings(loaded.settings(), Logging::setLevel, Logging::recentLines));
         GrammeConfig.Replication replication = config.replication();
         HttpAssembly.StaticServices services = new HttpAssembly.StaticServices(
                 config.node().name(),
@@ -264,12 +267,12 @@ public final class SimNodes {
 
     /** Makes every fsync on a node's disk take this long. */
     public void slowDownFsyncs(int node, Duration duration) {
-        disk(node).slowDown(new SlowDisk(cluster.loop, DiskLatency.Access.FORCE, duration));
+        disk(node).setLatency(new SlowDisk(cluster.loop, DiskLatency.Access.FORCE, duration));
     }
 
     /** Gives a node's disk an empty page cache, and makes every read that misses it take this long. */
     public void slowDownReads(int node, Duration duration) {
-        disk(node).slowDown(new SlowDisk(cluster.loop, DiskLatency.Access.UNCACHED_READ, duration));
+        disk(node).setLatency(new SlowDisk(cluster.loop, DiskLatency.Access.UNCACHED_READ, duration));
     }
 
     /** Advances virtual time, and fails if a node has reported a fatal fault. */

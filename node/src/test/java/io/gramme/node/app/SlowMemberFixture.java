@@ -32,10 +32,10 @@ final class SlowMemberFixture {
     private final List<Process> nodes = new ArrayList<>();
     private final int partitions;
     private long messages;
-    private long polls;
+    private long progressPolls;
 
     /** The traffic during one step: messages on connections, the progress requests among them, and all packets. */
-    record Traffic(int nodes, double seconds, long messages, long polls, long packets) {
+    record Traffic(int nodes, double seconds, long messages, long progressPolls, long packets) {
         @Override
         public String toString() {
             double nodeSeconds = nodes * seconds;
@@ -45,7 +45,7 @@ final class SlowMemberFixture {
                     nodes,
                     seconds,
                     messages / nodeSeconds,
-                    polls / nodeSeconds,
+                    progressPolls / nodeSeconds,
                     packets / nodeSeconds);
         }
     }
@@ -145,18 +145,18 @@ final class SlowMemberFixture {
 
     private Traffic measure(Runnable step) {
         messages = 0;
-        polls = 0;
-        long packetsBefore = cluster.net.packets();
+        progressPolls = 0;
+        long packetsBefore = cluster.net.packetCount();
         long startMillis = first().clock.monotonicMillis();
         step.run();
         double seconds = (first().clock.monotonicMillis() - startMillis) / 1000.0;
-        return new Traffic(nodes.size(), seconds, messages, polls, cluster.net.packets() - packetsBefore);
+        return new Traffic(nodes.size(), seconds, messages, progressPolls, cluster.net.packetCount() - packetsBefore);
     }
 
     private void awaitBalance() {
         await(
                 "no partition is moving",
-                () -> first().knownRing().ownership().pendingCount() == 0
+                () -> first().knownRing().ownership().movingCount() == 0
                         && nodes.stream()
                                 .allMatch(node -> node.knownRing()
                                         .epoch()
@@ -175,7 +175,7 @@ final class SlowMemberFixture {
         @Override
         public int encodeToBuffer(Message message) {
             messages++;
-            polls += message instanceof MovesRequest ? 1 : 0;
+            progressPolls += message instanceof MovesRequest ? 1 : 0;
             return codec.encodeToBuffer(message);
         }
 

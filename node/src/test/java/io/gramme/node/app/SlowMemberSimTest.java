@@ -21,6 +21,6 @@ class SlowMemberSimTest {
     void boundsThePollRateDuringAStalledJoin() throws IOException {
         SlowMemberFixture.Traffic traffic =
                 new SlowMemberFixture(NODES, 32).measureStalledJoin(Duration.ofSeconds(120));
-        assertThat(traffic.polls() / traffic.seconds()).isBetween(1.0, 2.0 * NODES);
+        assertThat(traffic.progressPolls() / traffic.seconds()).isBetween(1.0, 2.0 * NODES);
     }
 }

@@ -56,7 +56,7 @@ class StartChecksIT {
     void refusesADataDirectoryBeneathAFile() throws IOException {
         Path file = Files.createFile(directory.resolve("file"));
         Loaded loaded = load("--node.dataDir=" + file.resolve("data"));
-        assertThat(ConfigError.message(StartChecks.of(loaded.config()).errors()))
+        assertThat(ConfigError.formatAll(StartChecks.of(loaded.config()).errors()))
                 .contains(file + " is not a directory");
         assertDoesNotStart(loaded, file.toString());
     }
@@ -79,7 +79,7 @@ class StartChecksIT {
         Loaded loaded =
                 load("--tls.cert=" + Files.writeString(directory.resolve("pem"), issued.chain() + issued.key()));
         String problem = "rejects the certificate of CN=node or its EdDSA key";
-        assertThat(ConfigError.message(StartChecks.of(loaded.config()).errors()))
+        assertThat(ConfigError.formatAll(StartChecks.of(loaded.config()).errors()))
                 .contains(problem);
         assertDoesNotStart(loaded, problem);
     }

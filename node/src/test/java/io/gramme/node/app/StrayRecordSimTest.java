@@ -42,7 +42,7 @@ class StrayRecordSimTest {
         cluster.run(Duration.ofSeconds(1));
 
         // Going back to an earlier state of the disk raises the generation, as damage does.
-        SimFiles earlierDisk = formerOwner.spec.files.image(Crash.syncedOnly());
+        SimFiles earlierDisk = formerOwner.spec.files.crashImage(Crash.syncedOnly());
         formerOwner.kill();
         Process restarted = cluster.start(formerOwner.spec);
         cluster.run(Duration.ofSeconds(10));

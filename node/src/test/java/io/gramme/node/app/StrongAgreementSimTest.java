@@ -19,9 +19,9 @@ import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.StrongRequest.Attempt;
 import io.gramme.node.replication.coordinator.StrongResult.Applied;
+import io.gramme.node.replication.coordinator.StrongResult.OutsideReceiptWindow;
 import io.gramme.node.replication.coordinator.StrongResult.Refusal;
 import io.gramme.node.replication.coordinator.StrongResult.Refused;
-import io.gramme.node.replication.coordinator.StrongResult.TooLate;
 import io.gramme.node.store.causality.Receipts;
 import io.gramme.node.store.causality.StrongBallot;
 import io.gramme.node.store.causality.StrongState;
@@ -60,18 +60,18 @@ class StrongAgreementSimTest {
         a.apply(put("v"));
         a.proposeToMinority(put("x"));
 
-        assertThat(fixture.without(c, a::get)).isEqualTo("x");
-        assertThat(fixture.without(a, c::get)).isEqualTo("x");
+        assertThat(fixture.runWithout(c, a::get)).isEqualTo("x");
+        assertThat(fixture.runWithout(a, c::get)).isEqualTo("x");
     }
 
     @Test
     void aMinorityWriteNeverAppearsOnceTheKeyIsSettled() {
         a.proposeToMinority(put("x"));
 
-        assertThat(fixture.without(a, () -> b.read(SETTLE))).isEqualTo(StrongNode.ABSENT);
+        assertThat(fixture.runWithout(a, () -> b.read(SETTLE))).isEqualTo(StrongNode.ABSENT);
 
         assertThat(a.storedValue()).isEqualTo("x");
-        assertThat(fixture.without(b, a::get)).isEqualTo(StrongNode.ABSENT);
+        assertThat(fixture.runWithout(b, a::get)).isEqualTo(StrongNode.ABSENT);
     }
 
     @Test
@@ -81,7 +81,7 @@ class StrongAgreementSimTest {
         Rule delayedAccepts = fixture.interceptor.hold(Accept.class).from(a);
         Call swap = a.begin(compareAndSet(first, "x"));
         fixture.await("the proposer has voted", delayedAccepts::isHolding);
-        assertThat(fixture.without(c, () -> b.read(SETTLE))).isEqualTo("x");
+        assertThat(fixture.runWithout(c, () -> b.read(SETTLE))).isEqualTo("x");
         Applied later = b.apply(put("y"));
 
         delayedAccepts.remove();
@@ -93,12 +93,12 @@ class StrongAgreementSimTest {
     @Test
     void aNewProposerPreparesBeforeItBuildsOnItsOwnRecord() {
         a.apply(add(1));
-        fixture.without(b, () -> a.apply(add(1)));
+        fixture.runWithout(b, () -> a.apply(add(1)));
         assertThat(b.storedValue()).isEqualTo("1");
         // The ballot is durable before the key's request arrives, so this tests only the key's own prepare.
-        fixture.without(a, () -> b.apply(fixture.otherKey(), put("v")));
+        fixture.runWithout(a, () -> b.apply(fixture.otherKey(), put("v")));
 
-        assertThat(fixture.without(a, () -> b.apply(add(1))).number()).isEqualTo(3);
+        assertThat(fixture.runWithout(a, () -> b.apply(add(1))).sumOrToken()).isEqualTo(3);
     }
 
     @Test
@@ -125,7 +125,7 @@ class StrongAgreementSimTest {
         a.apply(put("v"));
         Rule delayedAccepts = fixture.interceptor.hold(Accept.class).from(a);
         a.begin(fixture.key, put("x"), Attempt.NO_RETRY, 200).await(RequestFailure.class);
-        fixture.without(a, () -> b.apply(fixture.otherKey(), put("v")));
+        fixture.runWithout(a, () -> b.apply(fixture.otherKey(), put("v")));
         fixture.stepClocks(Duration.ofDays(365));
         fixture.run(Duration.ofSeconds(5));
         c.restart();
@@ -140,8 +140,8 @@ class StrongAgreementSimTest {
                 .isEqualTo(b.promise())
                 .isGreaterThan(StrongState.of(a.record()).ballot());
         assertThat(List.of(b, c))
-                .noneMatch(
-                        node -> node.storedValue().equals("x") && node.stored().isVote());
+                .noneMatch(node ->
+                        node.storedValue().equals("x") && node.storedRecord().isVote());
     }
 
     @Test
@@ -193,7 +193,8 @@ class StrongAgreementSimTest {
         a.begin(add(1), attempt).await(Applied.class);
         IntStream.range(0, Receipts.MAX_RETAINED).forEach(i -> a.apply(add(1)));
 
-        TooLate tooLate = b.begin(add(1), StrongFixture.retryOf(attempt)).await(TooLate.class);
+        OutsideReceiptWindow tooLate =
+                b.begin(add(1), StrongFixture.retryOf(attempt)).await(OutsideReceiptWindow.class);
 
         assertThat(tooLate.outcome()).isEqualTo(Outcome.UNKNOWN);
         assertThat(b.get()).isEqualTo("257");
@@ -204,10 +205,10 @@ class StrongAgreementSimTest {
         Attempt attempt = fixture.firstAttempt(a.apply(add(1)).version());
         a.proposeToMinority(add(1), attempt);
 
-        Applied retried = fixture.without(
+        Applied retried = fixture.runWithout(
                 a, () -> b.begin(add(1), StrongFixture.retryOf(attempt)).await(Applied.class));
 
-        assertThat(retried.number()).isEqualTo(2);
+        assertThat(retried.sumOrToken()).isEqualTo(2);
         assertThat(a.begin(add(1), StrongFixture.retryOf(attempt)).await()).isEqualTo(retried);
         assertThat(a.get()).isEqualTo("2");
     }

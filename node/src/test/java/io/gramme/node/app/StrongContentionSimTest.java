@@ -47,7 +47,7 @@ class StrongContentionSimTest {
     private static void assertCountedExactly(List<StrongResult> results, long firstValue) {
         assertThat(results).filteredOn(result -> !(result instanceof Applied)).isEmpty();
         assertThat(results.stream()
-                        .map(result -> ((Applied) result).number())
+                        .map(result -> ((Applied) result).sumOrToken())
                         .sorted()
                         .toList())
                 .isEqualTo(LongStream.rangeClosed(firstValue, firstValue + results.size() - 1)
@@ -111,7 +111,7 @@ class StrongContentionSimTest {
 
         stalledAccepts.remove();
         assertCountedExactly(accepted.stream().map(Call::await).toList(), 2);
-        assertThat(fixture.c.apply(add(1)).number()).isEqualTo(18);
+        assertThat(fixture.c.apply(add(1)).sumOrToken()).isEqualTo(18);
     }
 
     @Test
@@ -149,7 +149,7 @@ class StrongContentionSimTest {
         StrongFixture fixture = StrongFixture.withThreeNodes();
         fixture.a.apply(add(1));
         StrongBallot ballot = fixture.a.promise();
-        fixture.cluster.cut(List.of(fixture.a.spec.address), List.of(fixture.b.spec.address));
+        fixture.cluster.partition(List.of(fixture.a.spec.address), List.of(fixture.b.spec.address));
 
         assertCountedExactly(runClients(fixture, 30, 10), 2);
         fixture.run(Duration.ofSeconds(20));

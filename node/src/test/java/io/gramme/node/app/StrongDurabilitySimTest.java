@@ -38,7 +38,7 @@ class StrongDurabilitySimTest {
         StrongFixture fixture = start(syncMode);
         fixture.b.slowDownFsyncs(FSYNC_LATENCY);
 
-        fixture.without(fixture.c, () -> fixture.a.apply(put("v")));
+        fixture.runWithout(fixture.c, () -> fixture.a.apply(put("v")));
 
         for (Class<?> type : List.of(Prepare.class, Accept.class)) {
             assertThat(fixture.interceptor.sent(type))
@@ -134,7 +134,7 @@ class StrongDurabilitySimTest {
         fixture.run(Duration.ofSeconds(15));
 
         assertThat(fixture.nodes)
-                .extracting(node -> node.apply(add(1)).number())
+                .extracting(node -> node.apply(add(1)).sumOrToken())
                 .containsExactly(2L, 3L, 4L);
         assertThat(fixture.a.get()).isEqualTo("4");
     }

@@ -84,7 +84,7 @@ final class StrongFixture {
     }
 
     /** Like {@link #withFiveNodes}, but without strong keys, until {@link #enableStrongKeys}. */
-    static StrongFixture withFiveNodesDisabled() {
+    static StrongFixture withFiveNodesNoStrongKeys() {
         return new StrongFixture(5);
     }
 
@@ -143,7 +143,7 @@ final class StrongFixture {
 
     private List<StrongNode> nonVoters(int partition) {
         return owners(partition).stream()
-                .filter(node -> !node.ring().group().nodes().contains(node.index()))
+                .filter(node -> !node.ring().voters().nodes().contains(node.index()))
                 .toList();
     }
 
@@ -164,7 +164,7 @@ final class StrongFixture {
     }
 
     /** Runs a step in which an owner neither sends nor receives the protocol's messages, and every owner proposes. */
-    <T> T without(StrongNode absent, Supplier<T> step) {
+    <T> T runWithout(StrongNode absent, Supplier<T> step) {
         Rule dropped = interceptor.drop(StrongMessage.class).involving(absent);
         Rule localProposals = proposeLocally();
         T result = step.get();
@@ -182,7 +182,7 @@ final class StrongFixture {
     void isolate(StrongNode... side) {
         List<StrongNode> inside = List.of(side);
         cluster.net.heal();
-        cluster.cut(
+        cluster.partition(
                 inside.stream().map(node -> node.spec.address).toList(),
                 nodes.stream()
                         .filter(node -> !inside.contains(node))
@@ -257,7 +257,7 @@ final class StrongFixture {
     }
 
     void awaitPurged(StrongNode... owners) {
-        await("the key is purged", () -> Stream.of(owners).allMatch(node -> node.stored() == null));
+        await("the key is purged", () -> Stream.of(owners).allMatch(node -> node.storedRecord() == null));
     }
 
     void stepClocks(Duration step) {

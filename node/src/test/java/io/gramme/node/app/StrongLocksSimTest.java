@@ -28,10 +28,10 @@ class StrongLocksSimTest {
 
     @Test
     void aStaleReleaseDoesNotEndANewerLease() {
-        long oldToken = a.apply(acquire("first", TTL_MILLIS)).number();
+        long oldToken = a.apply(acquire("first", TTL_MILLIS)).sumOrToken();
         Attempt attempt = fixture.firstAttempt(oldToken);
         Applied released = a.begin(release(oldToken), attempt).await(Applied.class);
-        long newToken = b.apply(acquire("second", TTL_MILLIS)).number();
+        long newToken = b.apply(acquire("second", TTL_MILLIS)).sumOrToken();
 
         assertThat(c.begin(release(oldToken), StrongFixture.retryOf(attempt)).await())
                 .isEqualTo(released);
@@ -43,7 +43,7 @@ class StrongLocksSimTest {
 
     @Test
     void aStalledProposerCannotEndALeaseThatWasRenewedMeanwhile() {
-        long token = a.apply(acquire("holder", TTL_MILLIS)).number();
+        long token = a.apply(acquire("holder", TTL_MILLIS)).sumOrToken();
         fixture.stopRepair();
         a.process().pause();
         for (int i = 0; i < 6; i++) {
@@ -59,9 +59,9 @@ class StrongLocksSimTest {
 
     @Test
     void aProposerThatMissedTheRenewalsCannotEndALease() {
-        long token = a.apply(acquire("holder", TTL_MILLIS)).number();
+        long token = a.apply(acquire("holder", TTL_MILLIS)).sumOrToken();
         fixture.run(Duration.ofSeconds(4));
-        fixture.without(a, () -> b.apply(renew(token, 60_000)));
+        fixture.runWithout(a, () -> b.apply(renew(token, 60_000)));
         fixture.run(Duration.ofSeconds(10));
 
         assertThat(a.expectRefusal(acquire("rival", TTL_MILLIS))).isEqualTo(Refusal.LOCK_HELD);
@@ -70,7 +70,7 @@ class StrongLocksSimTest {
 
     @Test
     void aLeaseEndsOnTimeWhileProposersKeepChanging() {
-        long token = a.apply(acquire("holder", TTL_MILLIS)).number();
+        long token = a.apply(acquire("holder", TTL_MILLIS)).sumOrToken();
         fixture.proposeLocally();
         for (StrongNode proposer : List.of(b, c, a, b, c, a, b)) {
             fixture.run(Duration.ofSeconds(1));
@@ -80,7 +80,7 @@ class StrongLocksSimTest {
 
         fixture.run(Duration.ofMillis(1_100));
 
-        assertThat(c.apply(acquire("rival", TTL_MILLIS)).number()).isGreaterThan(token);
+        assertThat(c.apply(acquire("rival", TTL_MILLIS)).sumOrToken()).isGreaterThan(token);
     }
 
     @Test
@@ -88,7 +88,7 @@ class StrongLocksSimTest {
         a.apply(DELETE);
         fixture.isolate(a);
         Call minority = a.begin(acquire("minority", 60_000));
-        long token = b.apply(acquire("majority", 60_000)).number();
+        long token = b.apply(acquire("majority", 60_000)).sumOrToken();
         minority.await(RequestFailure.class);
 
         fixture.heal();

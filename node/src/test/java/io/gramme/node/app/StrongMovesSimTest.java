@@ -54,7 +54,7 @@ class StrongMovesSimTest {
         fixture.b.expectFailure(put("x"));
         onlyTarget.remove();
 
-        fixture.without(fixture.c, () -> fixture.b.apply(put("x")));
+        fixture.runWithout(fixture.c, () -> fixture.b.apply(put("x")));
         assertThat(fixture.isMoving(fixture.b)).isTrue();
     }
 
@@ -62,15 +62,15 @@ class StrongMovesSimTest {
     void aValueSurvivesTheReplacementOfAnOwnerThatVotedForIt() {
         StrongFixture fixture = StrongFixture.withThreeNodes();
         fixture.stopRepair();
-        fixture.without(fixture.c, () -> fixture.a.apply(put("v")));
+        fixture.runWithout(fixture.c, () -> fixture.a.apply(put("v")));
         StrongNode d = fixture.startSpareNode();
         fixture.a.kill();
 
         fixture.replace(fixture.b, fixture.a, d);
         fixture.awaitMoved(fixture.b, fixture.c, d);
 
-        assertThat(fixture.c.stored()).isNull();
-        assertThat(fixture.without(fixture.b, fixture.c::get)).isEqualTo("v");
+        assertThat(fixture.c.storedRecord()).isNull();
+        assertThat(fixture.runWithout(fixture.b, fixture.c::get)).isEqualTo("v");
     }
 
     @Test
@@ -95,7 +95,7 @@ class StrongMovesSimTest {
     void theSwitchWaitsWhileOnlyOneOwnerIsReachable() {
         StrongFixture fixture = StrongFixture.withFiveNodes();
         fixture.stopRepair();
-        fixture.without(fixture.b, () -> fixture.a.apply(put("v")));
+        fixture.runWithout(fixture.b, () -> fixture.a.apply(put("v")));
         StrongNode d = fixture.startSpareNode();
         fixture.isolate(fixture.a, fixture.c);
 
@@ -105,7 +105,7 @@ class StrongMovesSimTest {
 
         fixture.heal();
         fixture.awaitMoved(fixture.b, fixture.c, d);
-        assertThat(fixture.without(fixture.c, d::get)).isEqualTo("v");
+        assertThat(fixture.runWithout(fixture.c, d::get)).isEqualTo("v");
     }
 
     @Test
@@ -120,11 +120,11 @@ class StrongMovesSimTest {
         fixture.run(Duration.ofSeconds(10));
         assertThat(List.of(fixture.a, fixture.c)).noneMatch(fixture::isMoving);
 
-        fixture.without(fixture.b, () -> fixture.a.apply(put("v")));
+        fixture.runWithout(fixture.b, () -> fixture.a.apply(put("v")));
         droppedRingUpdates.remove();
         fixture.awaitMoved(fixture.b, fixture.c, d);
 
-        assertThat(fixture.without(fixture.c, d::get)).isEqualTo("v");
+        assertThat(fixture.runWithout(fixture.c, d::get)).isEqualTo("v");
     }
 
     @Test
@@ -137,7 +137,7 @@ class StrongMovesSimTest {
         fixture.isolate(fixture.a);
         fixture.replace(fixture.b, fixture.a, d);
         fixture.awaitMoved(fixture.b, fixture.c, d);
-        fixture.without(fixture.b, () -> fixture.c.apply(compareAndSet(first, "y")));
+        fixture.runWithout(fixture.b, () -> fixture.c.apply(compareAndSet(first, "y")));
         fixture.interceptor.drop(Request.class).from(fixture.a).when(sent -> !(sent.request instanceof StrongMessage));
         fixture.interceptor.drop(StrongMessage.class).between(fixture.a, fixture.c);
         fixture.heal();
@@ -159,12 +159,12 @@ class StrongMovesSimTest {
         fixture.awaitMoved(fixture.b, fixture.c, d);
         KeyRecord before = fixture.b.record();
 
-        assertThat(fixture.without(d, fixture.b::get)).isEqualTo("v");
+        assertThat(fixture.runWithout(d, fixture.b::get)).isEqualTo("v");
         assertThat(StrongState.of(fixture.b.record()).ballot().replicaSetsId())
                 .isGreaterThan(StrongState.of(before).ballot().replicaSetsId());
 
         fixture.interceptor.clearLog();
-        assertThat(fixture.without(d, fixture.b::get)).isEqualTo("v");
+        assertThat(fixture.runWithout(d, fixture.b::get)).isEqualTo("v");
         assertThat(fixture.interceptor.sent(Accept.class)).isEmpty();
     }
 
@@ -172,7 +172,7 @@ class StrongMovesSimTest {
     void aShrinkingReplicaSetKeepsAValueThatOnlyItsDepartingOwnersVotedFor() {
         StrongFixture fixture = StrongFixture.withThreeNodes();
         fixture.stopRepair();
-        fixture.without(fixture.c, () -> fixture.a.apply(put("v")));
+        fixture.runWithout(fixture.c, () -> fixture.a.apply(put("v")));
 
         fixture.commit(
                 fixture.c,
@@ -227,7 +227,7 @@ class StrongMovesSimTest {
         fixture.heal();
         fixture.awaitMoved(d, fixture.b, fixture.c);
         fixture.awaitVoting(fixture.b);
-        assertThat(fixture.without(d, fixture.c::get)).isEqualTo("x");
+        assertThat(fixture.runWithout(d, fixture.c::get)).isEqualTo("x");
     }
 
     /** A completed comparison with the only owner that has the new ring would be undone by a restore of that owner. */
@@ -245,11 +245,11 @@ class StrongMovesSimTest {
         fixture.isolate(fixture.a, fixture.b, fixture.c);
         fixture.b.restore(backup);
         fixture.awaitVoting(fixture.b);
-        fixture.without(fixture.c, () -> fixture.a.apply(put("x")));
+        fixture.runWithout(fixture.c, () -> fixture.a.apply(put("x")));
         fixture.heal();
         fixture.awaitMoved(d, fixture.b, fixture.c);
 
-        assertThat(fixture.without(fixture.b, d::get)).isEqualTo("x");
+        assertThat(fixture.runWithout(fixture.b, d::get)).isEqualTo("x");
     }
 
     @Test
@@ -259,7 +259,7 @@ class StrongMovesSimTest {
         SimFiles backup = d.backUp();
         shrinkToOwners(fixture, d);
         fixture.awaitMoved(fixture.b, fixture.c, d);
-        fixture.without(fixture.c, () -> fixture.b.apply(put("x")));
+        fixture.runWithout(fixture.c, () -> fixture.b.apply(put("x")));
 
         Rule droppedPrepares = fixture.interceptor.drop(Prepare.class).from(d).to(fixture.b);
         d.restore(backup);
@@ -268,7 +268,7 @@ class StrongMovesSimTest {
 
         droppedPrepares.remove();
         fixture.awaitVoting(d);
-        assertThat(fixture.without(fixture.b, d::get)).isEqualTo("x");
+        assertThat(fixture.runWithout(fixture.b, d::get)).isEqualTo("x");
     }
 
     @Test
@@ -297,13 +297,13 @@ class StrongMovesSimTest {
             for (int tries = 0; tries < 30 && call.await() instanceof RequestFailure; tries++) {
                 call = fixture.c.begin(add(1), StrongFixture.retryOf(attempt));
             }
-            assertThat(call.await(Applied.class).number()).isEqualTo(sum);
+            assertThat(call.await(Applied.class).sumOrToken()).isEqualTo(sum);
             lastVersion = call.await(Applied.class).version();
             fixture.run(Duration.ofMillis(200));
         }
 
         fixture.awaitMoved(fixture.c, d, e);
-        assertThat(fixture.without(fixture.c, e::get)).isEqualTo("150");
+        assertThat(fixture.runWithout(fixture.c, e::get)).isEqualTo("150");
     }
 
     @Test

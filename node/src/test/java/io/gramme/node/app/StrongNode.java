@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gramme.node.app.RequestInterceptor.Rule;
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.runtime.sim.DiskLatency;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
@@ -23,7 +23,7 @@ import io.gramme.node.replication.coordinator.StrongResult.Applied;
 import io.gramme.node.replication.coordinator.StrongResult.Read;
 import io.gramme.node.replication.coordinator.StrongResult.Refusal;
 import io.gramme.node.replication.coordinator.StrongResult.Refused;
-import io.gramme.node.replication.strong.ShardStrong;
+import io.gramme.node.replication.strong.ShardStrongKeys;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.Sibling;
@@ -111,7 +111,7 @@ final class StrongNode {
     Call begin(Key key, StrongCommand command, Attempt attempt, int timeoutMillis) {
         Call call = new Call();
         Node node = process().node;
-        StrongRequest request = new StrongRequest(key, command, attempt, timeoutMillis, "test", new Phases());
+        StrongRequest request = new StrongRequest(key, command, attempt, timeoutMillis, "test", new RequestTimeline());
         node.control()
                 .execute(() -> node.coordinator(0).execute(request, result -> {
                     call.result = result;
@@ -199,30 +199,30 @@ final class StrongNode {
     }
 
     @Nullable
-    StoredRecord stored(Key key) {
+    StoredRecord storedRecord(Key key) {
         return records().lookup(KeySpace.LIVE, key) instanceof RecordStore.Present present ? present.stored() : null;
     }
 
     @Nullable
-    StoredRecord stored() {
-        return stored(fixture.key);
+    StoredRecord storedRecord() {
+        return storedRecord(fixture.key);
     }
 
     KeyRecord record() {
-        return Objects.requireNonNull(stored(), "no record").record();
+        return Objects.requireNonNull(storedRecord(), "no record").record();
     }
 
     /** Whether this node's record has the same position. */
     boolean hasSamePosition(KeyRecord other) {
-        return stored() != null && StrongState.compare(record(), other) == 0;
+        return storedRecord() != null && StrongState.compare(record(), other) == 0;
     }
 
     /** The value in this node's record, which may not be chosen. */
     String storedValue() {
-        return text(stored() == null ? null : record().siblings().get(0));
+        return text(storedRecord() == null ? null : record().siblings().get(0));
     }
 
-    ShardStrong strong() {
+    ShardStrongKeys strong() {
         return process().node.shards.get(0).strong();
     }
 
@@ -274,7 +274,7 @@ final class StrongNode {
     }
 
     void slowDownFsyncs(Duration latency) {
-        spec.files.slowDown(new SlowDisk(fixture.cluster.loop, DiskLatency.Access.FORCE, latency));
+        spec.files.setLatency(new SlowDisk(fixture.cluster.loop, DiskLatency.Access.FORCE, latency));
     }
 
     /** Fills the disk beyond the watermark, and leaves space for deletes. */

@@ -14,7 +14,7 @@ import io.gramme.node.cluster.transport.StrongMessage.Accept;
 import io.gramme.node.cluster.transport.StrongMessage.Prepare;
 import io.gramme.node.replication.coordinator.StrongRequest.Attempt;
 import io.gramme.node.replication.coordinator.StrongResult.Applied;
-import io.gramme.node.replication.coordinator.StrongResult.TooLate;
+import io.gramme.node.replication.coordinator.StrongResult.OutsideReceiptWindow;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -33,7 +33,7 @@ class StrongPurgeSimTest {
         Rule noRewrites = fixture.interceptor.drop(Prepare.class, Accept.class);
 
         fixture.run(Duration.ofMinutes(3));
-        assertThat(fixture.nodes).allMatch(node -> node.stored() != null);
+        assertThat(fixture.nodes).allMatch(node -> node.storedRecord() != null);
 
         noRewrites.remove();
         fixture.awaitPurged(a, b, c);
@@ -50,7 +50,7 @@ class StrongPurgeSimTest {
         delayedAccept.remove();
         fixture.run(Duration.ofSeconds(1));
 
-        assertThat(c.stored()).isNull();
+        assertThat(c.storedRecord()).isNull();
         assertThat(c.get()).isEqualTo(StrongNode.ABSENT);
         assertThat(c.apply(create("w")).version()).isGreaterThan(deleted.version());
     }
@@ -67,7 +67,7 @@ class StrongPurgeSimTest {
         delayedAccept.remove();
         fixture.run(Duration.ofMillis(500));
 
-        assertThat(c.stored()).isNull();
+        assertThat(c.storedRecord()).isNull();
     }
 
     @Test
@@ -94,7 +94,7 @@ class StrongPurgeSimTest {
     void aRetryIsNotAppliedAgainAfterThePurgeOfItsReceipt() {
         Attempt attempt = addAndPurge();
 
-        a.begin(add(1), StrongFixture.retryOf(attempt)).await(TooLate.class);
+        a.begin(add(1), StrongFixture.retryOf(attempt)).await(OutsideReceiptWindow.class);
     }
 
     @Test
@@ -107,25 +107,27 @@ class StrongPurgeSimTest {
         fixture.replace(c, b, e);
         fixture.awaitMoved(c, d, e);
 
-        fixture.without(c, () -> d.begin(add(1), StrongFixture.retryOf(attempt)).await(TooLate.class));
+        fixture.runWithout(
+                c, () -> d.begin(add(1), StrongFixture.retryOf(attempt)).await(OutsideReceiptWindow.class));
     }
 
     @Test
     void fencingTokensIncreaseAcrossAPurgeAndABackwardClockStep() {
-        long token = a.apply(acquire("first", 10_000)).number();
+        long token = a.apply(acquire("first", 10_000)).sumOrToken();
         a.apply(release(token));
         addAndPurge();
         fixture.stepClocks(Duration.ofHours(-1));
         fixture.run(Duration.ofSeconds(30));
 
-        assertThat(fixture.without(a, () -> b.apply(acquire("second", 10_000))).number())
+        assertThat(fixture.runWithout(a, () -> b.apply(acquire("second", 10_000)))
+                        .sumOrToken())
                 .isGreaterThan(token);
     }
 
     @Test
     void repairDistinguishesTwoPositionsOfOneVersion() {
         a.apply(put("v"));
-        fixture.without(c, () -> a.read(SETTLE));
+        fixture.runWithout(c, () -> a.read(SETTLE));
         assertThat(c.record().siblings()).isEqualTo(a.record().siblings());
         assertThat(c.records().versionHash(c.record())).isNotEqualTo(a.records().versionHash(a.record()));
     }

@@ -87,14 +87,14 @@ final class StrongRegionFixture {
     }
 
     @Nullable
-    StoredRecord stored(int node) {
+    StoredRecord storedRecord(int node) {
         RecordStore records = Objects.requireNonNull(regions.node(node).records(shard(node)));
         return records.lookup(KeySpace.LIVE, KEY) instanceof RecordStore.Present present ? present.stored() : null;
     }
 
     /** The value in a node's record, or an empty string. */
     String storedValue(int node) {
-        StoredRecord stored = stored(node);
+        StoredRecord stored = storedRecord(node);
         return stored == null
                 ? ""
                 : new String(stored.record().siblings().get(0).content().value().toByteArray(), StandardCharsets.UTF_8);

@@ -92,7 +92,7 @@ class StrongRestoreSimTest {
         StrongFixture fixture = StrongFixture.withThreeNodes();
         fixture.a.apply(put("v"));
         SimFiles backup = fixture.c.backUp();
-        fixture.without(fixture.b, () -> fixture.a.apply(put("x")));
+        fixture.runWithout(fixture.b, () -> fixture.a.apply(put("x")));
         fixture.a.kill();
 
         fixture.c.restore(backup);
@@ -103,7 +103,7 @@ class StrongRestoreSimTest {
 
         fixture.a.start();
         fixture.awaitVoting(fixture.a, fixture.c);
-        assertThat(fixture.without(fixture.a, fixture.b::get)).isEqualTo("x");
+        assertThat(fixture.runWithout(fixture.a, fixture.b::get)).isEqualTo("x");
         assertThat(fixture.lossAlarms()).isEmpty();
     }
 
@@ -136,7 +136,7 @@ class StrongRestoreSimTest {
         fixture.c.restore(backup);
         fixture.awaitVoting(fixture.c);
 
-        assertThat(fixture.without(fixture.a, fixture.c::get)).isEqualTo(StrongNode.ABSENT);
+        assertThat(fixture.runWithout(fixture.a, fixture.c::get)).isEqualTo(StrongNode.ABSENT);
     }
 
     /** Flips a bit of a value in a node's log. */
@@ -159,7 +159,7 @@ class StrongRestoreSimTest {
     @Test
     void aDamagedRecordIsNotReportedAsAbsent() throws IOException {
         StrongFixture fixture = StrongFixture.withThreeNodes("repair.auditInterval", "20s");
-        fixture.without(fixture.b, () -> fixture.a.apply(put("precious")));
+        fixture.runWithout(fixture.b, () -> fixture.a.apply(put("precious")));
         fixture.run(Duration.ofSeconds(1));
         fixture.isolate(fixture.a);
 
@@ -169,7 +169,7 @@ class StrongRestoreSimTest {
 
         fixture.heal();
         fixture.await("the record is repaired", () -> fixture.c.storedValue().equals("precious"));
-        assertThat(fixture.without(fixture.a, fixture.b::get)).isEqualTo("precious");
+        assertThat(fixture.runWithout(fixture.a, fixture.b::get)).isEqualTo("precious");
     }
 
     @Test
@@ -180,7 +180,7 @@ class StrongRestoreSimTest {
         StrongBallot oldPromise = fixture.a.promise();
 
         corrupt(fixture.a, "stranded");
-        assertThat(fixture.a.stored()).isNull();
+        assertThat(fixture.a.storedRecord()).isNull();
         fixture.await("the owner stops voting", () -> !fixture.a.isVoting());
         fixture.awaitVoting(fixture.a);
 
@@ -192,7 +192,7 @@ class StrongRestoreSimTest {
     void anOwnerWhoseLogWasDamagedWhileItWasDownRejoins() throws IOException {
         StrongFixture fixture = StrongFixture.withThreeNodes();
         fixture.a.apply(put("v"));
-        fixture.without(fixture.b, () -> fixture.a.apply(put("precious")));
+        fixture.runWithout(fixture.b, () -> fixture.a.apply(put("precious")));
         fixture.a.apply(fixture.otherKey(), put("later"));
         fixture.run(Duration.ofSeconds(1));
         fixture.a.kill();
@@ -205,7 +205,7 @@ class StrongRestoreSimTest {
 
         fixture.a.start();
         fixture.awaitVoting(fixture.a, fixture.c);
-        assertThat(fixture.without(fixture.a, fixture.b::get)).isEqualTo("precious");
+        assertThat(fixture.runWithout(fixture.a, fixture.b::get)).isEqualTo("precious");
     }
 
     private static void restoreAll(StrongFixture fixture, List<SimFiles> backups) {
@@ -230,11 +230,11 @@ class StrongRestoreSimTest {
         StrongFixture fixture = StrongFixture.withThreeNodes();
         fixture.a.apply(fixture.otherKey(), put("kept"));
         List<SimFiles> backups = backUpAll(fixture);
-        long lostToken = fixture.a.apply(acquire("first", 600_000)).number();
+        long lostToken = fixture.a.apply(acquire("first", 600_000)).sumOrToken();
 
         restoreAll(fixture, backups);
 
-        assertThat(fixture.b.apply(acquire("second", 10_000)).number()).isGreaterThan(lostToken);
+        assertThat(fixture.b.apply(acquire("second", 10_000)).sumOrToken()).isGreaterThan(lostToken);
         fixture.b
                 .begin(fixture.otherKey(), create("x"), Attempt.NO_RETRY, 2_000)
                 .await(Refused.class);
@@ -288,7 +288,7 @@ class StrongRestoreSimTest {
         fixture.a.losePromises();
         fixture.c.losePromises();
         assertNeedsRecovery(fixture, fixture.b, "v");
-        fixture.without(fixture.b, () -> fixture.a.apply(put("lost")));
+        fixture.runWithout(fixture.b, () -> fixture.a.apply(put("lost")));
 
         restoreWithStaleRing(fixture, backups);
 
@@ -297,10 +297,10 @@ class StrongRestoreSimTest {
 
     @Test
     void backupsFromBeforeStrongKeysDoNotHideALostMajority() throws IOException {
-        StrongFixture fixture = StrongFixture.withFiveNodesDisabled();
+        StrongFixture fixture = StrongFixture.withFiveNodesNoStrongKeys();
         List<SimFiles> backups = List.of(fixture.a.backUp(), fixture.c.backUp());
         fixture.enableStrongKeys();
-        fixture.without(fixture.b, () -> fixture.a.apply(put("lost")));
+        fixture.runWithout(fixture.b, () -> fixture.a.apply(put("lost")));
 
         restoreWithStaleRing(fixture, backups);
 
@@ -309,7 +309,7 @@ class StrongRestoreSimTest {
 
     @Test
     void aRestoreBeforeStrongKeysWereEnabledNeedsNoRecovery() throws IOException {
-        StrongFixture fixture = StrongFixture.withFiveNodesDisabled();
+        StrongFixture fixture = StrongFixture.withFiveNodesNoStrongKeys();
         restoreAll(fixture, backUpAll(fixture));
         fixture.nodes.forEach(StrongNode::restart);
         fixture.run(Duration.ofSeconds(10));
@@ -346,6 +346,6 @@ class StrongRestoreSimTest {
         fixture.commit(fixture.c, RingChangeFixture.joinPlan(d.process(), e.process()));
         fixture.awaitMoved(fixture.c, d, e);
 
-        assertThat(fixture.without(fixture.c, d::get)).isEqualTo("v");
+        assertThat(fixture.runWithout(fixture.c, d::get)).isEqualTo("v");
     }
 }

@@ -35,7 +35,7 @@ class TokenSpreadSimTest {
         process.node
                 .control()
                 .execute(() -> process.node
-                        .maps
+                        .metadataMaps
                         .tokens()
                         .create(
                                 AccessTokenHash.of(name),
@@ -48,7 +48,7 @@ class TokenSpreadSimTest {
 
     private static List<EditResult> revoke(Process process, String name) {
         List<EditResult> results = new ArrayList<>();
-        process.node.control().execute(() -> process.node.maps.tokens().revoke(name, false, results::add));
+        process.node.control().execute(() -> process.node.metadataMaps.tokens().revoke(name, false, results::add));
         return results;
     }
 
@@ -67,7 +67,7 @@ class TokenSpreadSimTest {
     }
 
     private static AccessTokenTable table(Process process) {
-        return process.node.maps.tokens().tables(0).get();
+        return process.node.metadataMaps.tokens().tables(0).get();
     }
 
     private static AccessTokenStatus status(Process process, String token) {
@@ -88,13 +88,13 @@ class TokenSpreadSimTest {
     void anEditAppliesOnEveryLiveNodeOnceItIsAcknowledged() throws Exception {
         for (int seed = 1; seed <= 5; seed++) {
             PurgeFixture fixture = clusterWithRootToken(seed);
-            assertThat(fixture.nodes).noneMatch(node -> table(node).isOpen());
+            assertThat(fixture.nodes).noneMatch(node -> table(node).allowsAnonymous());
             for (int round = 0; round < 5; round++) {
                 String name = "t" + round;
                 Applied created =
                         awaitApplied(fixture.cluster, create(fixture.nodes.get(round % 3), name, Permission.READ));
                 assertThat(created.replication().pending()).isEmpty();
-                assertThat(fixture.nodes).allMatch(node -> status(node, name) == AccessTokenStatus.GOOD);
+                assertThat(fixture.nodes).allMatch(node -> status(node, name) == AccessTokenStatus.VALID);
                 awaitApplied(fixture.cluster, revoke(fixture.nodes.get((round + 1) % 3), name));
                 assertThat(fixture.nodes).allMatch(node -> status(node, name) == AccessTokenStatus.REVOKED);
             }
@@ -109,7 +109,7 @@ class TokenSpreadSimTest {
         assertThat(((Refused) refused).reason()).isEqualTo(Reason.NO_ADMIN_LEFT);
         EditResult expiringAdmin = awaitResult(fixture.cluster, create(first, "brief", 60_000, Permission.ADMIN));
         assertThat(expiringAdmin).isInstanceOf(Refused.class);
-        assertThat(fixture.nodes).allMatch(node -> table(node).isOpen());
+        assertThat(fixture.nodes).allMatch(node -> table(node).allowsAnonymous());
         awaitApplied(fixture.cluster, create(first, "root", Permission.ADMIN));
         awaitApplied(fixture.cluster, create(first, "app", Permission.READ));
         assertThat(((Refused) awaitResult(fixture.cluster, revoke(first, "root"))).reason())
@@ -131,10 +131,10 @@ class TokenSpreadSimTest {
         for (int seed = 10; seed < 15; seed++) {
             PurgeFixture fixture = clusterWithRootToken(seed);
             awaitApplied(fixture.cluster, create(fixture.nodes.get(0), "app", Permission.READ));
-            fixture.cut(2);
+            fixture.isolate(2);
             Applied revoked = awaitApplied(fixture.cluster, revoke(fixture.nodes.get(0), "app"));
             assertThat(revoked.replication().pending()).containsExactly("n3");
-            assertThat(status(fixture.nodes.get(2), "app")).isEqualTo(AccessTokenStatus.GOOD);
+            assertThat(status(fixture.nodes.get(2), "app")).isEqualTo(AccessTokenStatus.VALID);
             fixture.cluster.net.heal();
             fixture.run(Duration.ofSeconds(2));
             assertThat(fixture.nodes).allMatch(node -> status(node, "app") == AccessTokenStatus.REVOKED);
@@ -153,11 +153,11 @@ class TokenSpreadSimTest {
             assertThat(table(restarted).isStale()).isTrue();
             for (int i = 0; table(restarted).isStale(); i++) {
                 assertThat(i).as("it receives the tokens within seconds").isLessThan(10_000);
-                assertThat(status(restarted, "app")).as("seed %d", seed).isNotEqualTo(AccessTokenStatus.GOOD);
+                assertThat(status(restarted, "app")).as("seed %d", seed).isNotEqualTo(AccessTokenStatus.VALID);
                 fixture.run(Duration.ofMillis(1));
             }
             assertThat(status(restarted, "app")).as("seed %d", seed).isEqualTo(AccessTokenStatus.REVOKED);
-            assertThat(status(restarted, "root")).isEqualTo(AccessTokenStatus.GOOD);
+            assertThat(status(restarted, "root")).isEqualTo(AccessTokenStatus.VALID);
         }
     }
 
@@ -171,9 +171,9 @@ class TokenSpreadSimTest {
         }
         Process loneNode = fixture.cluster.start(fixture.nodes.get(1).spec);
         fixture.run(Duration.ofSeconds(4));
-        assertThat(status(loneNode, "root")).isEqualTo(AccessTokenStatus.GOOD);
+        assertThat(status(loneNode, "root")).isEqualTo(AccessTokenStatus.VALID);
         assertThat(status(loneNode, "app")).isEqualTo(AccessTokenStatus.REVOKED);
-        assertThat(table(loneNode).isOpen()).isFalse();
+        assertThat(table(loneNode).allowsAnonymous()).isFalse();
     }
 
     /** One operator revokes a token while another creates one with the same name. The revoked token stays revoked. */
@@ -189,7 +189,7 @@ class TokenSpreadSimTest {
             other.node
                     .control()
                     .execute(() -> other.node
-                            .maps
+                            .metadataMaps
                             .tokens()
                             .create(
                                     AccessTokenHash.of("again"),
@@ -202,7 +202,7 @@ class TokenSpreadSimTest {
             assertThat(created).hasSize(1);
             assertThat(fixture.nodes).allMatch(node -> status(node, "app") == AccessTokenStatus.REVOKED);
             AccessTokenStatus expected =
-                    created.get(0) instanceof Applied ? AccessTokenStatus.GOOD : AccessTokenStatus.UNKNOWN;
+                    created.get(0) instanceof Applied ? AccessTokenStatus.VALID : AccessTokenStatus.UNKNOWN;
             assertThat(fixture.nodes).as("seed %d", seed).allMatch(node -> status(node, "again") == expected);
         }
     }
@@ -221,7 +221,7 @@ class TokenSpreadSimTest {
                 .isTrue();
         assertThat(status(fullNode, "app")).isEqualTo(AccessTokenStatus.REVOKED);
         EditResult refused = awaitResult(fixture.cluster, create(fullNode, "more", Permission.READ));
-        assertThat(((Refused) refused).reason()).isEqualTo(Reason.NO_ROOM);
+        assertThat(((Refused) refused).reason()).isEqualTo(Reason.DISK_FULL);
         fullNode.spec.files.setOtherUsageBytes(0);
         fixture.run(Duration.ofSeconds(5));
         assertThat(fixture.nodes).allMatch(node -> status(node, "app") == AccessTokenStatus.REVOKED);
@@ -232,7 +232,7 @@ class TokenSpreadSimTest {
     void aNodeThatIsCutOffRevokesTokensButCreatesNone() throws Exception {
         PurgeFixture fixture = clusterWithRootToken(60);
         awaitApplied(fixture.cluster, create(fixture.nodes.get(0), "app", Permission.READ));
-        fixture.cut(2);
+        fixture.isolate(2);
         EditResult refused = awaitResult(fixture.cluster, create(fixture.nodes.get(2), "more", Permission.ADMIN));
         assertThat(((Refused) refused).reason()).isEqualTo(Reason.NO_MAJORITY);
         awaitApplied(fixture.cluster, create(fixture.nodes.get(0), "more", Permission.ADMIN));
@@ -240,7 +240,7 @@ class TokenSpreadSimTest {
         fixture.cluster.net.heal();
         fixture.run(Duration.ofSeconds(2));
         assertThat(fixture.nodes).allMatch(node -> status(node, "app") == AccessTokenStatus.REVOKED);
-        assertThat(fixture.nodes).allMatch(node -> status(node, "more") == AccessTokenStatus.GOOD);
+        assertThat(fixture.nodes).allMatch(node -> status(node, "more") == AccessTokenStatus.VALID);
     }
 
     /**
@@ -249,10 +249,10 @@ class TokenSpreadSimTest {
     @Test
     void aCallerAdmittedBeforeTheNodeKnewOfTokensCannotCreateOne() throws Exception {
         PurgeFixture fixture = PurgeFixture.threeNodes(61);
-        fixture.cut(2);
+        fixture.isolate(2);
         awaitApplied(fixture.cluster, create(fixture.nodes.get(0), "root", Permission.ADMIN));
         Process staleNode = fixture.nodes.get(2);
-        assertThat(table(staleNode).isOpen()).isTrue();
+        assertThat(table(staleNode).allowsAnonymous()).isTrue();
         fixture.cluster.net.heal();
         List<EditResult> created = new ArrayList<>();
         staleNode
@@ -260,14 +260,14 @@ class TokenSpreadSimTest {
                 .control()
                 .execute(() -> staleNode
                         .node
-                        .maps
+                        .metadataMaps
                         .tokens()
                         .create(
                                 AccessTokenHash.of("thief"),
                                 spec("thief", Permission.ADMIN),
                                 0,
                                 new AccessTokenCreator(
-                                        "anyone", () -> table(staleNode).isOpen()),
+                                        "anyone", () -> table(staleNode).allowsAnonymous()),
                                 created::add));
         assertThat(awaitResult(fixture.cluster, created)).isInstanceOf(Refused.class);
         fixture.run(Duration.ofSeconds(2));
@@ -281,9 +281,9 @@ class TokenSpreadSimTest {
             List<Process> nodes = RingChangeFixture.startThreeNodes(cluster);
             awaitApplied(cluster, create(nodes.get(0), "root", Permission.ADMIN));
             Process joiningNode = RingChangeFixture.startJoiningNode(cluster, 4);
-            for (int i = 0; status(joiningNode, "root") != AccessTokenStatus.GOOD; i++) {
+            for (int i = 0; status(joiningNode, "root") != AccessTokenStatus.VALID; i++) {
                 assertThat(i).isLessThan(60_000);
-                assertThat(joiningNode.ring() != null && table(joiningNode).isOpen())
+                assertThat(joiningNode.ring() != null && table(joiningNode).allowsAnonymous())
                         .as("seed %d", seed)
                         .isFalse();
                 cluster.run(Duration.ofMillis(1));
@@ -306,7 +306,7 @@ class TokenSpreadSimTest {
         Applied created = awaitApplied(cluster, create(nodes.get(0), "root", Permission.ADMIN));
         assertThat(created.replication().unsupported()).containsExactly("n3");
         assertThat(created.replication().pending()).isEmpty();
-        assertThat(status(nodes.get(1), "root")).isEqualTo(AccessTokenStatus.GOOD);
+        assertThat(status(nodes.get(1), "root")).isEqualTo(AccessTokenStatus.VALID);
     }
 
     @Test

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.traces.OpenSpan;
 import io.gramme.node.base.traces.Span;
 import io.gramme.node.replication.coordinator.Mutation;
@@ -77,7 +77,7 @@ class TraceSimTest {
                     WriteRequest.Options.DEFAULT,
                     2_000,
                     "r",
-                    new Phases(nowNanos, nowNanos, span));
+                    new RequestTimeline(nowNanos, nowNanos, span));
             coordinator.node.coordinator(0).execute(request, results::add);
         });
         cluster.run(Duration.ofSeconds(1));

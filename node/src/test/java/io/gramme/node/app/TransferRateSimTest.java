@@ -39,7 +39,7 @@ class TransferRateSimTest {
         }
         Process fourth = start(4);
         cluster.run(Duration.ofSeconds(15));
-        fourth.spec.files.slowDown(new SlowDisk(cluster.loop, Access.FORCE, Duration.ofMillis(10)));
+        fourth.spec.files.setLatency(new SlowDisk(cluster.loop, Access.FORCE, Duration.ofMillis(10)));
         return fourth;
     }
 
@@ -82,7 +82,7 @@ class TransferRateSimTest {
         replaceThirdWith(fourth);
         cluster.run(Duration.ofSeconds(20));
         TransferStatus early = fourth.node.rebalancer().transfers();
-        assertThat(early.arrived()).isZero();
+        assertThat(early.receivedPartitions()).isZero();
         assertThat(early.etaSeconds()).as("6.7 MB at 64 KiB/s").isBetween(75L, 130L);
         RingChangeFixture.throttle(fourth, 128 << 10);
         cluster.run(Duration.ofSeconds(35));

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gramme.node.app.DocumentFixture.Write;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
-import io.gramme.node.replication.coordinator.WriteRequest.Attempt;
+import io.gramme.node.replication.coordinator.WriteRequest.RetryStatus;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.store.causality.DocumentEntry;
 import java.time.Duration;
@@ -54,13 +54,13 @@ class UnrecognisedRetrySimTest {
         flood(A, FLOOD_PATCHES);
 
         for (int node : new int[] {A, B, FALLBACK}) {
-            writes.forEach(write -> assertTooLate(write.as(Attempt.REPEAT).failsAt(node)));
+            writes.forEach(write -> assertTooLate(write.as(RetryStatus.REPEAT).failsAt(node)));
         }
-        fixture.increment(0).id(FLOOD_PATCHES).as(Attempt.REPEAT).succeedsAt(FALLBACK);
+        fixture.increment(0).id(FLOOD_PATCHES).as(RetryStatus.REPEAT).succeedsAt(FALLBACK);
         assertThat(fixture.awaitConverged()).isEqualTo("111");
 
         fixture.run(Duration.ofSeconds(90));
-        fixture.increment(1).id(-4).as(Attempt.REPEAT).succeedsAt(A);
+        fixture.increment(1).id(-4).as(RetryStatus.REPEAT).succeedsAt(A);
         assertThat(fixture.awaitConverged()).isEqualTo("112");
     }
 
@@ -73,7 +73,7 @@ class UnrecognisedRetrySimTest {
         fixture.start(C);
         assertThat(fixture.localRecord(C)).isNull();
 
-        assertTooLate(fixture.increment(1).id(0).as(Attempt.REPEAT).failsAt(C));
+        assertTooLate(fixture.increment(1).id(0).as(RetryStatus.REPEAT).failsAt(C));
     }
 
     @Test
@@ -86,7 +86,7 @@ class UnrecognisedRetrySimTest {
         fixture.node(FALLBACK).kill();
         fixture.start(C);
 
-        assertTooLate(fixture.put("1").id(0).as(Attempt.REPEAT).failsAt(C));
+        assertTooLate(fixture.put("1").id(0).as(RetryStatus.REPEAT).failsAt(C));
     }
 
     @ParameterizedTest
@@ -95,7 +95,7 @@ class UnrecognisedRetrySimTest {
         fixture.node(paused).pause();
         fixture.increment(1).id(0).send(paused, ignored -> {});
         fixture.run(Duration.ofSeconds(2));
-        fixture.increment(1).id(0).as(Attempt.REPEAT).succeedsAt(A);
+        fixture.increment(1).id(0).as(RetryStatus.REPEAT).succeedsAt(A);
         flood(A, FLOOD_PATCHES);
         fixture.node(paused).resume();
         fixture.run(Duration.ofSeconds(3));
@@ -107,7 +107,7 @@ class UnrecognisedRetrySimTest {
     void anAttemptAtAPausedNodeIsNotAppliedAfterItsReceiptExpired() {
         fixture.node(FALLBACK).pause();
 
-        fixture.increment(1).id(0).as(Attempt.REPEAT).succeedsAt(A);
+        fixture.increment(1).id(0).as(RetryStatus.REPEAT).succeedsAt(A);
         flood(A, 100);
         fixture.run(Duration.ofSeconds(91));
         fixture.increment(0).succeedsAt(A);

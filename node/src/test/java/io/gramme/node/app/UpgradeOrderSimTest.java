@@ -146,7 +146,7 @@ class UpgradeOrderSimTest {
     private String raiseLevel() {
         List<PlanResult> results = new ArrayList<>();
         Process node = nodes.get(2);
-        node.node.control().execute(() -> node.node.rebalancer().levels().raise(results::add));
+        node.node.control().execute(() -> node.node.rebalancer().featureLevels().raise(results::add));
         cluster.runUntil("the request completes", () -> !results.isEmpty());
         return results.get(0) instanceof PlanResult.Refused refused ? refused.text() : SUCCESS;
     }

@@ -25,10 +25,10 @@ class VolumeRollbackSimTest {
         PurgeFixture fixture = PurgeFixture.of(1, 3, FeatureLevel.SUPPORTED);
         fixture.put(0, EARLY_KEY, "1");
         List<SimFiles> volumes = fixture.nodes.stream()
-                .map(node -> node.spec.files.image(Crash.syncedOnly()))
+                .map(node -> node.spec.files.crashImage(Crash.syncedOnly()))
                 .toList();
         FeedConsumer consumer = new FeedConsumer(fixture.cluster, FeedConsumer.WHOLE_BUCKET)
-                .open(fixture.nodes.get(0), FeedStart.Fresh.NOW);
+                .open(fixture.nodes.get(0), FeedStart.Initial.NOW);
         fixture.put(0, LATE_KEY, "2");
         fixture.run(Duration.ofSeconds(5));
         consumer.close();
@@ -62,12 +62,12 @@ class VolumeRollbackSimTest {
         int owner = fixture.nodes.stream()
                 .map(RingChangeFixture::index)
                 .toList()
-                .indexOf(fixture.ring().lookup(LATE_KEY).owner(0));
+                .indexOf(fixture.ring().ownersOf(LATE_KEY).owner(0));
         int servingNode = (owner + 1) % 3;
         Spec spec = fixture.nodes.get(owner).spec;
-        SimFiles volume = spec.files.image(Crash.syncedOnly());
+        SimFiles volume = spec.files.crashImage(Crash.syncedOnly());
         FeedConsumer consumer = new FeedConsumer(fixture.cluster, FeedConsumer.WHOLE_BUCKET)
-                .open(fixture.nodes.get(servingNode), FeedStart.Fresh.NOW);
+                .open(fixture.nodes.get(servingNode), FeedStart.Initial.NOW);
         fixture.put(servingNode, LATE_KEY, "2");
         fixture.run(Duration.ofSeconds(5));
 
@@ -82,7 +82,7 @@ class VolumeRollbackSimTest {
             assertThat(consumer.failure).asString().contains("most owners");
         } else {
             assertThat(consumer.failure).isNull();
-            assertThat(consumer.lastPage().slowestBehindMillis()).isBetween(0L, 3_000L);
+            assertThat(consumer.lastPage().maxMemberLagMillis()).isBetween(0L, 3_000L);
         }
     }
 }

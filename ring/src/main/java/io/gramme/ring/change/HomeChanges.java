@@ -11,8 +11,8 @@ import java.util.Set;
  * The rules for changing the home region of a ring with strong keys.
  *
  * <p>The change makes every partition count as changed, so the former acceptors refuse the ballots of older rings, and
- * all later ballots are higher. The new acceptors then copy from the former ones. Until {@link #end}, the former home
- * region therefore keeps its members and replica sets, unless it is lost.
+ * all later ballots are higher. The new acceptors then copy from the former ones. Until {@link #endPendingChange}, the
+ * former home region therefore keeps its members and replica sets, unless it is lost.
  */
 public final class HomeChanges {
     private HomeChanges() {}
@@ -33,17 +33,17 @@ public final class HomeChanges {
     }
 
     /** Ends a pending change. The caller must check that a majority of each partition's new owners has taken over. */
-    public static ChangeResult end(Ring ring, Set<Integer> dead) {
+    public static ChangeResult endPendingChange(Ring ring, Set<Integer> dead) {
         HomeChange change = ring.regions().homeChange();
         if (!change.isPending()) {
             return RingChanges.refused(Reason.NOTHING_TO_DO, "no change of the home region is pending");
         }
-        ChangeResult next = RingChanges.next(ring, ring.members(), epoch -> ring.regions(), dead);
+        ChangeResult next = RingChanges.nextRing(ring, ring.members(), epoch -> ring.regions(), dead);
         if (!(next instanceof ChangeResult.Changed changed)) {
             return next;
         }
         Ring ended = changed.next();
         Regions regions = ended.regions().withHomeChange(HomeChange.ended(change.since()));
-        return new ChangeResult.Changed(ended.with(ended.epoch(), ended.members(), regions, ended.group()));
+        return new ChangeResult.Changed(ended.with(ended.epoch(), ended.members(), regions, ended.voters()));
     }
 }

@@ -16,7 +16,7 @@ final class MembersAfterCancel {
     static Members of(Ring ring) {
         List<Member> changed = new ArrayList<>();
         for (Region region : ring.regions().all()) {
-            if (region.ownership().pendingCount() > 0) {
+            if (region.ownership().movingCount() > 0) {
                 int[] owned = region.ownership().current().loads(Member.MAX_INDICES);
                 int[] targeted = region.ownership().targets().loads(Member.MAX_INDICES);
                 for (Member member : ring.members().inRegion(region.id())) {

@@ -107,11 +107,11 @@ public final class Recovery {
     }
 
     private static @Nullable ChangeResult checkNewTerm(Ring ring, Set<Integer> excluded, String remedy) {
-        if (ring.group().hasMajorityWithout(excluded)) {
+        if (ring.voters().hasMajorityWithout(excluded)) {
             return RingChanges.refused(
                     Reason.GROUP_HAS_MAJORITY,
-                    "the voters " + ring.group().nodes() + " still have a majority of "
-                            + ring.group().majority() + "; " + remedy);
+                    "the voters " + ring.voters().nodes() + " still have a majority of "
+                            + ring.voters().majority() + "; " + remedy);
         }
         int next = nextIndexStep(ring);
         if (next >= Member.MAX_INDICES || ring.epoch().term() >= Epoch.MAX_TERM) {
@@ -146,7 +146,7 @@ public final class Recovery {
      * @param lost the members that will not return; see {@link #breaksMajority}. With strong keys it may be empty
      * @param dead other nodes that cannot be relied on at the moment
      */
-    public static ChangeResult abandon(Ring ring, Set<Integer> lost, Set<Integer> dead) {
+    public static ChangeResult markLost(Ring ring, Set<Integer> lost, Set<Integer> dead) {
         ChangeResult unknownMember = checkMembers(ring, lost);
         if (unknownMember != null) {
             return unknownMember;
@@ -159,7 +159,7 @@ public final class Recovery {
                 epoch -> hasCopies ? HomeChanges.allChangedAt(ring.regions(), epoch) : ring.regions();
         return refusal != null
                 ? refusal
-                : acceptStrongHistoryLoss(ring, RingChanges.next(ring, members, regions, dead));
+                : acceptStrongHistoryLoss(ring, RingChanges.nextRing(ring, members, regions, dead));
     }
 
     /** Whether one of these members owns a partition that has no majority without them and those lost earlier. */
@@ -253,7 +253,7 @@ public final class Recovery {
 
     private static ChangeResult nextTerm(Ring ring, Members members, Regions regions, Set<Integer> dead) {
         Epoch epoch = ring.epoch().nextTerm();
-        VoterGroup group = VoterGroup.choose(members, regions, ring.group().nodes(), dead);
+        VoterGroup group = VoterGroup.choose(members, regions, ring.voters().nodes(), dead);
         Ring next = ring.with(epoch, members, HomeChanges.withPendingChange(ring, regions, epoch), group);
         return acceptStrongHistoryLoss(ring, new ChangeResult.Changed(next));
     }

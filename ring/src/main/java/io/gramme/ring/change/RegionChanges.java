@@ -21,7 +21,7 @@ public final class RegionChanges {
         if (region == null || region.state() != RegionState.FILLING) {
             return RingChanges.refused(Reason.NOTHING_TO_DO, "region " + regionId + " is not filling");
         }
-        return RingChanges.next(
+        return RingChanges.nextRing(
                 ring, ring.members(), epoch -> ring.regions().with(region.withState(RegionState.SERVING, epoch)), dead);
     }
 
@@ -31,10 +31,10 @@ public final class RegionChanges {
         if (region == null || region.state() != RegionState.LEAVING) {
             return RingChanges.refused(Reason.NOTHING_TO_DO, "region " + regionId + " is not leaving");
         }
-        if (ring.regions().homeChange().from() == regionId) {
+        if (ring.regions().homeChange().formerHomeId() == regionId) {
             return new ChangeResult.Refused(HomeRules.takeoverPendingRefusal(ring));
         }
-        return RingChanges.next(
+        return RingChanges.nextRing(
                 ring,
                 ring.members().withoutRegion(regionId),
                 epoch -> ring.regions().without(regionId),

@@ -57,8 +57,8 @@ public final class RingChanges {
         for (Region region : ring.regions().all()) {
             members = plan.regions().byId(region.id()) == null ? members.withoutRegion(region.id()) : members;
         }
-        ChangeResult next =
-                next(ring, members, epoch -> withTargets(RegionChanges.planned(ring, plan, epoch), plan, epoch), dead);
+        ChangeResult next = nextRing(
+                ring, members, epoch -> withTargets(RegionChanges.planned(ring, plan, epoch), plan, epoch), dead);
         boolean homeIsLost = plan.regions().byId(ring.regions().home().id()) == null;
         return homeIsLost && ring.hasStrongKeys() ? withStrongSinceNow(next) : next;
     }
@@ -66,7 +66,7 @@ public final class RingChanges {
     private static Regions withTargets(Regions regions, Plan plan, Epoch epoch) {
         Region region = regions.local();
         Map<Integer, ReplicaSets> replicaSets = new TreeMap<>();
-        for (int p = 0; p < plan.owners().partitions(); p++) {
+        for (int p = 0; p < plan.owners().partitionCount(); p++) {
             ReplicaSet planned = plan.owners().replicaSet(p);
             boolean alreadyPlaced = region.current(p).sameOwners(planned);
             replicaSets.put(p, new ReplicaSets(region.current(p), alreadyPlaced ? ReplicaSet.EMPTY : planned));
@@ -85,12 +85,12 @@ public final class RingChanges {
      * the size of the region's largest replica set.
      */
     public static ChangeResult cancel(Ring ring, Set<Integer> dead) {
-        if (ring.regions().all().stream().allMatch(region -> region.ownership().pendingCount() == 0)) {
+        if (ring.regions().all().stream().allMatch(region -> region.ownership().movingCount() == 0)) {
             return refused(Reason.NOTHING_TO_DO, "ring " + ring.epoch() + " has no moves in progress");
         }
         Members members = MembersAfterCancel.of(ring);
         for (Region region : ring.regions().all()) {
-            if (region.ownership().pendingCount() > 0
+            if (region.ownership().movingCount() > 0
                     && members.activeIn(region.id()).isEmpty()) {
                 return refused(
                         Reason.NO_NODES,
@@ -99,7 +99,7 @@ public final class RingChanges {
                                 + ", because all current owners are lost; let the moves finish, or commit another plan");
             }
         }
-        return next(
+        return nextRing(
                 ring,
                 members,
                 epoch -> ring.regions().map(region -> withMovesCancelled(ring, region, members, epoch)),
@@ -139,7 +139,7 @@ public final class RingChanges {
             }
             replicaSets.put(p, new ReplicaSets(ring.target(p), ReplicaSet.EMPTY));
         }
-        return next(ring, ring.members(), replicaSets, dead);
+        return nextRing(ring, ring.members(), replicaSets, dead);
     }
 
     /** Removes members that are not active and are in no current or target replica set. */
@@ -161,7 +161,7 @@ public final class RingChanges {
                                 + " partitions and is a target owner of " + targeted[node] + " more");
             }
         }
-        return next(ring, ring.members().withDeparted(nodes), Map.of(), dead);
+        return nextRing(ring, ring.members().withDeparted(nodes), Map.of(), dead);
     }
 
     private static int[] loadsInAllRegions(Ring ring, Function<Ownership, OwnerTable> table) {
@@ -195,7 +195,7 @@ public final class RingChanges {
         if (member.addresses().equals(addresses)) {
             return refused(Reason.NOTHING_TO_DO, member.name() + " already has these addresses");
         }
-        return next(ring, ring.members().with(List.of(member.withAddresses(addresses))), Map.of(), dead);
+        return nextRing(ring, ring.members().with(List.of(member.withAddresses(addresses))), Map.of(), dead);
     }
 
     /** Raises the feature level. The caller must check that all members support it. */
@@ -203,7 +203,7 @@ public final class RingChanges {
         if (level.number() <= ring.level().number()) {
             return refused(Reason.NOTHING_TO_DO, "the cluster is at feature level " + ring.level() + " already");
         }
-        ChangeResult next = next(ring, ring.members(), Map.of(), dead);
+        ChangeResult next = nextRing(ring, ring.members(), Map.of(), dead);
         return next instanceof ChangeResult.Changed changed
                 ? new ChangeResult.Changed(
                         changed.next().with(level.withStrongSince(ring.level().strongSince())))
@@ -214,7 +214,7 @@ public final class RingChanges {
     public static ChangeResult enableStrongKeys(Ring ring, Set<Integer> dead) {
         return ring.hasStrongKeys()
                 ? refused(Reason.NOTHING_TO_DO, "strong keys are enabled already")
-                : withStrongSinceNow(next(ring, ring.members(), Map.of(), dead));
+                : withStrongSinceNow(nextRing(ring, ring.members(), Map.of(), dead));
     }
 
     /** Sets {@link FeatureLevel#strongSince} of a changed ring to that ring's own number. */
@@ -227,8 +227,8 @@ public final class RingChanges {
                 next.with(next.level().withStrongSince(next.epoch().number())));
     }
 
-    static ChangeResult next(Ring ring, Members members, Map<Integer, ReplicaSets> replicaSets, Set<Integer> dead) {
-        return next(
+    static ChangeResult nextRing(Ring ring, Members members, Map<Integer, ReplicaSets> replicaSets, Set<Integer> dead) {
+        return nextRing(
                 ring,
                 members,
                 epoch -> ring.regions()
@@ -241,7 +241,7 @@ public final class RingChanges {
      *
      * @param regionsAt returns the regions, given the new epoch
      */
-    static ChangeResult next(Ring ring, Members members, Function<Epoch, Regions> regionsAt, Set<Integer> dead) {
+    static ChangeResult nextRing(Ring ring, Members members, Function<Epoch, Regions> regionsAt, Set<Integer> dead) {
         if (ring.epoch().number() >= Epoch.MAX_NUMBER) {
             return refused(Reason.EPOCHS_EXHAUSTED, "no epoch after " + ring.epoch());
         }
@@ -250,7 +250,7 @@ public final class RingChanges {
         if (regions.byId(ring.region().id()) != null) {
             regions = regions.seenFrom(ring.region().id());
         }
-        VoterGroup group = VoterGroup.choose(members, regions, ring.group().nodes(), dead);
+        VoterGroup group = VoterGroup.choose(members, regions, ring.voters().nodes(), dead);
         return new ChangeResult.Changed(ring.with(epoch, members, regions, group));
     }
 

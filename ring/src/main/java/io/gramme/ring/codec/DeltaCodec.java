@@ -36,7 +36,7 @@ public final class DeltaCodec {
         out.varint(delta.nextIndex());
         ElementCodec.putMembers(out, delta.members());
         ElementCodec.putDeparted(out, delta.departed());
-        ElementCodec.putGroup(out, delta.group());
+        ElementCodec.putVoters(out, delta.voters());
         out.varint(delta.changes().size());
         int nextPartition = 0;
         for (ReplicaSetChange change : delta.changes()) {
@@ -60,24 +60,24 @@ public final class DeltaCodec {
     }
 
     private static Version readVersion(ByteReader<MalformedException> in) {
-        Epoch epoch = ElementCodec.epoch(in);
+        Epoch epoch = ElementCodec.readEpoch(in);
         return new Version(epoch, in.fixed64());
     }
 
     private static RingDelta read(ByteReader<MalformedException> in, FeatureLevel level) {
-        var cluster = ElementCodec.cluster(in);
+        var cluster = ElementCodec.readCluster(in);
         Version from = readVersion(in);
         Version to = readVersion(in);
         int nextIndex = in.boundedInt(Member.MAX_INDICES);
-        List<Member> members = ElementCodec.members(in);
-        var departed = ElementCodec.departed(in);
-        var group = ElementCodec.group(in);
+        List<Member> members = ElementCodec.readMembers(in);
+        var departed = ElementCodec.readDeparted(in);
+        var group = ElementCodec.readVoters(in);
         return new RingDelta(
                 cluster, from, to, members, departed, nextIndex, group, level, readChanges(in, to.epoch()));
     }
 
     private static List<ReplicaSetChange> readChanges(ByteReader<MalformedException> in, Epoch to) {
-        int count = in.count(Partitions.MAX, MIN_CHANGE_BYTES);
+        int count = in.readCount(Partitions.MAX, MIN_CHANGE_BYTES);
         List<ReplicaSetChange> changes = new ArrayList<>(count);
         int partition = -1;
         for (int i = 0; i < count; i++) {
@@ -87,9 +87,9 @@ public final class DeltaCodec {
             }
             changes.add(new ReplicaSetChange(
                     partition,
-                    ElementCodec.replicaSet(in),
-                    ElementCodec.replicaSet(in),
-                    RingCodec.changedAt(to, in.varint())));
+                    ElementCodec.readReplicaSet(in),
+                    ElementCodec.readReplicaSet(in),
+                    RingCodec.changedAtFromAge(to, in.varint())));
         }
         return changes;
     }

@@ -59,7 +59,7 @@ final class ElementCodec {
     }
 
     /** Reads the header. Future versions start the same way, so that the error can name the required release. */
-    static FeatureLevel header(ByteReader<MalformedException> in) {
+    static FeatureLevel readHeader(ByteReader<MalformedException> in) {
         int version = in.fixed8();
         if (version == FIRST_VERSION) {
             return FeatureLevel.FIRST;
@@ -87,7 +87,7 @@ final class ElementCodec {
         out.fixed64(cluster.low());
     }
 
-    static ClusterId cluster(ByteReader<MalformedException> in) {
+    static ClusterId readCluster(ByteReader<MalformedException> in) {
         return new ClusterId(in.fixed64(), in.fixed64());
     }
 
@@ -96,7 +96,7 @@ final class ElementCodec {
         out.varint(epoch.number());
     }
 
-    static Epoch epoch(ByteReader<MalformedException> in) {
+    static Epoch readEpoch(ByteReader<MalformedException> in) {
         return new Epoch(in.boundedInt(Epoch.MAX_TERM), in.varint());
     }
 
@@ -115,8 +115,8 @@ final class ElementCodec {
         }
     }
 
-    static List<Member> members(ByteReader<MalformedException> in) {
-        int count = in.count(Member.MAX_INDICES, MIN_MEMBER_BYTES);
+    static List<Member> readMembers(ByteReader<MalformedException> in) {
+        int count = in.readCount(Member.MAX_INDICES, MIN_MEMBER_BYTES);
         List<Member> members = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             int index = in.boundedInt(Member.MAX_INDICES - 1);
@@ -158,8 +158,8 @@ final class ElementCodec {
         }
     }
 
-    static List<Departed> departed(ByteReader<MalformedException> in) {
-        int count = in.count(Member.MAX_INDICES, MIN_DEPARTED_BYTES);
+    static List<Departed> readDeparted(ByteReader<MalformedException> in) {
+        int count = in.readCount(Member.MAX_INDICES, MIN_DEPARTED_BYTES);
         List<Departed> departed = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             departed.add(new Departed(in.boundedInt(Member.MAX_INDICES - 1), id(in)));
@@ -167,13 +167,13 @@ final class ElementCodec {
         return departed;
     }
 
-    static void putGroup(ByteSink out, VoterGroup group) {
+    static void putVoters(ByteSink out, VoterGroup group) {
         out.varint(group.nodes().size());
         group.nodes().forEach(out::varint);
     }
 
-    static VoterGroup group(ByteReader<MalformedException> in) {
-        int count = in.count(VoterGroup.MAX_SIZE, 1);
+    static VoterGroup readVoters(ByteReader<MalformedException> in) {
+        int count = in.readCount(VoterGroup.MAX_SIZE, 1);
         List<Integer> nodes = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             nodes.add(in.boundedInt(Member.MAX_INDICES - 1));
@@ -188,8 +188,8 @@ final class ElementCodec {
         }
     }
 
-    static ReplicaSet replicaSet(ByteReader<MalformedException> in) {
-        int size = in.count(RingShape.MAX_REPLICAS, 1);
+    static ReplicaSet readReplicaSet(ByteReader<MalformedException> in) {
+        int size = in.readCount(RingShape.MAX_REPLICAS, 1);
         int[] nodes = new int[size];
         for (int slot = 0; slot < size; slot++) {
             nodes[slot] = in.boundedInt(Member.MAX_INDICES - 1);

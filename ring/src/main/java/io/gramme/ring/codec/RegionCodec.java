@@ -25,21 +25,21 @@ final class RegionCodec {
     private RegionCodec() {}
 
     static void putOwnership(ByteSink out, Ownership ownership, Epoch epoch) {
-        for (int p = 0; p < ownership.current().partitions(); p++) {
+        for (int p = 0; p < ownership.current().partitionCount(); p++) {
             ElementCodec.putReplicaSet(out, ownership.current().replicaSet(p));
             ElementCodec.putReplicaSet(out, ownership.targets().replicaSet(p));
             out.varint(epoch.packed() - ownership.changedAt(p));
         }
     }
 
-    static Ownership ownership(ByteReader<MalformedException> in, int count, Epoch epoch) {
+    static Ownership readOwnership(ByteReader<MalformedException> in, int count, Epoch epoch) {
         ReplicaSet[] current = new ReplicaSet[count];
         ReplicaSet[] targets = new ReplicaSet[count];
         long[] changedAt = new long[count];
         for (int p = 0; p < count; p++) {
-            current[p] = ElementCodec.replicaSet(in);
-            targets[p] = ElementCodec.replicaSet(in);
-            changedAt[p] = RingCodec.changedAt(epoch, in.varint());
+            current[p] = ElementCodec.readReplicaSet(in);
+            targets[p] = ElementCodec.readReplicaSet(in);
+            changedAt[p] = RingCodec.changedAtFromAge(epoch, in.varint());
         }
         return Ownership.of(OwnerTable.of(count, p -> current[p]), OwnerTable.of(count, p -> targets[p]), changedAt);
     }
@@ -58,7 +58,7 @@ final class RegionCodec {
             }
         }
         HomeChange change = regions.homeChange();
-        out.varint(change.since()).varint(change.from() + 1L).varint(change.fromSince());
+        out.varint(change.since()).varint(change.formerHomeId() + 1L).varint(change.formerHomeSince());
         ring.members().all().forEach(member -> out.varint(member.region()));
     }
 
@@ -70,7 +70,8 @@ final class RegionCodec {
     }
 
     /** Reads the regions, given the shape and replica sets of the home region. */
-    static Regions regions(ByteReader<MalformedException> in, RingShape shape, Ownership homeOwnership, Epoch epoch) {
+    static Regions readRegions(
+            ByteReader<MalformedException> in, RingShape shape, Ownership homeOwnership, Epoch epoch) {
         int nextId = in.boundedInt(Region.MAX_IDS);
         Region home = Identity.read(in, epoch).region(shape.replicas(), shape.zones(), homeOwnership);
         List<Region> all = new ArrayList<>(List.of(home));
@@ -79,7 +80,7 @@ final class RegionCodec {
             int replicas = in.boundedInt(RingShape.MAX_REPLICAS);
             int zones = in.boundedInt(RingShape.MAX_REPLICAS);
             all.add(identity.region(
-                    replicas, zones, ownership(in, shape.partitions().count(), epoch)));
+                    replicas, zones, readOwnership(in, shape.partitions().count(), epoch)));
         }
         HomeChange change = new HomeChange(in.varint(epoch.packed()), in.boundedInt(Region.MAX_IDS) - 1, in.varint());
         return new Regions(all, home.id(), home.id(), nextId).withHomeChange(change);
@@ -100,7 +101,7 @@ final class RegionCodec {
                     in.boundedInt(Region.MAX_IDS - 1),
                     in.text(Region.MAX_NAME_LENGTH),
                     STATES.get(in.boundedInt(STATES.size() - 1)),
-                    RingCodec.changedAt(epoch, in.varint()));
+                    RingCodec.changedAtFromAge(epoch, in.varint()));
         }
 
         Region region(int replicas, int zones, Ownership ownership) {

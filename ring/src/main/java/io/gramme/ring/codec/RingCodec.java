@@ -59,7 +59,7 @@ public final class RingCodec {
         out.varint(ring.members().nextIndex());
         ElementCodec.putMembers(out, ring.members().all());
         ElementCodec.putDeparted(out, ring.members().departed());
-        ElementCodec.putGroup(out, ring.group());
+        ElementCodec.putVoters(out, ring.voters());
         RegionCodec.putOwnership(out, home.ownership(), ring.epoch());
         if (!isSingleDefault) {
             RegionCodec.putRegions(out, ring);
@@ -91,7 +91,7 @@ public final class RingCodec {
         }
         try {
             ByteReader<MalformedException> in = new ByteReader<>(bytes, MalformedException::new);
-            T value = reader.apply(in, ElementCodec.header(in));
+            T value = reader.apply(in, ElementCodec.readHeader(in));
             in.requireEnd();
             return Arrays.equals(encoder.apply(value), bytes)
                     ? new Decoded.Valid<>(value)
@@ -103,19 +103,19 @@ public final class RingCodec {
 
     private static Ring read(ByteReader<MalformedException> in, FeatureLevel level, boolean hasRegions) {
         RingShape shape = readShape(in);
-        Epoch epoch = ElementCodec.epoch(in);
+        Epoch epoch = ElementCodec.readEpoch(in);
         int nextIndex = in.boundedInt(Member.MAX_INDICES);
-        Members members = new Members(ElementCodec.members(in), ElementCodec.departed(in), nextIndex);
-        VoterGroup group = ElementCodec.group(in);
-        Ownership ownership = RegionCodec.ownership(in, shape.partitions().count(), epoch);
+        Members members = new Members(ElementCodec.readMembers(in), ElementCodec.readDeparted(in), nextIndex);
+        VoterGroup group = ElementCodec.readVoters(in);
+        Ownership ownership = RegionCodec.readOwnership(in, shape.partitions().count(), epoch);
         if (!hasRegions) {
             return new Ring(shape, epoch, members, ownership, group, level);
         }
-        Regions regions = RegionCodec.regions(in, shape, ownership, epoch);
+        Regions regions = RegionCodec.readRegions(in, shape, ownership, epoch);
         return new Ring(shape, epoch, RegionCodec.readMemberRegions(in, members), ownership, group, level, regions);
     }
 
-    static long changedAt(Epoch epoch, long age) {
+    static long changedAtFromAge(Epoch epoch, long age) {
         if (age >= epoch.packed()) {
             throw new MalformedException("a replica set is " + age + " epochs older than " + epoch);
         }
@@ -123,7 +123,7 @@ public final class RingCodec {
     }
 
     private static RingShape readShape(ByteReader<MalformedException> in) {
-        ClusterId cluster = ElementCodec.cluster(in);
+        ClusterId cluster = ElementCodec.readCluster(in);
         String hash = in.text(MAX_HASH_NAME_LENGTH);
         int bits = in.boundedInt(Integer.numberOfTrailingZeros(Partitions.MAX));
         int replicas = in.boundedInt(RingShape.MAX_REPLICAS);

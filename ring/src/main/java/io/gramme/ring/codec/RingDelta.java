@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
  * @param members the new or changed members
  * @param departed the members that left
  * @param nextIndex the next node index
- * @param group the voters of {@code to}
+ * @param voters the voters of {@code to}
  * @param level the feature level of {@code to}
  * @param changes the changed partitions, in ascending order
  */
@@ -40,7 +40,7 @@ public record RingDelta(
         List<Member> members,
         List<Departed> departed,
         int nextIndex,
-        VoterGroup group,
+        VoterGroup voters,
         FeatureLevel level,
         List<ReplicaSetChange> changes) {
     /** An epoch and the {@linkplain RingCodec#hash hash} of its ring. */
@@ -93,7 +93,7 @@ public record RingDelta(
                         .filter(node -> !alreadyDeparted.contains(node))
                         .toList(),
                 to.members().nextIndex(),
-                to.group(),
+                to.voters(),
                 to.level(),
                 changes);
     }
@@ -121,7 +121,7 @@ public record RingDelta(
         List<Departed> allDeparted = new ArrayList<>(ring.members().departed());
         allDeparted.addAll(departed);
         Members next = new Members(List.copyOf(all.values()), allDeparted, nextIndex);
-        return new Ring(ring.shape(), to.epoch(), next, ownership(ring), group, level);
+        return new Ring(ring.shape(), to.epoch(), next, ownership(ring), voters, level);
     }
 
     private Ownership ownership(Ring ring) {

@@ -28,22 +28,22 @@ public sealed interface Edit {
     record Replace(int node, JoiningNode joiningNode) implements OfMember {}
 
     /** A member's weight changes, within 1..65535. */
-    record Weight(int node, int weight) implements OfMember {}
+    record SetWeight(int node, int weight) implements OfMember {}
 
     /** A member moves to another failure domain. */
-    record Zone(int node, String zone) implements OfMember {}
+    record SetZone(int node, String zone) implements OfMember {}
 
     /** A region is added and starts to fill. The same plan must let its nodes join. */
     record AddRegion(String name, int replicas) implements OfRegion {}
 
     /** A region's N changes. */
-    record Replicas(int region, int n) implements OfExistingRegion {}
+    record SetReplicas(int region, int n) implements OfExistingRegion {}
 
     /** A region gets another name. */
     record RenameRegion(int region, String name) implements OfExistingRegion {}
 
     /** A region becomes the home region. */
-    record Home(int region) implements OfExistingRegion {}
+    record SetHome(int region) implements OfExistingRegion {}
 
     /** A region starts to leave or, if it is lost, is dropped at once with all its members. */
     record RemoveRegion(int region, boolean lost) implements OfExistingRegion {}

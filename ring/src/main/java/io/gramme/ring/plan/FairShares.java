@@ -25,13 +25,13 @@ final class FairShares {
 
     private FairShares(PlacementTask task) {
         this.task = task;
-        this.shares = new double[task.nodes()];
+        this.shares = new double[task.nodeCount()];
     }
 
     /** The share of each node. The shares sum to partitions times width. */
     static double[] of(PlacementTask task) {
         FairShares fair = new FairShares(task);
-        while (fair.saturated.cardinality() < task.nodes()) {
+        while (fair.saturated.cardinality() < task.nodeCount()) {
             fair.growToNextLimit();
         }
         return fair.shares;
@@ -40,7 +40,7 @@ final class FairShares {
     private void growToNextLimit() {
         double low = 0;
         double high = task.partitions() + 1.0;
-        for (int node = 0; node < task.nodes(); node++) {
+        for (int node = 0; node < task.nodeCount(); node++) {
             low = Math.max(low, saturated.get(node) ? 0 : shares[node] / task.weights()[node]);
         }
         for (int i = 0; i < BISECTIONS; i++) {
@@ -74,7 +74,7 @@ final class FairShares {
         double[] zones = zoneLoads(trialShares);
         Arrays.sort(zones);
         double sum = 0;
-        for (int k = 1; k < task.zones(); k++) {
+        for (int k = 1; k < task.requiredZones(); k++) {
             sum += zones[zones.length - k];
             if (sum > maxLoadOfZones(k) + EPSILON) {
                 return false;
@@ -109,7 +109,7 @@ final class FairShares {
         Arrays.sort(zones);
         double minFullLoad = Double.MAX_VALUE;
         double sum = 0;
-        for (int k = 1; k < task.zones(); k++) {
+        for (int k = 1; k < task.requiredZones(); k++) {
             double load = zones[zones.length - k];
             sum += load;
             if (sum >= maxLoadOfZones(k) - EPSILON * shares.length) {
@@ -128,10 +128,10 @@ final class FairShares {
     }
 
     private double maxLoadOfZones(int k) {
-        return (double) task.partitions() * (task.width() - task.zones() + k);
+        return (double) task.partitions() * (task.replicas() - task.requiredZones() + k);
     }
 
     private double totalSlots() {
-        return (double) task.partitions() * task.width();
+        return (double) task.partitions() * task.replicas();
     }
 }

@@ -24,9 +24,9 @@ public final class HomeRules {
         boolean movesHome = planned.home().id() != home.id();
         if (!ring.hasStrongKeys() || dropsLostRegion) {
             return null;
-        } else if (change.isPending() && (movesHome || planned.local().id() == change.from())) {
+        } else if (change.isPending() && (movesHome || planned.local().id() == change.formerHomeId())) {
             return takeoverPendingRefusal(ring);
-        } else if (movesHome && home.ownership().pendingCount() > 0) {
+        } else if (movesHome && home.ownership().movingCount() > 0) {
             return new Refusal(
                     Reason.STILL_NEEDED,
                     "region " + home.name() + " cannot hand over its strong keys while its partitions are moving;"

@@ -1,6 +1,6 @@
 package io.gramme.ring.plan;
 
-import io.gramme.ring.Mix;
+import io.gramme.ring.NumberHash;
 import io.gramme.ring.plan.PlacementTask.ExistingCopy;
 import java.util.Arrays;
 
@@ -19,9 +19,9 @@ final class InitialPlacement {
     private InitialPlacement(PlacementTask task, double[] shares) {
         this.task = task;
         this.shares = shares;
-        this.replicaSets = new int[task.partitions()][task.width()];
+        this.replicaSets = new int[task.partitions()][task.replicas()];
         this.sizes = new int[task.partitions()];
-        this.loads = new int[task.nodes()];
+        this.loads = new int[task.nodeCount()];
     }
 
     /** Returns the owners as {@code [partition][slot]}, with the slots in no particular order. */
@@ -37,8 +37,8 @@ final class InitialPlacement {
 
     private void keep(ExistingCopy existingCopy) {
         for (int p = 0; p < task.partitions(); p++) {
-            for (int node = 0; node < task.nodes(); node++) {
-                if (task.before()[p][node] == existingCopy && fits(p, node)) {
+            for (int node = 0; node < task.nodeCount(); node++) {
+                if (task.existingCopies()[p][node] == existingCopy && fits(p, node)) {
                     add(p, node);
                 }
             }
@@ -46,9 +46,9 @@ final class InitialPlacement {
     }
 
     private void fill(int partition) {
-        while (sizes[partition] < task.width()) {
+        while (sizes[partition] < task.replicas()) {
             int best = -1;
-            for (int node = 0; node < task.nodes(); node++) {
+            for (int node = 0; node < task.nodeCount(); node++) {
                 if (fits(partition, node) && (best < 0 || hasLargerDeficit(partition, node, best))) {
                     best = node;
                 }
@@ -67,7 +67,7 @@ final class InitialPlacement {
     }
 
     private long rank(int partition, int node) {
-        return Mix.of(task.seed(), partition, node);
+        return NumberHash.of(task.seed(), partition, node);
     }
 
     /**
@@ -76,7 +76,7 @@ final class InitialPlacement {
     private boolean fits(int partition, int node) {
         int size = sizes[partition];
         int[] replicaSet = replicaSets[partition];
-        if (size == task.width()) {
+        if (size == task.replicas()) {
             return false;
         }
         for (int i = 0; i < size; i++) {
@@ -85,7 +85,7 @@ final class InitialPlacement {
             }
         }
         replicaSet[size] = node;
-        return size + 1 - task.zonesIn(replicaSet, size + 1) <= task.width() - task.zones();
+        return size + 1 - task.zonesIn(replicaSet, size + 1) <= task.replicas() - task.requiredZones();
     }
 
     private void add(int partition, int node) {

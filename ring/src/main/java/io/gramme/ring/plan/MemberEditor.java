@@ -30,7 +30,7 @@ final class MemberEditor {
     }
 
     /** Maps the index of each replacement node to the member that it replaces. */
-    Map<Integer, Integer> replaced() {
+    Map<Integer, Integer> replacedByNewNode() {
         return replaced;
     }
 
@@ -57,10 +57,10 @@ final class MemberEditor {
         if (edit instanceof Edit.Leave leave) {
             return leave(leave.node());
         }
-        if (edit instanceof Edit.Weight weight) {
+        if (edit instanceof Edit.SetWeight weight) {
             return change(weight.node(), member -> member.withWeight(weight.weight()));
         }
-        return edit instanceof Edit.Zone zone ? change(zone.node(), member -> member.withZone(zone.zone())) : null;
+        return edit instanceof Edit.SetZone zone ? change(zone.node(), member -> member.withZone(zone.zone())) : null;
     }
 
     private @Nullable Refusal join(JoiningNode joiningNode) {

@@ -2,7 +2,7 @@ package io.gramme.ring.plan;
 
 import io.gramme.ring.Member;
 import io.gramme.ring.Members;
-import io.gramme.ring.Mix;
+import io.gramme.ring.NumberHash;
 import io.gramme.ring.OwnerTable;
 import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
@@ -42,7 +42,7 @@ final class OwnerTableBuilder {
         this.active = active;
         this.previousRing = previousRing;
         this.replaced = replaced;
-        this.seed = Mix.of(seed, shape.cluster().high(), shape.cluster().low());
+        this.seed = NumberHash.of(seed, shape.cluster().high(), shape.cluster().low());
     }
 
     static OwnerTableBuilder initial(RingShape shape, List<Member> active) {
@@ -59,7 +59,7 @@ final class OwnerTableBuilder {
 
     /** The intended table with each replaced node swapped for its replacement, or null if that breaks a rule. */
     @Nullable
-    OwnerTable substitute() {
+    OwnerTable tableWithReplacements() {
         Ring ring = previousRing;
         if (ring == null) {
             return null;
@@ -70,10 +70,10 @@ final class OwnerTableBuilder {
         Map<Integer, Integer> dense = denseNumbers();
         ReplicaSet[] replicaSets = new ReplicaSet[task.partitions()];
         for (int p = 0; p < replicaSets.length; p++) {
-            int[] replicaSet = ring.ownership().intended(p).toArray();
+            int[] replicaSet = ring.ownership().targetOrCurrent(p).toArray();
             Arrays.setAll(replicaSet, slot -> replacementOf.getOrDefault(replicaSet[slot], replicaSet[slot]));
             boolean allActive = Arrays.stream(replicaSet).allMatch(dense::containsKey);
-            if (!allActive || replicaSet.length != task.width() || lacksZone(task, dense, replicaSet)) {
+            if (!allActive || replicaSet.length != task.replicas() || lacksZone(task, dense, replicaSet)) {
                 return null;
             }
             replicaSets[p] = order(p, replicaSet);
@@ -83,7 +83,7 @@ final class OwnerTableBuilder {
 
     private static boolean lacksZone(PlacementTask task, Map<Integer, Integer> dense, int[] replicaSet) {
         int[] numbers = Arrays.stream(replicaSet).map(dense::get).toArray();
-        return task.zonesIn(numbers, numbers.length) < task.zones();
+        return task.zonesIn(numbers, numbers.length) < task.requiredZones();
     }
 
     PlacementTask task() {
@@ -116,7 +116,9 @@ final class OwnerTableBuilder {
             return ExistingCopy.CURRENT;
         }
         int predecessor = replaced.getOrDefault(index, index);
-        return ring.ownership().intended(partition).contains(predecessor) ? ExistingCopy.TARGET : ExistingCopy.NOTHING;
+        return ring.ownership().targetOrCurrent(partition).contains(predecessor)
+                ? ExistingCopy.TARGET
+                : ExistingCopy.NOTHING;
     }
 
     private Map<Integer, Integer> denseNumbers() {
@@ -136,7 +138,7 @@ final class OwnerTableBuilder {
         List<Integer> incomingNodes = Arrays.stream(nodes)
                 .boxed()
                 .filter(node -> previousRing == null || !previousRing.isOwner(partition, node))
-                .sorted((a, b) -> Long.compare(Mix.of(seed, partition, a), Mix.of(seed, partition, b)))
+                .sorted((a, b) -> Long.compare(NumberHash.of(seed, partition, a), NumberHash.of(seed, partition, b)))
                 .collect(Collectors.toList());
         int[] ordered = new int[nodes.length];
         Arrays.fill(ordered, -1);

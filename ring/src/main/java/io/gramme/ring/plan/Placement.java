@@ -43,7 +43,7 @@ public final class Placement {
     private long lastCost;
 
     private Placement(PlacementTask task, double[] shares, int[][] replicaSets) {
-        this.nodeCount = task.nodes();
+        this.nodeCount = task.nodeCount();
         this.slackVertex = nodeCount;
         this.minLoad = Arrays.stream(shares)
                 .mapToInt(share -> (int) Math.floor(share + 1e-6))

@@ -6,15 +6,21 @@ import java.util.Arrays;
  * A placement problem, with nodes and zones numbered densely.
  *
  * @param partitions the number of partitions
- * @param width the owners per replica set, at most the number of nodes
- * @param zones the distinct zones required per replica set, at most the width and the number of zones
+ * @param replicas the owners per replica set, at most the number of nodes
+ * @param requiredZones the distinct zones required per replica set, at most the width and the number of zones
  * @param weights the weight of each node
  * @param zoneOf the zone of each node, 0..zoneCount-1
- * @param before the data that each node already holds, as {@code [partition][node]}
+ * @param existingCopies the data that each node already holds, as {@code [partition][node]}
  * @param seed breaks ties
  */
 record PlacementTask(
-        int partitions, int width, int zones, int[] weights, int[] zoneOf, ExistingCopy[][] before, long seed) {
+        int partitions,
+        int replicas,
+        int requiredZones,
+        int[] weights,
+        int[] zoneOf,
+        ExistingCopy[][] existingCopies,
+        long seed) {
     /** The data of a partition that a node holds before the plan. */
     enum ExistingCopy {
         /** All of it: the node is in the current replica set. */
@@ -25,7 +31,7 @@ record PlacementTask(
         NOTHING
     }
 
-    int nodes() {
+    int nodeCount() {
         return weights.length;
     }
 
@@ -38,8 +44,8 @@ record PlacementTask(
      * is cheaper by one, and one transfer outweighs all such discounts in a table.
      */
     long cost(int partition, int node) {
-        long transferCost = (long) partitions * width + 1;
-        return switch (before[partition][node]) {
+        long transferCost = (long) partitions * replicas + 1;
+        return switch (existingCopies[partition][node]) {
             case CURRENT -> 0;
             case TARGET -> transferCost - 1;
             case NOTHING -> transferCost;
@@ -79,7 +85,7 @@ record PlacementTask(
             hasIncomingZone |= zoneOf[node] == zoneOf[in];
             zonesSeen += isFirstInZoneWithout(replicaSet, i, out) ? 1 : 0;
         }
-        return zonesSeen + (hasIncomingZone ? 0 : 1) >= zones;
+        return zonesSeen + (hasIncomingZone ? 0 : 1) >= requiredZones;
     }
 
     private boolean isFirstInZoneWithout(int[] replicaSet, int slot, int out) {

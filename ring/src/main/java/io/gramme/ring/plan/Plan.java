@@ -69,8 +69,8 @@ public record Plan(Ring base, Members members, OwnerTable owners, Regions region
             return false;
         }
         Ownership current = ring.seenFromRegion(base.region().id()).ownership();
-        for (int p = 0; p < owners.partitions(); p++) {
-            if (!current.intended(p).equals(base.ownership().intended(p))) {
+        for (int p = 0; p < owners.partitionCount(); p++) {
+            if (!current.targetOrCurrent(p).equals(base.ownership().targetOrCurrent(p))) {
                 return false;
             }
         }
@@ -91,9 +91,9 @@ public record Plan(Ring base, Members members, OwnerTable owners, Regions region
     }
 
     /** The number of replicas to transfer: owners in the plan that are not current owners of the partition. */
-    public int moves() {
+    public int moveCount() {
         int moves = 0;
-        for (int p = 0; p < owners.partitions(); p++) {
+        for (int p = 0; p < owners.partitionCount(); p++) {
             ReplicaSet replicaSet = owners.replicaSet(p);
             for (int slot = 0; slot < replicaSet.size(); slot++) {
                 moves += previousOwners(p).contains(replicaSet.owner(slot)) ? 0 : 1;

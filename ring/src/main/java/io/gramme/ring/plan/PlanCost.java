@@ -47,7 +47,7 @@ public record PlanCost(long moves, long bytes, double seconds, List<PairMoves> p
         Map<Pair, PairMoves> pairs =
                 new TreeMap<>(Comparator.comparingInt(Pair::from).thenComparingInt(Pair::to));
         Map<Integer, Long> received = new TreeMap<>();
-        for (int p = 0; p < plan.owners().partitions(); p++) {
+        for (int p = 0; p < plan.owners().partitionCount(); p++) {
             long bytes = partitionBytes.applyAsLong(p);
             for (Pair pair : pairsOf(plan.previousOwners(p), plan.owners().replicaSet(p))) {
                 PairMoves move = new PairMoves(pair.from(), pair.to(), 1, bytes);
@@ -92,7 +92,7 @@ public record PlanCost(long moves, long bytes, double seconds, List<PairMoves> p
 
     private static List<Load> loads(Plan plan) {
         Members members = plan.members();
-        OwnerTable current = OwnerTable.of(plan.owners().partitions(), plan::previousOwners);
+        OwnerTable current = OwnerTable.of(plan.owners().partitionCount(), plan::previousOwners);
         int[] before = current.loads(members.nextIndex());
         int[] after = plan.owners().loads(members.nextIndex());
         Map<Integer, Double> shares = new TreeMap<>();

@@ -43,7 +43,7 @@ public final class Planner {
     private static boolean movesData(List<Edit> edits) {
         return edits.isEmpty()
                 || edits.stream()
-                        .anyMatch(edit -> !(edit instanceof Edit.OfExistingRegion) || edit instanceof Edit.Replicas);
+                        .anyMatch(edit -> !(edit instanceof Edit.OfExistingRegion) || edit instanceof Edit.SetReplicas);
     }
 
     private static Plan withoutMoves(Ring base, Regions regions) {
@@ -51,7 +51,7 @@ public final class Planner {
         for (Region region : base.regions().all()) {
             members = regions.byId(region.id()) == null ? members.withoutRegion(region.id()) : members;
         }
-        OwnerTable intended = OwnerTable.of(base.shape().partitions().count(), base.ownership()::intended);
+        OwnerTable intended = OwnerTable.of(base.shape().partitions().count(), base.ownership()::targetOrCurrent);
         return new Plan(base, members, intended, regions);
     }
 
@@ -75,10 +75,10 @@ public final class Planner {
             Region added = region.withOwnership(Ownership.initial(table, base.epoch()));
             return new PlanningResult.Planned(new Plan(base, members, table, regions.with(added)));
         }
-        OwnerTableBuilder builder = new OwnerTableBuilder(shape, members, base, editor.replaced());
+        OwnerTableBuilder builder = new OwnerTableBuilder(shape, members, base, editor.replacedByNewNode());
         boolean onlyReplaced =
                 !request.edits().isEmpty() && request.edits().stream().allMatch(edit -> edit instanceof Edit.Replace);
-        OwnerTable substituted = onlyReplaced ? builder.substitute() : null;
+        OwnerTable substituted = onlyReplaced ? builder.tableWithReplacements() : null;
         return new PlanningResult.Planned(
                 new Plan(base, members, substituted != null ? substituted : builder.build(), regions));
     }
@@ -117,8 +117,8 @@ public final class Planner {
                 || !plan.regions().hasSameSettings(plan.base().regions())) {
             return false;
         }
-        for (int p = 0; p < plan.owners().partitions(); p++) {
-            if (!plan.owners().replicaSet(p).sameOwners(plan.base().ownership().intended(p))) {
+        for (int p = 0; p < plan.owners().partitionCount(); p++) {
+            if (!plan.owners().replicaSet(p).sameOwners(plan.base().ownership().targetOrCurrent(p))) {
                 return false;
             }
         }

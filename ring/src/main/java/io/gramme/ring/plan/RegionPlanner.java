@@ -50,11 +50,11 @@ final class RegionPlanner {
         }
         regions = regions.seenFrom(affectedRegionId(ring, regions, edits));
         for (Edit edit : edits) {
-            if (edit instanceof Edit.Replicas replicas) {
+            if (edit instanceof Edit.SetReplicas replicas) {
                 regions = regions.with(regions.local().withReplicas(replicas.n()));
             } else if (edit instanceof Edit.RenameRegion rename) {
                 regions = regions.with(regions.local().withName(rename.name()));
-            } else if (edit instanceof Edit.Home) {
+            } else if (edit instanceof Edit.SetHome) {
                 regions = regions.withHome(regions.local().id());
             } else if (edit instanceof Edit.RemoveRegion remove) {
                 if (edits.size() > 1) {
@@ -104,7 +104,7 @@ final class RegionPlanner {
 
     private static void checkNoChangePending(Regions regions, String action) {
         for (Region region : regions.all()) {
-            if (!region.isServing() || region.ownership().pendingCount() > 0) {
+            if (!region.isServing() || region.ownership().movingCount() > 0) {
                 String activity = region.isServing()
                         ? "moving partitions"
                         : region.state().text();

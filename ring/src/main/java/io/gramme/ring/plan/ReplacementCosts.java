@@ -22,7 +22,7 @@ final class ReplacementCosts {
     /** Takes ownership of the replica sets, which afterwards change only through {@link #apply}. */
     ReplacementCosts(PlacementTask task, int[][] replicaSets) {
         this.task = task;
-        this.nodeCount = task.nodes();
+        this.nodeCount = task.nodeCount();
         this.replicaSets = replicaSets;
         this.partitionsOf = new BitSet[nodeCount];
         Arrays.setAll(partitionsOf, node -> new BitSet(replicaSets.length));
@@ -91,7 +91,7 @@ final class ReplacementCosts {
     private void checkReplicaSet(int p) {
         int[] replicaSet = replicaSets[p];
         boolean distinct = Arrays.stream(replicaSet).distinct().count() == replicaSet.length;
-        if (!distinct || task.zonesIn(replicaSet, replicaSet.length) < task.zones()) {
+        if (!distinct || task.zonesIn(replicaSet, replicaSet.length) < task.requiredZones()) {
             throw new IllegalStateException("an exchange path produced an invalid replica set for partition " + p + ": "
                     + Arrays.toString(replicaSet));
         }

@@ -28,7 +28,7 @@ final class ShardLevelling {
     private ShardLevelling(PlacementTask task, int[][] replicaSets) {
         this.task = task;
         this.replicaSets = replicaSets;
-        this.counts = new int[task.nodes()][GROUPS];
+        this.counts = new int[task.nodeCount()][GROUPS];
         all.set(0, replicaSets.length);
         for (int p = 0; p < replicaSets.length; p++) {
             updateMoving(p);
@@ -63,7 +63,7 @@ final class ShardLevelling {
 
     /** Applies the first useful swap. The search starts after {@code p}, so that it does not favour some partitions. */
     private boolean swapAway(int p, int slot) {
-        BitSet partners = task.before()[p][replicaSets[p][slot]] == ExistingCopy.CURRENT ? moving : all;
+        BitSet partners = task.existingCopies()[p][replicaSets[p][slot]] == ExistingCopy.CURRENT ? moving : all;
         return swapWithin(p, slot, partners, p + 1, replicaSets.length) || swapWithin(p, slot, partners, 0, p);
     }
 
@@ -110,6 +110,6 @@ final class ShardLevelling {
         moving.set(
                 partition,
                 Arrays.stream(replicaSets[partition])
-                        .anyMatch(node -> task.before()[partition][node] != ExistingCopy.CURRENT));
+                        .anyMatch(node -> task.existingCopies()[partition][node] != ExistingCopy.CURRENT));
     }
 }

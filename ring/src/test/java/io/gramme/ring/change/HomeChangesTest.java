@@ -36,17 +36,18 @@ class HomeChangesTest {
 
     @Test
     void aChangeIsPendingUntilItEndsAndInvalidatesAllBallots() {
-        Ring pending = commit(withStrongKeys, new Edit.Home(US));
+        Ring pending = commit(withStrongKeys, new Edit.SetHome(US));
         long since = pending.epoch().packed();
         assertThat(pending.regions().homeChange()).isEqualTo(new HomeChange(since, EU, 0));
         assertThat(pending.level()).isEqualTo(withStrongKeys.level());
         assertAllChanged(pending);
 
-        Ring ended = changed(HomeChanges.end(pending, NONE));
+        Ring ended = changed(HomeChanges.endPendingChange(pending, NONE));
         assertThat(ended.regions().homeChange()).isEqualTo(HomeChange.ended(since));
-        assertThat(refusalOf(HomeChanges.end(ended, NONE)).reason()).isEqualTo(Reason.NOTHING_TO_DO);
+        assertThat(refusalOf(HomeChanges.endPendingChange(ended, NONE)).reason())
+                .isEqualTo(Reason.NOTHING_TO_DO);
 
-        Ring reverted = commit(ended, new Edit.Home(EU));
+        Ring reverted = commit(ended, new Edit.SetHome(EU));
         assertThat(reverted.regions().homeChange())
                 .isEqualTo(new HomeChange(reverted.epoch().packed(), US, since));
         for (Ring ring : List.of(pending, ended, reverted)) {
@@ -56,14 +57,16 @@ class HomeChangesTest {
 
     @Test
     void withoutStrongKeysThereIsNothingToHandOver() {
-        assertThat(commit(ring(3, 3), new Edit.Home(US)).regions().homeChange()).isEqualTo(HomeChange.NONE);
+        assertThat(commit(ring(3, 3), new Edit.SetHome(US)).regions().homeChange())
+                .isEqualTo(HomeChange.NONE);
     }
 
     @Test
     void theFormerHomeRegionKeepsItsOwnersWhileTheChangeIsPending() {
-        Ring pending = commit(withStrongKeys, new Edit.Home(US));
+        Ring pending = commit(withStrongKeys, new Edit.SetHome(US));
 
-        for (Edit edit : List.of(new Edit.Join(node(3, "eu")), new Edit.Home(EU), new Edit.RemoveRegion(EU, false))) {
+        for (Edit edit :
+                List.of(new Edit.Join(node(3, "eu")), new Edit.SetHome(EU), new Edit.RemoveRegion(EU, false))) {
             assertThat(refusalOf(Planner.plan(pending, PlanRequest.of(edit))).text())
                     .contains("still taking over");
         }
@@ -78,7 +81,7 @@ class HomeChangesTest {
         Ring leaving = commit(withStrongKeys, new Edit.RemoveRegion(EU, false));
 
         assertThat(refusalOf(RegionChanges.drop(leaving, EU, NONE)).reason()).isEqualTo(Reason.STILL_NEEDED);
-        Ring dropped = changed(RegionChanges.drop(changed(HomeChanges.end(leaving, NONE)), EU, NONE));
+        Ring dropped = changed(RegionChanges.drop(changed(HomeChanges.endPendingChange(leaving, NONE)), EU, NONE));
         assertThat(dropped.regions().homeChange().since())
                 .isEqualTo(leaving.epoch().packed());
     }
@@ -86,10 +89,10 @@ class HomeChangesTest {
     @Test
     void aHomeRegionWithMovingPartitionsCannotHandOver() {
         Ring moving = commit(ring(3, 3), new Edit.Join(node(3, "eu")));
-        Plan staged = plan(moving, new Edit.Home(US));
+        Plan staged = plan(moving, new Edit.SetHome(US));
         Ring enabled = changed(RingChanges.enableStrongKeys(moving, NONE));
 
-        assertThat(refusalOf(Planner.plan(enabled, PlanRequest.of(new Edit.Home(US))))
+        assertThat(refusalOf(Planner.plan(enabled, PlanRequest.of(new Edit.SetHome(US))))
                         .text())
                 .contains("moving");
         assertThat(refusalOf(RingChanges.commit(enabled, staged, NONE)).text()).contains("moving");
@@ -105,6 +108,6 @@ class HomeChangesTest {
 
     @Test
     void anAcceptedLossInvalidatesTheBallotsOfCopiesInOtherRegions() {
-        assertAllChanged(changed(Recovery.abandon(withStrongKeys, NONE, NONE)));
+        assertAllChanged(changed(Recovery.markLost(withStrongKeys, NONE, NONE)));
     }
 }

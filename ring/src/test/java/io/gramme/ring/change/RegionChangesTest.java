@@ -66,7 +66,7 @@ class RegionChangesTest {
         assertThat(voterCounts(ring(1, 3))).containsExactly(1L, 0L);
         assertThat(voterCounts(ring(3, 3, 3))).containsExactly(2L, 2L, 1L);
         assertThat(voterCounts(ring(2, 1, 1))).containsExactly(1L, 1L, 1L);
-        assertThat(voterCounts(commit(ring(3, 3), new Edit.Home(US)))).containsExactly(2L, 3L);
+        assertThat(voterCounts(commit(ring(3, 3), new Edit.SetHome(US)))).containsExactly(2L, 3L);
         assertThat(voterCounts(withUsFilling())).containsExactly(3L, 0L);
     }
 
@@ -76,7 +76,7 @@ class RegionChangesTest {
         Ring next = changed(
                 RingChanges.updateAddresses(ring, index(ring, "n0"), RingFixture.addresses(9), nodesOf(ring, US)));
 
-        assertThat(next.group()).isEqualTo(ring.group());
+        assertThat(next.voters()).isEqualTo(ring.voters());
     }
 
     @Test
@@ -124,7 +124,7 @@ class RegionChangesTest {
 
         Ring after = changed(Recovery.loseRegion(ring, EU, NONE));
         assertThat(after.epoch()).isEqualTo(ring.epoch().nextTerm());
-        assertThat(after.group().nodes()).containsExactlyInAnyOrderElementsOf(nodesOf(ring, US));
+        assertThat(after.voters().nodes()).containsExactlyInAnyOrderElementsOf(nodesOf(ring, US));
         assertThat(after.level().strongSince()).isEqualTo(after.epoch().number());
     }
 
@@ -134,7 +134,7 @@ class RegionChangesTest {
         Ring next = commit(ring, new Edit.Join(node(103, "us")));
 
         assertThat(next.ownership()).isEqualTo(ring.ownership());
-        assertThat(next.seenFromRegion(US).ownership().pendingCount()).isPositive();
+        assertThat(next.seenFromRegion(US).ownership().movingCount()).isPositive();
         assertThat(refusal(ring, new Edit.Join(node(3, "eu")), new Edit.Join(node(103, "us")))
                         .text())
                 .contains("eu and us");
@@ -152,20 +152,20 @@ class RegionChangesTest {
 
         assertThat(plan.isValidFor(commit(ring, new Edit.RenameRegion(EU, "west"))))
                 .isFalse();
-        assertThat(plan.isValidFor(commit(ring, new Edit.Replicas(EU, 2)))).isFalse();
+        assertThat(plan.isValidFor(commit(ring, new Edit.SetReplicas(EU, 2)))).isFalse();
         assertThat(plan.isValidFor(changed(RingChanges.enableStrongKeys(ring, NONE))))
                 .isTrue();
     }
 
     @Test
     void changesNThroughLongerOrShorterTargets() {
-        Ring growing = commit(ring(5), new Edit.Replicas(EU, 5));
+        Ring growing = commit(ring(5), new Edit.SetReplicas(EU, 5));
         assertThat(growing.current(0).size()).isEqualTo(3);
         assertThat(growing.target(0).size()).isEqualTo(5);
         assertThat(changed(RingChanges.cancel(growing, NONE)).shape().replicas())
                 .isEqualTo(3);
 
-        Ring shrinking = commit(switchAll(growing), new Edit.Replicas(EU, 2));
+        Ring shrinking = commit(switchAll(growing), new Edit.SetReplicas(EU, 2));
         assertThat(changed(RingChanges.cancel(shrinking, NONE)).shape().replicas())
                 .isEqualTo(5);
         assertThat(switchAll(shrinking).current(0).size()).isEqualTo(2);
@@ -188,7 +188,7 @@ class RegionChangesTest {
             Set<Integer> owners = nodesOf(ring, region);
             String name = ring.seenFromRegion(region).region().name();
             Ring joining = commit(ring, new Edit.Join(node(7, name)));
-            Ring withoutOwners = changed(Recovery.abandon(joining, owners, NONE));
+            Ring withoutOwners = changed(Recovery.markLost(joining, owners, NONE));
 
             Refusal refusal = refusalOf(RingChanges.cancel(withoutOwners, NONE));
             assertThat(refusal.reason()).isEqualTo(Reason.NO_NODES);
@@ -205,16 +205,16 @@ class RegionChangesTest {
 
     @Test
     void rejectsAnNThatIsInvalidOrTooLargeOrBelowItsFeatureLevel() {
-        assertThat(refusal(ring(3), new Edit.Replicas(EU, 8)).text()).contains("allowed 1..7");
-        assertThat(refusal(ring(3), new Edit.Replicas(EU, 4)).reason()).isEqualTo(Reason.TOO_FEW_NODES);
-        assertThat(refusal(RingFixture.ring(16, 3, 5, 1), new Edit.Replicas(EU, 5))
+        assertThat(refusal(ring(3), new Edit.SetReplicas(EU, 8)).text()).contains("allowed 1..7");
+        assertThat(refusal(ring(3), new Edit.SetReplicas(EU, 4)).reason()).isEqualTo(Reason.TOO_FEW_NODES);
+        assertThat(refusal(RingFixture.ring(16, 3, 5, 1), new Edit.SetReplicas(EU, 5))
                         .text())
                 .contains("feature level 4");
     }
 
     @Test
     void theEncodingDoesNotDependOnTheViewpoint() {
-        Ring moving = commit(commit(ring(3, 4, 1), new Edit.Home(US)), new Edit.Replicas(US, 2));
+        Ring moving = commit(commit(ring(3, 4, 1), new Edit.SetHome(US)), new Edit.SetReplicas(US, 2));
         for (Ring ring : List.of(moving, withUsFilling(), commit(ring(3, 3), new Edit.RemoveRegion(EU, false)))) {
             byte[] bytes = RingCodec.encode(ring.seenFromRegion(EU));
 

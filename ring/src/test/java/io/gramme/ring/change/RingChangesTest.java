@@ -4,8 +4,8 @@ import static io.gramme.ring.RingFixture.addresses;
 import static io.gramme.ring.RingFixture.changed;
 import static io.gramme.ring.RingFixture.commit;
 import static io.gramme.ring.RingFixture.join;
+import static io.gramme.ring.RingFixture.movingPartitions;
 import static io.gramme.ring.RingFixture.node;
-import static io.gramme.ring.RingFixture.pending;
 import static io.gramme.ring.RingFixture.plan;
 import static io.gramme.ring.RingFixture.refusalOf;
 import static io.gramme.ring.RingFixture.ring;
@@ -44,7 +44,7 @@ class RingChangesTest {
         assertThat(changed(InitialRing.create(shape, initialMembers))).isEqualTo(first);
         assertThat(first.epoch()).isEqualTo(Epoch.FIRST);
         assertThat(first.members().all()).hasSize(5);
-        assertThat(first.ownership().pendingCount()).isZero();
+        assertThat(first.ownership().movingCount()).isZero();
     }
 
     @Test
@@ -71,7 +71,7 @@ class RingChangesTest {
     @Test
     void aSwitchMakesOnlyTheSelectedTargetsCurrent() {
         Ring ring = commit(ring(64, 3, 4, 2), join(4, "z0"));
-        List<Integer> batch = pending(ring).subList(0, 5);
+        List<Integer> batch = movingPartitions(ring).subList(0, 5);
         Ring next = changed(RingChanges.switchPartitions(ring, batch, Set.of()));
         for (int p = 0; p < 64; p++) {
             boolean switched = batch.contains(p);
@@ -94,7 +94,7 @@ class RingChangesTest {
     void aLaterCommitReplacesTargetsThatHaveNotBecomeCurrent() {
         Ring joining = commit(ring(64, 3, 4, 1), join(4, "z0"));
         Ring leaving = commit(joining, new Edit.Leave(4));
-        assertThat(leaving.ownership().pendingCount()).isZero();
+        assertThat(leaving.ownership().movingCount()).isZero();
         assertThat(RingChanges.retirable(leaving)).containsExactly(4);
     }
 
@@ -102,13 +102,16 @@ class RingChangesTest {
     void aPlanIsRebasedAfterSwitchesAndAddressChanges() {
         Ring ring = commit(ring(64, 3, 4, 1), join(4, "z0"));
         Plan plan = plan(ring, join(5, "z0"));
-        Ring switched = changed(RingChanges.switchPartitions(ring, pending(ring).subList(0, 9), Set.of()));
+        Ring switched = changed(
+                RingChanges.switchPartitions(ring, movingPartitions(ring).subList(0, 9), Set.of()));
         Ring readdressed = changed(RingChanges.updateAddresses(switched, 2, addresses(99), Set.of()));
         Ring next = changed(RingChanges.commit(readdressed, plan, Set.of()));
         assertThat(next.epoch()).isEqualTo(new Epoch(1, 5));
         assertThat(next.members().at(2).addresses()).isEqualTo(addresses(99));
         for (int p = 0; p < 64; p++) {
-            assertThat(next.ownership().intended(p).sameOwners(plan.owners().replicaSet(p)))
+            assertThat(next.ownership()
+                            .targetOrCurrent(p)
+                            .sameOwners(plan.owners().replicaSet(p)))
                     .isTrue();
             assertThat(next.current(p)).isEqualTo(readdressed.current(p));
         }
@@ -121,15 +124,15 @@ class RingChangesTest {
         Ring next = commit(ring, join(4, "z0"));
         assertThat(refusalOf(RingChanges.commit(next, stalePlan, Set.of())).reason())
                 .isEqualTo(Reason.SUPERSEDED);
-        Ring reweighted = commit(ring, new Edit.Weight(1, 101));
-        assertThat(refusalOf(RingChanges.commit(reweighted, plan(ring, new Edit.Weight(1, 102)), Set.of()))
+        Ring reweighted = commit(ring, new Edit.SetWeight(1, 101));
+        assertThat(refusalOf(RingChanges.commit(reweighted, plan(ring, new Edit.SetWeight(1, 102)), Set.of()))
                         .text())
                 .contains("1.1", "1.2");
     }
 
     @Test
     void aPlanSupersededByACancelIsRefusedEvenWithTheSameMembers() {
-        Ring changing = commit(ring(64, 3, 5, 1), new Edit.Weight(1, 300));
+        Ring changing = commit(ring(64, 3, 5, 1), new Edit.SetWeight(1, 300));
         Plan plan = plan(changing, join(5, "z0"));
         Ring cancelled = changed(RingChanges.cancel(changing, Set.of()));
         assertThat(cancelled.members()).isEqualTo(changing.members());
@@ -143,7 +146,7 @@ class RingChangesTest {
         Ring changing = commit(ring, new Edit.Leave(2), join(5, "z0"));
         Ring cancelled = changed(RingChanges.cancel(changing, Set.of()));
         assertThat(cancelled.epoch()).isEqualTo(new Epoch(1, 3));
-        assertThat(cancelled.ownership().pendingCount()).isZero();
+        assertThat(cancelled.ownership().movingCount()).isZero();
         assertThat(cancelled.ownership().current()).isEqualTo(ring.ownership().current());
         assertThat(cancelled.members().at(2).state()).isEqualTo(MemberState.SEATED);
         assertThat(cancelled.members().at(5).state()).isEqualTo(MemberState.LEAVING);
@@ -188,32 +191,32 @@ class RingChangesTest {
     @Test
     void aPlanThatRemovesAVoterNamesALiveSuccessor() {
         Ring ring = ring(64, 3, 5, 5);
-        int voter = ring.group().nodes().get(0);
-        Set<Integer> dead = Set.of(ring.group().nodes().get(1));
+        int voter = ring.voters().nodes().get(0);
+        Set<Integer> dead = Set.of(ring.voters().nodes().get(1));
         Ring next = changed(RingChanges.commit(ring, plan(ring, new Edit.Leave(voter)), dead));
-        assertThat(next.group().nodes()).hasSize(3).doesNotContain(voter).doesNotContainAnyElementsOf(dead);
+        assertThat(next.voters().nodes()).hasSize(3).doesNotContain(voter).doesNotContainAnyElementsOf(dead);
     }
 
     @Test
     void recoveryRaisesTheTermAndTheIndicesAndKeepsTheReplicaSets() {
         Ring ring = ring(64, 3, 5, 5);
-        List<Integer> group = ring.group().nodes();
+        List<Integer> group = ring.voters().nodes();
         Set<Integer> lost = Set.of(group.get(0), group.get(1));
         Ring next = changed(Recovery.recover(ring, lost, Set.of()));
         assertThat(next.epoch()).isEqualTo(new Epoch(2, 2));
         assertThat(next.epoch()).isGreaterThan(new Epoch(1, 1_000_000));
         assertThat(next.members().nextIndex()).isEqualTo(256);
-        assertThat(next.group().nodes()).hasSize(3).doesNotContainAnyElementsOf(lost);
+        assertThat(next.voters().nodes()).hasSize(3).doesNotContainAnyElementsOf(lost);
         assertThat(next.ownership()).isEqualTo(ring.ownership());
         Ring joined = commit(next, join(7, "z0"));
         assertThat(joined.members().at(256)).isNotNull();
-        assertThat(joined.ownership().intended(0).toArray()).doesNotContain(group.get(0), group.get(1));
+        assertThat(joined.ownership().targetOrCurrent(0).toArray()).doesNotContain(group.get(0), group.get(1));
     }
 
     @Test
     void recoveryIsRefusedWhileTheGroupHasItsMajority() {
         Ring ring = ring(64, 3, 5, 5);
-        Set<Integer> oneVoter = Set.of(ring.group().nodes().get(0));
+        Set<Integer> oneVoter = Set.of(ring.voters().nodes().get(0));
         assertThat(refusalOf(Recovery.recover(ring, oneVoter, Set.of())).reason())
                 .isEqualTo(Reason.GROUP_HAS_MAJORITY);
         assertThat(refusalOf(Recovery.recover(ring, Set.of(0, 1, 2, 3, 4), Set.of()))
@@ -226,7 +229,7 @@ class RingChangesTest {
                 ring.epoch(),
                 ring.members().withNextIndex(3900),
                 ring.ownership(),
-                ring.group(),
+                ring.voters(),
                 ring.level());
         assertThat(refusalOf(Recovery.recover(nearIndexLimit, Set.of(0, 1, 2), Set.of()))
                         .reason())
@@ -237,7 +240,7 @@ class RingChangesTest {
     void aPlanFromBeforeARecoveryIsRefused() {
         Ring ring = ring(64, 3, 5, 5);
         Plan plan = plan(ring, join(5, "z0"));
-        Set<Integer> group = Set.copyOf(ring.group().nodes());
+        Set<Integer> group = Set.copyOf(ring.voters().nodes());
         Ring recovered = changed(Recovery.recover(ring, group, Set.of()));
         assertThat(refusalOf(RingChanges.commit(recovered, plan, Set.of())).reason())
                 .isEqualTo(Reason.SUPERSEDED);
@@ -255,13 +258,13 @@ class RingChangesTest {
                 .isEqualTo(Reason.NOTHING_TO_DO);
         assertThat(switchAll(commit(ring, join(5, "z0"))).level()).isEqualTo(ring.level());
         for (ChangeResult recovery : List.of(
-                Recovery.recover(ring, Set.copyOf(ring.group().nodes()), Set.of()),
-                Recovery.abandon(ring, Set.of(4), Set.of()),
-                Recovery.abandon(ring, Set.of(), Set.of()),
+                Recovery.recover(ring, Set.copyOf(ring.voters().nodes()), Set.of()),
+                Recovery.markLost(ring, Set.of(4), Set.of()),
+                Recovery.markLost(ring, Set.of(), Set.of()),
                 Recovery.afterRestore(ring, Map.of(), Set.of()))) {
             assertThat(changed(recovery).level().strongSince()).isEqualTo(3);
         }
-        assertThat(changed(Recovery.abandon(ring(64, 3, 5, 5).with(FeatureLevel.SUPPORTED), Set.of(4), Set.of()))
+        assertThat(changed(Recovery.markLost(ring(64, 3, 5, 5).with(FeatureLevel.SUPPORTED), Set.of(4), Set.of()))
                         .hasStrongKeys())
                 .isFalse();
     }
@@ -277,9 +280,9 @@ class RingChangesTest {
         assertThat(Recovery.strongHistoryAtRisk(ring, Set.of(3, 4)))
                 .isNotEmpty()
                 .isEqualTo(sharedPartitions);
-        Ring oneLost = changed(Recovery.abandon(ring, Set.of(4), Set.of()));
+        Ring oneLost = changed(Recovery.markLost(ring, Set.of(4), Set.of()));
         assertThat(Recovery.strongHistoryAtRisk(oneLost, Set.of(3))).isEqualTo(sharedPartitions);
-        Ring twoLost = changed(Recovery.abandon(oneLost, Set.of(3), Set.of()));
+        Ring twoLost = changed(Recovery.markLost(oneLost, Set.of(3), Set.of()));
         assertThat(Recovery.strongHistoryAtRisk(twoLost, Set.of()))
                 .as("reported before")
                 .isEmpty();
@@ -305,7 +308,7 @@ class RingChangesTest {
         assertThat(refusalOf(RingChanges.raiseFeatureLevel(upgraded, FeatureLevel.FIRST, Set.of()))
                         .reason())
                 .isEqualTo(Reason.NOTHING_TO_DO);
-        Set<Integer> group = Set.copyOf(upgraded.group().nodes());
+        Set<Integer> group = Set.copyOf(upgraded.voters().nodes());
         assertThat(changed(Recovery.recover(upgraded, group, Set.of())).level()).isEqualTo(levelTwo);
         assertThat(changed(Recovery.afterRestore(upgraded, Map.of(), Set.of())).level())
                 .isEqualTo(levelTwo);
@@ -320,7 +323,7 @@ class RingChangesTest {
                 new Epoch(1, Epoch.MAX_NUMBER),
                 ring.members(),
                 ring.ownership(),
-                ring.group(),
+                ring.voters(),
                 ring.level());
         assertThat(refusalOf(RingChanges.updateAddresses(last, 0, addresses(5), Set.of()))
                         .reason())

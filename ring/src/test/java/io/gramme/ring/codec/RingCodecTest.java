@@ -3,7 +3,7 @@ package io.gramme.ring.codec;
 import static io.gramme.ring.RingFixture.changed;
 import static io.gramme.ring.RingFixture.commit;
 import static io.gramme.ring.RingFixture.join;
-import static io.gramme.ring.RingFixture.pending;
+import static io.gramme.ring.RingFixture.movingPartitions;
 import static io.gramme.ring.RingFixture.ring;
 import static io.gramme.ring.RingFixture.switchAll;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -46,13 +46,13 @@ class RingCodecTest {
         List<Ring> history = new ArrayList<>(List.of(ring(16, 3, 4, 2).with(level)));
         history.add(commit(last(history), join(4, "z2"), new Edit.Leave(1)));
         history.add(changed(RingChanges.switchPartitions(
-                last(history), pending(last(history)).subList(0, 4), Set.of())));
+                last(history), movingPartitions(last(history)).subList(0, 4), Set.of())));
         history.add(changed(RingChanges.cancel(last(history), Set.of())));
-        history.add(commit(last(history), new Edit.Leave(1), new Edit.Weight(2, 333)));
+        history.add(commit(last(history), new Edit.Leave(1), new Edit.SetWeight(2, 333)));
         history.add(switchAll(last(history)));
         history.add(changed(RingChanges.retire(last(history), Set.of(1), Set.of())));
-        history.add(changed(
-                Recovery.recover(last(history), Set.copyOf(last(history).group().nodes()), Set.of())));
+        history.add(changed(Recovery.recover(
+                last(history), Set.copyOf(last(history).voters().nodes()), Set.of())));
         return history;
     }
 
@@ -88,7 +88,7 @@ class RingCodecTest {
                 first.members(),
                 first.departed(),
                 first.nextIndex(),
-                first.group(),
+                first.voters(),
                 LEVEL_2,
                 first.changes());
         assertThat(DeltaCodec.encode(first)[0]).isEqualTo((byte) 1);
@@ -152,7 +152,7 @@ class RingCodecTest {
                 delta.members(),
                 delta.departed(),
                 delta.nextIndex(),
-                delta.group(),
+                delta.voters(),
                 delta.level(),
                 delta.changes().subList(1, delta.changes().size()));
         assertThat(incomplete.applyTo(history.get(1))).isInstanceOf(Decoded.Invalid.class);
@@ -161,7 +161,8 @@ class RingCodecTest {
     @Test
     void aSwitchOfOnePartitionIsASmallDelta() {
         Ring ring = commit(ring(4096, 3, 16, 4), join(16, "z0"));
-        Ring next = changed(RingChanges.switchPartitions(ring, pending(ring).subList(0, 1), Set.of()));
+        Ring next = changed(
+                RingChanges.switchPartitions(ring, movingPartitions(ring).subList(0, 1), Set.of()));
         assertThat(DeltaCodec.encode(RingDelta.between(ring, next))).hasSizeLessThan(80);
         assertThat(RingCodec.encode(next)).hasSizeLessThan(64 << 10);
     }

@@ -21,12 +21,12 @@ final class NaiveRules {
 
     NaiveRules(PlacementTask task) {
         this.task = task;
-        for (int candidate = 0; candidate < 1 << task.nodes(); candidate++) {
-            if (Integer.bitCount(candidate) == task.width() && zones(candidate) >= task.zones()) {
+        for (int candidate = 0; candidate < 1 << task.nodeCount(); candidate++) {
+            if (Integer.bitCount(candidate) == task.replicas() && zones(candidate) >= task.requiredZones()) {
                 replicaSets.add(candidate);
             }
         }
-        this.ranks = new int[1 << task.nodes()];
+        this.ranks = new int[1 << task.nodeCount()];
         for (int set = 0; set < ranks.length; set++) {
             for (int replicaSet : replicaSets) {
                 ranks[set] = Math.max(ranks[set], Integer.bitCount(replicaSet & set));
@@ -54,7 +54,7 @@ final class NaiveRules {
 
     int zones(int replicaSet) {
         int seen = 0;
-        for (int node = 0; node < task.nodes(); node++) {
+        for (int node = 0; node < task.nodeCount(); node++) {
             seen |= (replicaSet >> node & 1) << task.zoneOf()[node];
         }
         return Integer.bitCount(seen);
@@ -65,9 +65,9 @@ final class NaiveRules {
      * one replica set. The first subset to reach this limit stops, and the others continue.
      */
     private double[] fairShares() {
-        double[] fixed = new double[task.nodes()];
+        double[] fixed = new double[task.nodeCount()];
         int saturated = 0;
-        int all = (1 << task.nodes()) - 1;
+        int all = (1 << task.nodeCount()) - 1;
         while (saturated != all) {
             double level = Double.MAX_VALUE;
             for (int set = 1; set <= all; set++) {
@@ -77,7 +77,7 @@ final class NaiveRules {
             for (int set = 1; set <= all; set++) {
                 newlySaturated |= levelOf(set, saturated, fixed) <= level * (1 + 1e-12) ? set : 0;
             }
-            for (int node = 0; node < task.nodes(); node++) {
+            for (int node = 0; node < task.nodeCount(); node++) {
                 if ((newlySaturated & ~saturated & 1 << node) != 0) {
                     fixed[node] = level * task.weights()[node];
                 }
@@ -90,7 +90,7 @@ final class NaiveRules {
     private double levelOf(int set, int saturated, double[] fixed) {
         double capacity = (double) task.partitions() * ranks[set];
         double weight = 0;
-        for (int node = 0; node < task.nodes(); node++) {
+        for (int node = 0; node < task.nodeCount(); node++) {
             if ((set >> node & 1) != 0) {
                 capacity -= (saturated >> node & 1) != 0 ? fixed[node] : 0;
                 weight += (saturated >> node & 1) != 0 ? 0 : task.weights()[node];
@@ -102,7 +102,7 @@ final class NaiveRules {
     /** The fewest copies any table within the rules and bounds needs: all tables, by the loads they lead to. */
     int minMoves(int[] currentReplicaSets) {
         Map<List<Integer>, Integer> movesByLoads = new HashMap<>();
-        movesByLoads.put(Collections.nCopies(task.nodes(), 0), 0);
+        movesByLoads.put(Collections.nCopies(task.nodeCount(), 0), 0);
         for (int current : currentReplicaSets) {
             Map<List<Integer>, Integer> next = new HashMap<>();
             movesByLoads.forEach((loads, moves) -> {
@@ -117,7 +117,7 @@ final class NaiveRules {
         int fewest = Integer.MAX_VALUE;
         for (Map.Entry<List<Integer>, Integer> end : movesByLoads.entrySet()) {
             boolean belowMinimum = false;
-            for (int node = 0; node < task.nodes(); node++) {
+            for (int node = 0; node < task.nodeCount(); node++) {
                 belowMinimum |= end.getKey().get(node) < minLoad(node);
             }
             fewest = belowMinimum ? fewest : Math.min(fewest, end.getValue());
@@ -127,7 +127,7 @@ final class NaiveRules {
 
     private Optional<List<Integer>> extend(List<Integer> loads, int replicaSet) {
         List<Integer> extended = new ArrayList<>(loads);
-        for (int node = 0; node < task.nodes(); node++) {
+        for (int node = 0; node < task.nodeCount(); node++) {
             int load = loads.get(node) + (replicaSet >> node & 1);
             if (load > maxLoad(node)) {
                 return Optional.empty();

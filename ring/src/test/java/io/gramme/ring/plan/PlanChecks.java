@@ -29,7 +29,7 @@ final class PlanChecks {
         Set<String> allZones = new HashSet<>();
         active.forEach(member -> allZones.add(member.zone()));
         int zones = Math.min(Math.min(base.shape().zones(), width), allZones.size());
-        for (int p = 0; p < plan.owners().partitions(); p++) {
+        for (int p = 0; p < plan.owners().partitionCount(); p++) {
             ReplicaSet replicaSet = plan.owners().replicaSet(p);
             Set<Integer> owners = new HashSet<>();
             Set<String> ownerZones = new HashSet<>();
@@ -66,7 +66,7 @@ final class PlanChecks {
 
     /** Staying owners keep their slots. */
     void assertOwnersKeepTheirSlots() {
-        for (int p = 0; p < plan.owners().partitions(); p++) {
+        for (int p = 0; p < plan.owners().partitionCount(); p++) {
             ReplicaSet before = base.current(p);
             ReplicaSet after = plan.owners().replicaSet(p);
             for (int slot = 0; slot < Math.min(before.size(), after.size()); slot++) {
@@ -91,14 +91,14 @@ final class PlanChecks {
             retained += Math.min(currentLoad, (int) Math.ceil(shares[node] - 1e-6));
             gained += Math.max(0, (int) Math.floor(shares[node] + 1e-6) - currentLoad);
         }
-        return Math.max(task.partitions() * task.width() - retained, gained);
+        return Math.max(task.partitions() * task.replicas() - retained, gained);
     }
 
     /** The current replica sets as bit sets of active nodes. */
     int[] currentReplicaSets() {
         int[] replicaSets = new int[task.partitions()];
         for (int p = 0; p < replicaSets.length; p++) {
-            for (int node = 0; node < task.nodes(); node++) {
+            for (int node = 0; node < task.nodeCount(); node++) {
                 replicaSets[p] |= base.isOwner(p, active.get(node).index()) ? 1 << node : 0;
             }
         }

@@ -82,21 +82,21 @@ class PlannerPropertyTest {
         assertThat(FairShares.of(checks.task)).containsExactly(rules.shares(), within(1e-4));
         checks.assertLoadsMatch(rules.shares());
         int lowerBound = checks.lowerBoundOnMoves(rules.shares());
-        assertThat(plan.moves()).isGreaterThanOrEqualTo(lowerBound);
+        assertThat(plan.moveCount()).isGreaterThanOrEqualTo(lowerBound);
         if (seed % 16 == 0 || seed % 16 == 1) {
             long fewest = checks.task.partitions() == 4
                     ? rules.minMoves(checks.currentReplicaSets())
                     : minMovesByFlow(checks.task, rules);
-            assertThat((long) plan.moves()).isEqualTo(fewest);
+            assertThat((long) plan.moveCount()).isEqualTo(fewest);
             exactComparisons++;
-            moves += plan.moves();
+            moves += plan.moveCount();
             minimumMoves += fewest;
         }
     }
 
     private static long minMovesByFlow(PlacementTask task, NaiveRules rules) {
-        int[] minLoad = new int[task.nodes()];
-        int[] maxLoad = new int[task.nodes()];
+        int[] minLoad = new int[task.nodeCount()];
+        int[] maxLoad = new int[task.nodeCount()];
         Arrays.setAll(minLoad, rules::minLoad);
         Arrays.setAll(maxLoad, rules::maxLoad);
         return ReferenceMinCostFlow.minMoves(task, minLoad, maxLoad);

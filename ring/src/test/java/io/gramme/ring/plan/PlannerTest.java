@@ -36,7 +36,7 @@ class PlannerTest {
     void aJoiningNodeTakesItsShareAndNothingElseMoves() {
         Ring ring = ring(256, 3, 5, 1);
         Plan plan = plan(ring, join(5, "z0"));
-        assertThat(plan.moves()).isEqualTo(128);
+        assertThat(plan.moveCount()).isEqualTo(128);
         assertThat(plan.owners().loads(6)).containsOnly(128);
     }
 
@@ -44,7 +44,7 @@ class PlannerTest {
     void aLeavingNodeGivesItsPartitionsToAllOthers() {
         Ring ring = ring(256, 3, 6, 1);
         Plan plan = plan(ring, new Edit.Leave(3));
-        assertThat(plan.moves()).isEqualTo(128);
+        assertThat(plan.moveCount()).isEqualTo(128);
         assertThat(plan.members().at(3).state()).isEqualTo(MemberState.LEAVING);
         PlanCost cost = PlanCost.of(plan, p -> 1, 1);
         assertThat(cost.pairs()).hasSize(5).allMatch(pair -> pair.from() == 3 && pair.partitions() >= 25);
@@ -76,10 +76,10 @@ class PlannerTest {
     void rejectsUnknownMembersUsedIdentitiesAndInvalidValues() {
         Ring ring = ring(64, 3, 4, 2);
         assertRefused(ring, Reason.UNKNOWN_MEMBER, new Edit.Leave(9));
-        assertRefused(ring, Reason.UNKNOWN_MEMBER, new Edit.Leave(1), new Edit.Weight(1, 5));
+        assertRefused(ring, Reason.UNKNOWN_MEMBER, new Edit.Leave(1), new Edit.SetWeight(1, 5));
         assertRefused(ring, Reason.ALREADY_KNOWN, join(1, "z0"));
-        assertRefused(ring, Reason.INVALID_VALUE, new Edit.Weight(1, 0));
-        assertRefused(ring, Reason.INVALID_VALUE, new Edit.Zone(1, "a zone"));
+        assertRefused(ring, Reason.INVALID_VALUE, new Edit.SetWeight(1, 0));
+        assertRefused(ring, Reason.INVALID_VALUE, new Edit.SetZone(1, "a zone"));
         Ring afterLeave = switchAll(commit(ring, new Edit.Leave(1)));
         Member departed = afterLeave.members().at(1);
         Ring retired = changed(RingChanges.retire(afterLeave, Set.of(1), Set.of()));
@@ -95,7 +95,7 @@ class PlannerTest {
     @Test
     void refusesAPlanThatChangesNothing() {
         assertRefused(ring(64, 3, 4, 2), Reason.NOTHING_TO_DO);
-        assertRefused(ring(64, 3, 4, 2), Reason.NOTHING_TO_DO, new Edit.Weight(2, 100));
+        assertRefused(ring(64, 3, 4, 2), Reason.NOTHING_TO_DO, new Edit.SetWeight(2, 100));
     }
 
     @Test
@@ -106,7 +106,7 @@ class PlannerTest {
                 ring.epoch(),
                 ring.members().withNextIndex(4096),
                 ring.ownership(),
-                ring.group(),
+                ring.voters(),
                 ring.level());
         assertRefused(full, Reason.NO_INDEX_LEFT, join(1, "z0"));
     }
@@ -153,7 +153,7 @@ class PlannerTest {
         int targetLoad = joining.ownership().targets().loads(9)[8];
         int share = second.owners().loads(10)[8];
         assertThat(droppedTargets).isEqualTo(targetLoad - share);
-        assertThat(second.moves()).isEqualTo(share + second.owners().loads(10)[9]);
+        assertThat(second.moveCount()).isEqualTo(share + second.owners().loads(10)[9]);
     }
 
     @Test
@@ -165,7 +165,7 @@ class PlannerTest {
                 ring.epoch(),
                 ring.members().with(List.of(lost)),
                 ring.ownership(),
-                ring.group(),
+                ring.voters(),
                 ring.level());
         Plan plan = planned(Planner.plan(after, PlanRequest.of()));
         assertThat(plan.owners().loads(4)[2]).isZero();
@@ -189,14 +189,14 @@ class PlannerTest {
         for (int p = 0; p < 64; p++) {
             bytes += plan.owners().replicaSet(p).contains(4) ? 1000 + p : 0;
         }
-        assertThat(cost.moves()).isEqualTo(plan.moves()).isBetween(38L, 39L);
+        assertThat(cost.moves()).isEqualTo(plan.moveCount()).isBetween(38L, 39L);
         assertThat(cost.bytes()).isEqualTo(bytes);
         assertThat(cost.seconds()).isEqualTo(bytes / 500.0);
         assertThat(cost.pairs()).allMatch(pair -> pair.to() == 4);
         assertThat(cost.pairs().stream()
                         .mapToInt(PlanCost.PairMoves::partitions)
                         .sum())
-                .isEqualTo(plan.moves());
+                .isEqualTo(plan.moveCount());
     }
 
     /** For rings too large for brute force, the moves must equal those of a textbook minimum-cost flow. */
@@ -204,9 +204,9 @@ class PlannerTest {
     void largerRingsNeedTheMovesOfAMinimumCostFlow() {
         Ring ring = ring(256, 3, 16, 4);
         List<Edit> reweight = new ArrayList<>();
-        IntStream.range(0, 8).forEach(i -> reweight.add(new Edit.Weight(2 * i, 250)));
+        IntStream.range(0, 8).forEach(i -> reweight.add(new Edit.SetWeight(2 * i, 250)));
         List<Edit> rezone = new ArrayList<>();
-        IntStream.range(0, 16).forEach(i -> rezone.add(new Edit.Zone(i, "r" + i / 6)));
+        IntStream.range(0, 16).forEach(i -> rezone.add(new Edit.SetZone(i, "r" + i / 6)));
         List<Edit> grow = new ArrayList<>(List.of(new Edit.Leave(3), new Edit.Leave(9)));
         IntStream.range(16, 24).forEach(i -> grow.add(join(i, "z" + i % 5)));
         for (List<Edit> edits : List.of(reweight, rezone, grow)) {
@@ -221,7 +221,7 @@ class PlannerTest {
             int[] maxLoad = Arrays.stream(shares)
                     .mapToInt(share -> (int) Math.ceil(share - 1e-6))
                     .toArray();
-            assertThat((long) plan.moves()).isEqualTo(ReferenceMinCostFlow.minMoves(checks.task, minLoad, maxLoad));
+            assertThat((long) plan.moveCount()).isEqualTo(ReferenceMinCostFlow.minMoves(checks.task, minLoad, maxLoad));
         }
     }
 

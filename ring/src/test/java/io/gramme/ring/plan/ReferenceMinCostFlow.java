@@ -28,7 +28,7 @@ final class ReferenceMinCostFlow {
         ReferenceMinCostFlow model = new ReferenceMinCostFlow();
         int source = model.addVertex();
         int sink = model.addVertex();
-        int[] nodes = new int[task.nodes()];
+        int[] nodes = new int[task.nodeCount()];
         Arrays.setAll(nodes, node -> model.addVertex());
         for (int p = 0; p < task.partitions(); p++) {
             model.addPartition(task, p, source, nodes);
@@ -37,7 +37,7 @@ final class ReferenceMinCostFlow {
             model.addArc(nodes[node], sink, minLoad[node], -REWARD);
             model.addArc(nodes[node], sink, maxLoad[node] - minLoad[node], 0);
         }
-        int units = task.partitions() * task.width();
+        int units = task.partitions() * task.replicas();
         long cost = model.minCost(source, sink, units)
                 + (long) REWARD * Arrays.stream(minLoad).sum();
         if (cost >= REWARD) {
@@ -49,16 +49,16 @@ final class ReferenceMinCostFlow {
     private void addPartition(PlacementTask task, int p, int source, int[] nodes) {
         int distinct = addVertex();
         int rest = addVertex();
-        addArc(source, distinct, task.zones(), 0);
-        addArc(source, rest, task.width() - task.zones(), 0);
+        addArc(source, distinct, task.requiredZones(), 0);
+        addArc(source, rest, task.replicas() - task.requiredZones(), 0);
         int[] zones = new int[task.zoneCount()];
         for (int zone = 0; zone < zones.length; zone++) {
             zones[zone] = addVertex();
             addArc(distinct, zones[zone], 1, 0);
-            addArc(rest, zones[zone], task.width() - task.zones(), 0);
+            addArc(rest, zones[zone], task.replicas() - task.requiredZones(), 0);
         }
         for (int node = 0; node < nodes.length; node++) {
-            int cost = task.before()[p][node] == ExistingCopy.CURRENT ? 0 : 1;
+            int cost = task.existingCopies()[p][node] == ExistingCopy.CURRENT ? 0 : 1;
             addArc(zones[task.zoneOf()[node]], nodes[node], 1, cost);
         }
     }

@@ -73,8 +73,8 @@ final class RingHistory {
 
     private Edit randomMemberEdit(int kind, int node) {
         return switch (kind) {
-            case 3 -> new Edit.Weight(node, WEIGHTS[random.nextInt(WEIGHTS.length)]);
-            case 4 -> new Edit.Zone(node, randomZone());
+            case 3 -> new Edit.SetWeight(node, WEIGHTS[random.nextInt(WEIGHTS.length)]);
+            case 4 -> new Edit.SetZone(node, randomZone());
             default -> new Edit.Replace(node, randomNode());
         };
     }
@@ -85,7 +85,7 @@ final class RingHistory {
 
     /** Switches some or all pending partitions, sometimes retires members that own nothing, and rarely cancels. */
     void advance() {
-        List<Integer> pending = RingFixture.pending(ring);
+        List<Integer> pending = RingFixture.movingPartitions(ring);
         Collections.shuffle(pending, random);
         int count = random.nextInt(3) == 0 ? pending.size() : random.nextInt(pending.size() + 1);
         if (count > 0) {

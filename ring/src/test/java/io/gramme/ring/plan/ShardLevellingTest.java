@@ -24,7 +24,7 @@ class ShardLevellingTest {
         for (int node = 3; node < 12; node++) {
             Plan plan = plan(ring, join(node, "z0"));
             new PlanChecks(plan).assertValidReplicaSets();
-            assertThat(plan.moves()).isEqualTo(plan.owners().loads(node + 1)[node]);
+            assertThat(plan.moveCount()).isEqualTo(plan.owners().loads(node + 1)[node]);
             ring = switchAll(commit(ring, join(node, "z0")));
         }
         assertThat(maxPartitionsPerShard(ring)).isLessThanOrEqualTo(5);

@@ -131,7 +131,7 @@ class DeathsInMoveIT {
         }
 
         private void cancel() {
-            operator.cancel(first);
+            operator.cancelMoves(first);
             assertThat(Operator.countMoving(operator.ring(first))).isZero();
         }
 

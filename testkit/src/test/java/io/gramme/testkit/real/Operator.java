@@ -54,7 +54,7 @@ public final class Operator {
     }
 
     /** Cancels the moves in progress and waits until the node uses the new ring. */
-    public void cancel(RealNode node) {
+    public void cancelMoves(RealNode node) {
         awaitNewRing(node, "cancel", send(node, "DELETE", "/v1/admin/plan?cancel=true", Map.of(), Map.of()));
     }
 

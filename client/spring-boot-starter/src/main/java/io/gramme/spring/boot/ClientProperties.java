@@ -111,8 +111,8 @@ record ClientProperties(GrammeProperties properties, Settings settings) {
         String problem = name
                 + " has no effect, because all gramme.endpoints start with http://: use https:// endpoints, or remove "
                 + name;
-        Object source = settings.source(name);
-        if (Objects.equals(source, settings.source("gramme.endpoints"))
+        Object source = settings.propertySource(name);
+        if (Objects.equals(source, settings.propertySource("gramme.endpoints"))
                 && !(source instanceof SystemEnvironmentPropertySource)) {
             throw new InvalidSettingsException(problem);
         }

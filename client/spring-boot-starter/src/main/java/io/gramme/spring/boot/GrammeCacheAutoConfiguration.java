@@ -30,7 +30,7 @@ import org.springframework.core.env.Environment;
             "org.springframework.boot.autoconfigure.cache.CacheAutoConfiguration",
             "org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration"
         })
-@Conditional(Features.CachesRequested.class)
+@Conditional(FeatureChecks.CachesRequested.class)
 @ConditionalOnBean(GrammeClient.class)
 @ConditionalOnMissingBean(value = CacheManager.class, name = "cacheResolver")
 public class GrammeCacheAutoConfiguration implements BeanClassLoaderAware {

@@ -44,7 +44,7 @@ import org.springframework.web.filter.RequestContextFilter;
         })
 @ConditionalOnClass(SpringHttpSessionConfiguration.class)
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
-@Conditional(Features.SessionsRequested.class)
+@Conditional(FeatureChecks.SessionsRequested.class)
 @ConditionalOnBean(GrammeClient.class)
 @ConditionalOnMissingBean(SessionRepository.class)
 @Import(SpringHttpSessionConfiguration.class)

@@ -45,7 +45,7 @@ record Settings(Environment environment) {
 
     /** Returns the property source, such as a file, that determines the value or list of values. */
     @Nullable
-    Object source(String name) {
+    Object propertySource(String name) {
         ConfigurationPropertyName scalarName = ConfigurationPropertyName.of(name);
         ConfigurationPropertyName firstElement = scalarName.append("[0]");
         for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {

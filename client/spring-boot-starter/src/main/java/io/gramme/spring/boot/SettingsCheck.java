@@ -27,7 +27,7 @@ final class SettingsCheck implements BeanFactoryPostProcessor, ApplicationContex
     public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
         ConfigurableEnvironment environment = (ConfigurableEnvironment) context.getEnvironment();
         List<String> problems = new ArrayList<>(new PropertyNames(beans, environment).problems());
-        Features features = new Features(beans, new Settings(environment));
+        FeatureChecks features = new FeatureChecks(beans, new Settings(environment));
         features.warnAboutUnusedSections();
         features.cacheProblem().ifPresent(problems::add);
         features.sessionProblem(context).ifPresent(problems::add);

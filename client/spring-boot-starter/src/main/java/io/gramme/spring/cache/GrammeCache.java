@@ -83,7 +83,7 @@ public final class GrammeCache extends AbstractValueAdaptingCache {
         return counts;
     }
 
-    PendingWrites pending() {
+    PendingWrites pendingWrites() {
         return pending;
     }
 

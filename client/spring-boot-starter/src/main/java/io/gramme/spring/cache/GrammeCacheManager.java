@@ -110,7 +110,7 @@ public final class GrammeCacheManager extends AbstractCacheManager implements Di
     public void destroy() throws InterruptedException {
         CompletableFuture<?>[] writes = getCacheNames().stream()
                 .map(name -> lookupCache(name) instanceof GrammeCache cache
-                        ? cache.pending().whenFinished()
+                        ? cache.pendingWrites().whenFinished()
                         : CompletableFuture.completedFuture(null))
                 .toArray(CompletableFuture<?>[]::new);
         try {

@@ -129,7 +129,7 @@ final class JdkValues {
     @SuppressWarnings("JavaUtilDate")
     private static @Nullable Value date(Date date) {
         // Compared by name, because the java.sql module may be absent.
-        return switch (KeyFields.equalsOwner(date.getClass()).getName()) {
+        return switch (KeyFields.classDeclaringEquals(date.getClass()).getName()) {
             case "java.util.Date" -> value("Date", Long.toString(date.getTime()));
             case "java.sql.Timestamp" -> value("Timestamp", date.toInstant().toString());
             default -> null;

@@ -58,7 +58,7 @@ final class KeyEncoder {
         if (value != null) {
             return group(value.type(), value.parts().stream().map(text -> encode(text, false, depth)));
         }
-        if (KeyFields.equalsOwner(part.getClass()) == Object.class || part instanceof IdentityHashMap) {
+        if (KeyFields.classDeclaringEquals(part.getClass()) == Object.class || part instanceof IdentityHashMap) {
             return encodeByContent(part, byContent, depth + 1);
         }
         return encodeComposite(part, byContent, depth + 1);
@@ -106,7 +106,7 @@ final class KeyEncoder {
         if (part instanceof Optional<?> optional) {
             return group("Optional", encodeEach(optional.stream(), false, depth));
         }
-        KeyFields.Compared compared = KeyFields.of(part, reason -> unsupported(part, reason));
+        KeyFields.ComparedFields compared = KeyFields.of(part, reason -> unsupported(part, reason));
         String fields = compared.fields().stream()
                 .map(field -> field.name() + "=" + encode(field.value(), field.byContent(), depth))
                 .collect(Collectors.joining(","));

@@ -48,7 +48,7 @@ final class KeyFields {
     };
 
     /** The fields that identify a key, other than those that are {@code null} or zero. */
-    record Compared(Class<?> type, List<Part> fields) {}
+    record ComparedFields(Class<?> type, List<Part> fields) {}
 
     /** @param byContent whether the value is an array that is compared by content */
     record Part(String name, Object value, boolean byContent) {}
@@ -69,14 +69,14 @@ final class KeyFields {
     }
 
     /** Returns the class that declares the {@code equals} method of a type. */
-    static Class<?> equalsOwner(Class<?> type) {
+    static Class<?> classDeclaringEquals(Class<?> type) {
         return EQUALS.get(type).getDeclaringClass();
     }
 
     /** @param failureFactory creates the exception to throw, from the reason why the key is unsuitable */
-    static Compared of(Object key, Function<String, RuntimeException> failureFactory) {
+    static ComparedFields of(Object key, Function<String, RuntimeException> failureFactory) {
         Class<?> type = key.getClass();
-        Class<?> owner = equalsOwner(type);
+        Class<?> owner = classDeclaringEquals(type);
         try {
             KeyFields keyFields = new KeyFields(key, type);
             if (type.isRecord() && Modifier.isFinal(EQUALS.get(type).getModifiers())) {
@@ -115,7 +115,7 @@ final class KeyFields {
         }
     }
 
-    private Compared comparedFields(boolean customEquals) {
+    private ComparedFields comparedFields(boolean customEquals) {
         List<Part> parts = new ArrayList<>();
         for (int index = 0; index < values.length; index++) {
             Object value = values[index];
@@ -129,7 +129,7 @@ final class KeyFields {
                 parts.add(new Part(prefix + field.getName(), value, byContent));
             }
         }
-        return new Compared(type, parts);
+        return new ComparedFields(type, parts);
     }
 
     /** Replaces the value of a field if the result still equals the key. */

@@ -44,8 +44,8 @@ public final class GrammeSession implements Session {
     private StoredSession stored;
     private Context context;
     private boolean isNew;
-    private Entry secret;
-    private Entry timeout;
+    private LwwEntry secret;
+    private LwwEntry timeout;
     private long accessedMillis;
     private long lastTimestamp;
     /** The time at which the latest read that found the session valid was started. */
@@ -75,8 +75,8 @@ public final class GrammeSession implements Session {
                 now,
                 now,
                 false,
-                new Entry(now, id.hash()),
-                new Entry(now, StoredSession.decodeSeconds(timeout)),
+                new LwwEntry(now, id.hash()),
+                new LwwEntry(now, StoredSession.encodeSeconds(timeout)),
                 Map.of(),
                 0,
                 null);
@@ -136,19 +136,19 @@ public final class GrammeSession implements Session {
 
     /** Returns the write that must precede a timeout longer than any before, or {@code null} if none is needed. */
     @Nullable
-    StoredSession announcement() {
-        long limitSeconds = StoredSession.limitSeconds(timeout);
+    StoredSession timeoutAnnouncement() {
+        long limitSeconds = StoredSession.idleLimitSeconds(timeout);
         return isNew || limitSeconds <= announcedSeconds ? null : stored.withAnnouncedTimeout(limitSeconds);
     }
 
     /** Returns the stored state with this request's changes applied. */
     StoredSession changed() {
         long cutoffMillis = dependencies.clock.millis() - TOMBSTONE_RETENTION.toMillis();
-        Map<String, Entry> attributes = new TreeMap<>(stored.attributes());
+        Map<String, LwwEntry> attributes = new TreeMap<>(stored.attributes());
         attributes.values().removeIf(entry -> entry.value() == null && entry.stamp() < cutoffMillis);
         changes.forEach((name, change) -> {
             byte[] value = change.value == null ? null : dependencies.codec.encode(change.value);
-            attributes.merge(name, new Entry(change.stamp, value), Entry::later);
+            attributes.merge(name, new LwwEntry(change.stamp, value), LwwEntry::later);
         });
         // An access counts only if the session was known to be valid at about that time.
         long accessMillis = isNew ? accessedMillis : Math.min(accessedMillis, validAtMillis + MAX_READ_AGE_MILLIS);
@@ -188,7 +188,7 @@ public final class GrammeSession implements Session {
      */
     void onRead(StoredSession current, Context newContext, long readAtMillis) {
         decoded.keySet()
-                .removeIf(name -> !Entry.areEqual(
+                .removeIf(name -> !LwwEntry.areEqual(
                         stored.attributes().get(name), current.attributes().get(name)));
         if (!current.isEndedOrExpired(dependencies.clock.millis())) {
             validAtMillis = readAtMillis;
@@ -200,8 +200,8 @@ public final class GrammeSession implements Session {
     private void rebaseOn(StoredSession current, Context newContext) {
         stored = current;
         context = newContext;
-        secret = Entry.later(secret, current.secret());
-        timeout = Entry.later(timeout, current.timeout());
+        secret = LwwEntry.later(secret, current.secret());
+        timeout = LwwEntry.later(timeout, current.timeout());
         lastTimestamp = Math.max(lastTimestamp, current.latestTimestamp());
     }
 
@@ -220,14 +220,14 @@ public final class GrammeSession implements Session {
     public String changeSessionId() {
         SessionId renewed = SessionId.renewed(key(), dependencies.random);
         id = renewed.toString();
-        secret = new Entry(nextTimestamp(), renewed.hash());
+        secret = new LwwEntry(nextTimestamp(), renewed.hash());
         return id;
     }
 
     /** Sets the idle timeout. As in the Servlet API, zero or a negative value means no timeout. */
     @Override
     public void setMaxInactiveInterval(Duration interval) {
-        timeout = new Entry(nextTimestamp(), StoredSession.decodeSeconds(interval));
+        timeout = new LwwEntry(nextTimestamp(), StoredSession.encodeSeconds(interval));
     }
 
     @Override
@@ -244,7 +244,7 @@ public final class GrammeSession implements Session {
 
     /** Decodes an attribute. One that can no longer be decoded is logged and treated as absent. */
     private @Nullable Object decode(String name) {
-        Entry entry = stored.attributes().get(name);
+        LwwEntry entry = stored.attributes().get(name);
         byte[] value = entry == null ? null : entry.value();
         if (value == null) {
             return null;

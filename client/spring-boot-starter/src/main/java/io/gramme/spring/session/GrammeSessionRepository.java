@@ -146,7 +146,7 @@ public final class GrammeSessionRepository implements FindByIndexNameSessionRepo
                     + "'; the only index is FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME");
         }
         SessionId current = CurrentRequest.sessionId().orElse(null);
-        String collection = PrincipalIndex.collection(principal);
+        String collection = PrincipalIndex.collectionKey(principal);
         Map<String, GrammeSession> sessions = new LinkedHashMap<>();
         for (String key : index.keys(principal)) {
             String id = current != null && current.key().equals(key) ? current.toString() : handles.issue(key);
@@ -179,7 +179,7 @@ public final class GrammeSessionRepository implements FindByIndexNameSessionRepo
         }
         boolean modified = session.isModified() && !session.isNew();
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-            StoredSession announcement = session.announcement();
+            StoredSession announcement = session.timeoutAnnouncement();
             StoredSession next = ensureIndexed(session.key(), announcement != null ? announcement : session.changed());
             Optional<Context> written = store.write(session.key(), next, session.context(), ttl(next));
             if (written.isPresent() && announcement == null) {

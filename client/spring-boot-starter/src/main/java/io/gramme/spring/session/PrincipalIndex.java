@@ -43,7 +43,7 @@ final class PrincipalIndex {
     /**
      * Returns the key of a principal's collection. A hash has a fixed length and keeps names out of logs and metrics.
      */
-    static String collection(String principal) {
+    static String collectionKey(String principal) {
         return "principal." + Base64.getUrlEncoder().withoutPadding().encodeToString(SessionId.sha256(principal));
     }
 
@@ -59,7 +59,7 @@ final class PrincipalIndex {
     static @Nullable String collectionOf(GrammeSession session) {
         String principal = principal(session);
         if (principal != null) {
-            return collection(principal);
+            return collectionKey(principal);
         }
         IndexReceipt receipt = session.stored().receipt();
         return receipt != null
@@ -134,7 +134,7 @@ final class PrincipalIndex {
     /** Returns the keys of all sessions that may belong to the principal. */
     List<String> keys(String principal) {
         try {
-            List<String> keys = store.keys(collection(principal));
+            List<String> keys = store.keys(collectionKey(principal));
             pausedUntilMillis = 0;
             return keys;
         } catch (IndexStore.NoCollectionsException e) {

@@ -34,12 +34,12 @@ final class SessionFormat implements Codec<StoredSession> {
             write(out, session.secret());
             write(out, session.timeout());
             out.writeInt(session.attributes().size());
-            for (Map.Entry<String, Entry> attribute : session.attributes().entrySet()) {
+            for (Map.Entry<String, LwwEntry> attribute : session.attributes().entrySet()) {
                 write(out, attribute.getKey().getBytes(StandardCharsets.UTF_8));
                 write(out, attribute.getValue());
             }
             IndexReceipt receipt = session.receipt();
-            if (receipt != null || session.longestSeconds() > StoredSession.limitSeconds(session.timeout())) {
+            if (receipt != null || session.longestSeconds() > StoredSession.idleLimitSeconds(session.timeout())) {
                 out.writeLong(session.longestSeconds());
             }
             if (receipt != null) {
@@ -52,7 +52,7 @@ final class SessionFormat implements Codec<StoredSession> {
         return bytes.toByteArray();
     }
 
-    private static void write(DataOutputStream out, Entry entry) throws IOException {
+    private static void write(DataOutputStream out, LwwEntry entry) throws IOException {
         out.writeLong(entry.stamp());
         write(out, entry.value());
     }
@@ -76,9 +76,9 @@ final class SessionFormat implements Codec<StoredSession> {
             long created = in.readLong();
             long accessed = in.readLong();
             boolean ended = in.readBoolean();
-            Entry secret = readEntry(in);
-            Entry timeout = readEntry(in);
-            Map<String, Entry> attributes = new TreeMap<>();
+            LwwEntry secret = readEntry(in);
+            LwwEntry timeout = readEntry(in);
+            Map<String, LwwEntry> attributes = new TreeMap<>();
             for (int remaining = in.readInt(); remaining > 0; remaining--) {
                 attributes.put(readText(in), readEntry(in));
             }
@@ -95,8 +95,8 @@ final class SessionFormat implements Codec<StoredSession> {
         return bytes == null ? "" : new String(bytes, StandardCharsets.UTF_8);
     }
 
-    private static Entry readEntry(DataInputStream in) throws IOException {
-        return new Entry(in.readLong(), readValue(in));
+    private static LwwEntry readEntry(DataInputStream in) throws IOException {
+        return new LwwEntry(in.readLong(), readValue(in));
     }
 
     private static byte @Nullable [] readValue(DataInputStream in) throws IOException {

@@ -25,37 +25,37 @@ record StoredSession(
         long created,
         long accessed,
         boolean over,
-        Entry secret,
-        Entry timeout,
-        Map<String, Entry> attributes,
+        LwwEntry secret,
+        LwwEntry timeout,
+        Map<String, LwwEntry> attributes,
         long longestSeconds,
         @Nullable IndexReceipt receipt) {
 
     StoredSession {
-        longestSeconds = Math.max(longestSeconds, limitSeconds(timeout));
+        longestSeconds = Math.max(longestSeconds, idleLimitSeconds(timeout));
     }
 
     /** Returns a timeout in seconds, or {@link Long#MAX_VALUE} for none. */
-    static long limitSeconds(Entry timeout) {
+    static long idleLimitSeconds(LwwEntry timeout) {
         long seconds = decodeSeconds(timeout);
         return seconds < 0 ? Long.MAX_VALUE : seconds;
     }
 
     /** Encodes a timeout, rounded up to seconds. As in the Servlet API, zero or less means none. */
-    static byte[] decodeSeconds(Duration timeout) {
+    static byte[] encodeSeconds(Duration timeout) {
         if (timeout.isZero() || timeout.isNegative()) {
-            return decodeSeconds(-1);
+            return encodeSeconds(-1);
         }
         long wholeSeconds = timeout.toSeconds();
-        return decodeSeconds(
+        return encodeSeconds(
                 timeout.toNanosPart() > 0 && wholeSeconds < Long.MAX_VALUE ? wholeSeconds + 1 : wholeSeconds);
     }
 
-    static byte[] decodeSeconds(long seconds) {
+    static byte[] encodeSeconds(long seconds) {
         return ByteBuffer.allocate(Long.BYTES).putLong(seconds).array();
     }
 
-    static long decodeSeconds(Entry timeout) {
+    static long decodeSeconds(LwwEntry timeout) {
         byte[] value = timeout.value();
         return value == null ? -1 : ByteBuffer.wrap(value).getLong();
     }
@@ -66,14 +66,14 @@ record StoredSession(
     }
 
     private StoredSession with(StoredSession other) {
-        Map<String, Entry> merged = new TreeMap<>(attributes);
-        other.attributes.forEach((name, entry) -> merged.merge(name, entry, Entry::later));
+        Map<String, LwwEntry> merged = new TreeMap<>(attributes);
+        other.attributes.forEach((name, entry) -> merged.merge(name, entry, LwwEntry::later));
         return new StoredSession(
                 Math.min(created, other.created),
                 Math.max(accessed, other.accessed),
                 over || other.over,
-                Entry.later(secret, other.secret),
-                Entry.later(timeout, other.timeout),
+                LwwEntry.later(secret, other.secret),
+                LwwEntry.later(timeout, other.timeout),
                 merged,
                 Math.max(longestSeconds, other.longestSeconds),
                 IndexReceipt.later(receipt, other.receipt));
@@ -103,14 +103,14 @@ record StoredSession(
         return over || isExpired(timeout, accessed, now);
     }
 
-    static boolean isExpired(Entry timeout, long accessed, long now) {
-        return Math.floorDiv(now - accessed, 1000) >= limitSeconds(timeout);
+    static boolean isExpired(LwwEntry timeout, long accessed, long now) {
+        return Math.floorDiv(now - accessed, 1000) >= idleLimitSeconds(timeout);
     }
 
     /** Returns the latest timestamp of any entry. */
     long latestTimestamp() {
         long latest = Math.max(secret.stamp(), timeout.stamp());
-        for (Entry entry : attributes.values()) {
+        for (LwwEntry entry : attributes.values()) {
             latest = Math.max(latest, entry.stamp());
         }
         return latest;

@@ -122,7 +122,7 @@ class GrammeCacheTest {
         assertThat(prices.put("b", 2)).isCompletedWithValue(2);
         assertThat(prices.future("d", completedFuture(4))).isCompletedWithValue(4);
         assertThat(prices.evict("a")).isCompleted();
-        CompletableFuture<?> finished = cache.pending().whenFinished();
+        CompletableFuture<?> finished = cache.pendingWrites().whenFinished();
         assertThat(finished).isNotDone();
         store.drain();
         assertThat(finished).isDone();
@@ -213,7 +213,7 @@ class GrammeCacheTest {
         store.paused = true;
         Encoded large = new Encoded(new byte[ManualStore.MAX_VALUE_BYTES], "");
         for (int key = 0; key < PendingWrites.MAX_BYTES / large.bytes().length; key++) {
-            cache.pending().writeInBackground("k" + key, large);
+            cache.pendingWrites().writeInBackground("k" + key, large);
         }
         assertThat(prices.put("last", "new")).isCompletedWithValue("new");
         store.drain();
@@ -229,7 +229,7 @@ class GrammeCacheTest {
         store.paused = true;
         Encoded value = encoded(1);
         for (int key = 1; key <= PendingWrites.MAX_KEYS; key++) {
-            cache.pending().writeInBackground("k" + key, value);
+            cache.pendingWrites().writeInBackground("k" + key, value);
         }
         assertThat(store.inFlight()).isEqualTo(PendingWrites.MAX_IN_FLIGHT);
         assertThatThrownBy(() -> prices.evict("another").join())
@@ -237,7 +237,7 @@ class GrammeCacheTest {
         // The remaining requests complete at once, which must not overflow the stack.
         store.paused = false;
         store.drain();
-        assertThat(cache.pending().whenFinished()).isDone();
+        assertThat(cache.pendingWrites().whenFinished()).isDone();
         assertThat(stored("k" + PendingWrites.MAX_PUTS)).isEqualTo(1);
         assertThat(stored("k" + (PendingWrites.MAX_PUTS + 1))).isNull();
     }
@@ -308,7 +308,7 @@ class GrammeCacheTest {
         store.paused = true;
         List<CompletableFuture<Boolean>> puts = new ArrayList<>();
         for (int process = 0; process < 200; process++) {
-            puts.add(newCache().pending().write("a", encoded(process)));
+            puts.add(newCache().pendingWrites().write("a", encoded(process)));
         }
         store.drain();
         assertThat(puts).allSatisfy(put -> assertThat(put).isCompleted());

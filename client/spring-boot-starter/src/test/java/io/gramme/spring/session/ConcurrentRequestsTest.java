@@ -227,7 +227,8 @@ class ConcurrentRequestsTest {
     /** Release 0.3.0 stores a timeout of zero, with which an application could end a session. */
     @Test
     void aStoredTimeoutOfZeroStaysExpired() {
-        assertThat(StoredSession.isExpired(new Entry(nowMillis, StoredSession.decodeSeconds(0)), nowMillis, nowMillis))
+        assertThat(StoredSession.isExpired(
+                        new LwwEntry(nowMillis, StoredSession.encodeSeconds(0)), nowMillis, nowMillis))
                 .isTrue();
     }
 

@@ -204,7 +204,7 @@ class InterleavedRequestsTest {
                 return;
             }
             StoredSession session = StoredSession.merge(siblings);
-            Entry user = session.attributes().get("user");
+            LwwEntry user = session.attributes().get("user");
             boolean signedIn = !session.isEndedOrExpired(nowMillis)
                     && parsed.matchesSecret(session)
                     && user != null

@@ -12,9 +12,9 @@ class SessionFormatTest {
             1,
             2,
             false,
-            new Entry(3, new byte[] {7, 7}),
-            new Entry(4, StoredSession.decodeSeconds(1800)),
-            Map.of("user", new Entry(5, new byte[] {9})),
+            new LwwEntry(3, new byte[] {7, 7}),
+            new LwwEntry(4, StoredSession.encodeSeconds(1800)),
+            Map.of("user", new LwwEntry(5, new byte[] {9})),
             0,
             null);
     private static final byte[] GOLDEN = HexFormat.of()

@@ -109,7 +109,7 @@ public final class CertificateReloader {
     }
 
     private void raiseAlarm(String text) {
-        ports.control.execute(() -> ports.events.alarm(text));
+        ports.control.execute(() -> ports.events.reportAlarm(text));
     }
 
     private void reportEvent(String text) {

@@ -44,12 +44,12 @@ final class ConnectionLimiter {
      */
     record Limit(int maxConnections, long minIdleMillis, Set<String> probePaths) {
         /** Operators' tools reconnect, so an idle connection may be closed early. */
-        static Limit admin(int maxConnections) {
+        static Limit forAdminPort(int maxConnections) {
             return new Limit(maxConnections, 1_000, Set.of("/health/live", "/health/ready"));
         }
 
         /** Closing a pooled connection can fail a request that is just being sent, so it must be long idle. */
-        static Limit data(int maxConnections, long idleTimeoutMillis) {
+        static Limit forDataPort(int maxConnections, long idleTimeoutMillis) {
             return new Limit(maxConnections, idleTimeoutMillis / 4, Set.of());
         }
 

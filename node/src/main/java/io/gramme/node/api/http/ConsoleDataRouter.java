@@ -22,10 +22,10 @@ record ConsoleDataRouter(Consumer<HttpServerRequest> data, Consumer<HttpServerRe
     private static final String SANDBOX_POLICY = "default-src 'none'; sandbox";
 
     private static boolean isDataPath(String path) {
-        return path.startsWith(KvPath.VALUES)
-                || path.startsWith(KvPath.ITEMS)
-                || path.startsWith(KvPath.STRONG)
-                || path.startsWith(KvPath.LOCKS)
+        return path.startsWith(KvPath.KV_PREFIX)
+                || path.startsWith(KvPath.ITEMS_PREFIX)
+                || path.startsWith(KvPath.STRONG_PREFIX)
+                || path.startsWith(KvPath.LOCKS_PREFIX)
                 || path.startsWith(SweepRoutes.COUNT)
                 || path.startsWith(SweepRoutes.CLEAR)
                 || path.startsWith(ChangeRoutes.PATH)

@@ -52,10 +52,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Assembles the routes of both ports from the node's components. A node cannot encode contexts until it knows its
- * cluster, so until then every data request fails with {@code rejectWhileStarting}.
+ * cluster, so until then every data request fails with {@code starting}.
  */
 public final class HttpAssembly {
-    private final Source source;
+    private final ComponentSource source;
     private final StaticServices staticServices;
     private final Timers timers;
     private volatile List<String> adminPaths = List.of();
@@ -65,7 +65,7 @@ public final class HttpAssembly {
      *
      * @param contextKeys the cluster's keys for encoded contexts, newest first
      */
-    public record Shard(
+    public record ShardComponents(
             Coordinator coordinator,
             Feeds feeds,
             ClusterViews views,
@@ -77,10 +77,10 @@ public final class HttpAssembly {
             Tracer tracer) {}
 
     /** Provides the node's components, each on the calling event loop. */
-    public interface Source {
+    public interface ComponentSource {
         /** Returns a shard's components, or {@code null} until the store is open and the shard has a ring. */
         @Nullable
-        Shard shard(int shard);
+        ShardComponents shard(int shard);
 
         /** Returns the control loop's cluster views, which are available from startup. */
         ClusterViews views();
@@ -139,12 +139,12 @@ public final class HttpAssembly {
             Clock clock,
             Randomness randomness) {}
 
-    public HttpAssembly(Source source, StaticServices staticServices) {
+    public HttpAssembly(ComponentSource source, StaticServices staticServices) {
         this(source, staticServices, HttpAssembly::scheduleOnThisLoop);
     }
 
     /** @param timers schedules a task on the calling event loop */
-    HttpAssembly(Source source, StaticServices staticServices, Timers timers) {
+    HttpAssembly(ComponentSource source, StaticServices staticServices, Timers timers) {
         this.timers = timers;
         this.source = source;
         this.staticServices = staticServices;
@@ -182,7 +182,7 @@ public final class HttpAssembly {
     }
 
     private @Nullable DataApi open(int shard, HttpMetrics metrics, Randomness randomness, ContextInternal loop) {
-        Shard components = source.shard(shard);
+        ShardComponents components = source.shard(shard);
         if (components == null) {
             return null;
         }
@@ -194,7 +194,7 @@ public final class HttpAssembly {
     }
 
     /** Creates a shard's data routes, without support for client streams. */
-    DataApi dataApi(Shard components, HttpMetrics metrics, Randomness randomness) {
+    DataApi dataApi(ShardComponents components, HttpMetrics metrics, Randomness randomness) {
         DataServices services = new DataServices(
                 components.coordinator(),
                 components.views(),
@@ -235,7 +235,7 @@ public final class HttpAssembly {
     }
 
     private @Nullable Coordinator coordinator() {
-        Shard controlShard = source.shard(0);
+        ShardComponents controlShard = source.shard(0);
         return controlShard == null ? null : controlShard.coordinator();
     }
 

@@ -96,7 +96,7 @@ public final class HttpServers {
                         loops.get(0),
                         host,
                         port,
-                        serverSetup(preprocessorFactory, Limit.admin(maxAdminConnections), parts::adminHandler))
+                        serverSetup(preprocessorFactory, Limit.forAdminPort(maxAdminConnections), parts::adminHandler))
                 .toCompletionStage();
     }
 
@@ -106,7 +106,7 @@ public final class HttpServers {
                 () -> new RequestPreprocessor(parts, "data" + shard, RequestPreprocessor.NO_CACHE);
         return serverSetup(
                 preprocessorFactory,
-                Limit.data(parts.connectionsPerLoop(), timeouts.idleMillis()),
+                Limit.forDataPort(parts.connectionsPerLoop(), timeouts.idleMillis()),
                 () -> parts.dataHandler(shard));
     }
 

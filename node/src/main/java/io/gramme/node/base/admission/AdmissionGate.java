@@ -38,7 +38,7 @@ public final class AdmissionGate {
         this.clientLimit = clientLimit;
         this.replicaLimit = replicaLimit;
         this.metrics = metrics;
-        metrics.limit(clientLimit);
+        metrics.inFlightLimit(clientLimit);
     }
 
     /** Tries to admit a request. If it is admitted, the caller must call {@link #leave} exactly once. */

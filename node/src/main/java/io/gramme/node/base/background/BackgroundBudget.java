@@ -41,7 +41,7 @@ public final class BackgroundBudget {
     }
 
     /** Creates a handle for one event loop. Callable from any thread; the handle is confined to that loop. */
-    public Background port(SerialExecutor loop) {
+    public Background forLoop(SerialExecutor loop) {
         return new Port(loop);
     }
 

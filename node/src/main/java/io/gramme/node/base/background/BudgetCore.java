@@ -151,10 +151,10 @@ final class BudgetCore {
         }
         windowBytes += (long) cost;
         if (windowBytes > pressure.baseBytesPerSecond() / BUSY_DIVISOR) {
-            pressure.onBusy(nowNanos);
+            pressure.onBackgroundActive(nowNanos);
         }
         if (windowBytes > bytesPerSecond() / USED_DIVISOR) {
-            pressure.onUsed(nowNanos);
+            pressure.onBudgetUsed(nowNanos);
         }
     }
 

@@ -88,13 +88,13 @@ final class ForegroundPressure {
     }
 
     /** Records that background work used more than a small part of the base rate in this window. */
-    void onBusy(long nowNanos) {
+    void onBackgroundActive(long nowNanos) {
         advance(nowNanos);
         busy = true;
     }
 
     /** Records that background work used a substantial part of its rate in this window. */
-    void onUsed(long nowNanos) {
+    void onBudgetUsed(long nowNanos) {
         advance(nowNanos);
         used = true;
     }

@@ -42,7 +42,7 @@ final class LoadSheddingObserver implements AdmissionMetrics {
     }
 
     @Override
-    public void limit(int requests) {
-        delegate.limit(requests);
+    public void inFlightLimit(int requests) {
+        delegate.inFlightLimit(requests);
     }
 }

@@ -153,7 +153,7 @@ public final class Task {
         return unit;
     }
 
-    public long markDone() {
+    public long doneCount() {
         return done;
     }
 
@@ -177,14 +177,14 @@ public final class Task {
     }
 
     /** The average units per second since the start, or 0 if unknown. */
-    public double rate() {
+    public double unitsPerSecond() {
         long nanos = (state.isFinished() ? endedNanos : clock.monotonicNanos()) - startedNanos;
         return nanos <= 0 ? 0 : done * 1e9 / nanos;
     }
 
     /** The estimated seconds remaining at the average rate; negative if unknown. */
     public long etaSeconds() {
-        double rate = rate();
+        double rate = unitsPerSecond();
         return state.isFinished() || total == 0 || rate == 0 ? -1 : (long) Math.ceil(Math.max(0, total - done) / rate);
     }
 }

@@ -54,7 +54,7 @@ final class AccessTokenSettings {
             if (!FIELDS.contains(field)) {
                 String hint = Suggestions.didYouMean(field, FIELDS);
                 errors.add(new ConfigError(
-                        key + "." + MisplacedSecrets.key(field),
+                        key + "." + MisplacedSecrets.redactKey(field),
                         "",
                         file.location(node),
                         ("unknown key; " + hint).strip()));

@@ -29,7 +29,7 @@ public record ConfigArguments(Optional<String> file, Map<String, String> flags, 
             if (!argument.startsWith("--") || argument.length() < 3) {
                 // After a secret's flag, a stray word may be the secret or a part of it.
                 boolean hide = arguments.subList(0, i).stream().anyMatch(MisplacedSecrets::isMentionedIn);
-                String label = hide ? "argument " + (i + 1) : MisplacedSecrets.key(argument);
+                String label = hide ? "argument " + (i + 1) : MisplacedSecrets.redactKey(argument);
                 errors.add(
                         new ConfigError(label, "", "command line", "is not a flag; flags look like --replication.n 3"));
             } else if (equalsIndex > 0) {
@@ -40,7 +40,7 @@ public record ConfigArguments(Optional<String> file, Map<String, String> flags, 
                 i++;
                 flags.put(argument.substring(2), arguments.get(i));
             } else {
-                errors.add(new ConfigError(MisplacedSecrets.key(argument), "", "command line", "has no value"));
+                errors.add(new ConfigError(MisplacedSecrets.redactKey(argument), "", "command line", "has no value"));
             }
         }
         Optional<String> file = Optional.ofNullable(flags.remove(CONFIG_FLAG));

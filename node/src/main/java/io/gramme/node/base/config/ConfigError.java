@@ -21,7 +21,7 @@ public record ConfigError(String key, String value, String origin, String proble
     }
 
     /** Formats all errors as one message: a heading, then one line per error. */
-    public static String message(List<ConfigError> errors) {
+    public static String formatAll(List<ConfigError> errors) {
         StringBuilder out = new StringBuilder(
                 errors.size() == 1 ? "1 fault in the configuration:" : errors.size() + " faults in the configuration:");
         for (ConfigError error : errors) {

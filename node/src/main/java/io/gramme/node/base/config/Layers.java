@@ -140,7 +140,7 @@ final class Layers {
                 .findFirst()
                 .map(match -> "did you mean " + match + "?")
                 .orElseGet(() -> Suggestions.didYouMean(key, candidates));
-        String redacted = MisplacedSecrets.key(key);
+        String redacted = MisplacedSecrets.redactKey(key);
         return new ConfigError(
                 redacted, "", origin.replace(key, redacted), hint.isEmpty() ? "unknown key" : "unknown key; " + hint);
     }

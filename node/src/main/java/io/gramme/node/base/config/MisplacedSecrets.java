@@ -24,7 +24,7 @@ final class MisplacedSecrets {
     private MisplacedSecrets() {}
 
     /** An unknown key or flag, for display. */
-    static String key(String key) {
+    static String redactKey(String key) {
         return AFTER_KEY.matcher(key).replaceFirst("$1" + Redaction.MASK);
     }
 

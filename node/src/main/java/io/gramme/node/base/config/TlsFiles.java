@@ -41,7 +41,7 @@ public record TlsFiles(Credentials credentials, List<X509Certificate> clientCa) 
         Loader loader = new Loader(files, onError);
         List<X509Certificate> chain = loader.parse(Schema.TLS_CERT, tls.cert(), Pem::certificates);
         PrivateKey key = tls.key().isPresent()
-                ? loader.parse(Schema.TLS_KEY, tls.key(), Pem::key)
+                ? loader.parse(Schema.TLS_KEY, tls.key(), Pem::privateKey)
                 : chain == null ? null : loader.parse(Schema.TLS_CERT, tls.cert(), TlsFiles::embeddedKey);
         List<X509Certificate> clientCa = tls.clientCa().isEmpty()
                 ? List.of()
@@ -61,7 +61,7 @@ public record TlsFiles(Credentials credentials, List<X509Certificate> clientCa) 
         if (!certificates.contains("PRIVATE KEY-----")) {
             throw new PemException("contains no private key; specify the key file in " + Schema.TLS_KEY.key());
         }
-        return Pem.key(certificates);
+        return Pem.privateKey(certificates);
     }
 
     private interface Parser<T> {

@@ -45,7 +45,7 @@ public final class Logging {
      *
      * @param logger the logger's name, {@code root} for all loggers, or empty for Gramme's own
      */
-    public static void level(String logger, LogLevel level) {
+    public static void setLevel(String logger, LogLevel level) {
         String name = logger.isEmpty()
                 ? GRAMME_LOGGER
                 : logger.equalsIgnoreCase("root") ? org.slf4j.Logger.ROOT_LOGGER_NAME : logger;

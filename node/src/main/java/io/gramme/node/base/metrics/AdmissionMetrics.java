@@ -15,7 +15,7 @@ public interface AdmissionMetrics {
     default void shed(ShedReason reason) {}
 
     /** Sets the current limit on concurrent requests per shard. */
-    default void limit(int requests) {}
+    default void inFlightLimit(int requests) {}
 
     /** The origin of a request. */
     enum Kind implements Label {

@@ -1,18 +1,18 @@
 package io.gramme.node.base.requests;
 
-import io.gramme.node.base.requests.Phases.Replica;
+import io.gramme.node.base.requests.RequestTimeline.Replica;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The phase in which a request spent the most time.
  *
- * @param phase {@code queue}, {@code answer}, a replica's {@link Phases.ReplicaAction}, or {@code all} if no detail is
- *     known
+ * @param phase {@code queue}, {@code answer}, a replica's {@link RequestTimeline.ReplicaAction}, or {@code all} if no
+ *     detail is known
  * @param node the replica, or {@code null} for a phase on this node
  */
 public record Bottleneck(String phase, @Nullable String node, long nanos) {
-    static Bottleneck of(Phases phases, long respondedNanos) {
-        if (phases.decidedNanos() == Phases.NOT_YET) {
+    static Bottleneck of(RequestTimeline phases, long respondedNanos) {
+        if (phases.decidedNanos() == RequestTimeline.NOT_YET) {
             return new Bottleneck("all", null, respondedNanos - phases.dispatchedNanos());
         }
         long queue = phases.startedNanos() - phases.dispatchedNanos();
@@ -32,25 +32,25 @@ public record Bottleneck(String phase, @Nullable String node, long nanos) {
     }
 
     /** Returns the time lost to unresponsive replicas: until a fallback was tried, or after the last response. */
-    private static long unresponsiveNanos(Phases phases) {
+    private static long unresponsiveNanos(RequestTimeline phases) {
         long lastReplyNanos = phases.startedNanos();
         long untilFallbackNanos = 0;
         for (Replica replica : phases.replicas()) {
-            if (replica.repliedNanos() != Phases.NOT_YET) {
+            if (replica.repliedNanos() != RequestTimeline.NOT_YET) {
                 lastReplyNanos = Math.max(lastReplyNanos, replica.repliedNanos());
             }
-            if (replica.action() == Phases.ReplicaAction.WRITE_HINT
-                    || replica.action() == Phases.ReplicaAction.READ_HINT) {
+            if (replica.action() == RequestTimeline.ReplicaAction.WRITE_HINT
+                    || replica.action() == RequestTimeline.ReplicaAction.READ_HINT) {
                 untilFallbackNanos = Math.max(untilFallbackNanos, replica.sentNanos() - phases.startedNanos());
             }
         }
         return Math.max(untilFallbackNanos, phases.decidedNanos() - lastReplyNanos);
     }
 
-    private static @Nullable Bottleneck longest(Phases phases, boolean replied) {
+    private static @Nullable Bottleneck longest(RequestTimeline phases, boolean replied) {
         Bottleneck longest = null;
         for (Replica replica : phases.replicas()) {
-            boolean hasReplied = replica.repliedNanos() != Phases.NOT_YET;
+            boolean hasReplied = replica.repliedNanos() != RequestTimeline.NOT_YET;
             long endNanos = hasReplied ? replica.repliedNanos() : phases.decidedNanos();
             long waitedNanos = endNanos - replica.sentNanos();
             if (hasReplied == replied && (longest == null || waitedNanos > longest.nanos)) {

@@ -121,7 +121,7 @@ public final class NodeRequests {
             Function<List<P>, T> combine,
             Consumer<ShardResults<T>> onAll) {
         List<Integer> indexes = IntStream.range(0, shards.size()).boxed().toList();
-        ScatterGather.<Integer, Optional<P>>each(
+        ScatterGather.<Integer, Optional<P>>queryEach(
                 indexes, (shard, onResult) -> query(shard, sampler, onResult), parts -> {
                     List<Integer> unresponsiveShards = indexes.stream()
                             .filter(shard -> parts.get(shard).isEmpty())

@@ -57,7 +57,7 @@ public final class RecentRequests {
         keys.count(key, write, bytes, nowNanos);
         if (key.isItem()) {
             // A collection can saturate its owners although each of its items is written only once.
-            keys.countAlso(Key.of(key.bucket(), key.name()), write, bytes);
+            keys.countOutsideTotal(Key.of(key.bucket(), key.name()), write, bytes);
         }
         Bucket bucket = lastBucket;
         if (!Arrays.equals(bucket.name, key.bucket())) {

@@ -30,7 +30,7 @@ public record SlowRequest(
         @Nullable String traceId,
         long atMillis,
         long respondedNanos,
-        Phases phases) {
+        RequestTimeline phases) {
     /** Returns the time since the request was fully received, so a slow upload does not count. */
     public long nanos() {
         return respondedNanos - phases.dispatchedNanos();

@@ -57,11 +57,11 @@ final class SpaceSaving<T> {
 
     void count(T item, boolean write, long bytes) {
         total++;
-        countAlso(item, write, bytes);
+        countOutsideTotal(item, write, bytes);
     }
 
     /** Counts a request for a second item, without adding to the total. At worst this doubles the error bounds. */
-    void countAlso(T item, boolean write, long bytes) {
+    void countOutsideTotal(T item, boolean write, long bytes) {
         Counter<T> counter = counters.get(item);
         if (counter == null) {
             counter = order.size() < capacity ? addCounter(item) : replaceSmallest(item);

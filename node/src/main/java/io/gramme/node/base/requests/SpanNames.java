@@ -19,9 +19,10 @@ public final class SpanNames {
      * @param operation the operation, such as {@code get} or {@code put}
      * @param error the reason for a failure, or {@code null}
      */
-    public static void endCoordinatorSpan(Phases phases, String operation, byte[] bucket, @Nullable String error) {
+    public static void endCoordinatorSpan(
+            RequestTimeline phases, String operation, byte[] bucket, @Nullable String error) {
         OpenSpan span = phases.span();
-        if (span == null || phases.decidedNanos() == Phases.NOT_YET) {
+        if (span == null || phases.decidedNanos() == RequestTimeline.NOT_YET) {
             return;
         }
         String collection = new String(bucket, StandardCharsets.UTF_8);

@@ -26,8 +26,8 @@ final class TopList<T> {
     }
 
     /** Counts the last request for a second item, such as the group of the first. */
-    void countAlso(T item, boolean write, long bytes) {
-        newer.countAlso(item, write, bytes);
+    void countOutsideTotal(T item, boolean write, long bytes) {
+        newer.countOutsideTotal(item, write, bytes);
     }
 
     private void rotate(long nowNanos) {

@@ -73,7 +73,7 @@ public final class CellWriter {
     }
 
     /** Runs a task on the loop if an earlier write is waiting for disk space. */
-    public void ifWaiting(Runnable task) {
+    public void ifWaitingForSpace(Runnable task) {
         disk.execute(() -> {
             if (!failed && !steps.isEmpty()) {
                 loop.execute(task);

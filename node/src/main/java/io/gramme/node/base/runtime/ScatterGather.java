@@ -26,7 +26,7 @@ public final class ScatterGather {
      * @param onAll receives the responses in the order of {@code targets}; called inside this call if there are no
      *     targets
      */
-    public static <T, A extends @Nullable Object> void each(
+    public static <T, A extends @Nullable Object> void queryEach(
             Collection<T> targets, BiConsumer<T, Consumer<A>> request, Consumer<List<A>> onAll) {
         int count = targets.size();
         if (count == 0) {
@@ -53,10 +53,10 @@ public final class ScatterGather {
      * @param query runs on each loop with that loop's index
      * @param callerLoop the loop on which {@code onAll} receives the results, in the order of {@code loops}
      */
-    public static <A extends @Nullable Object> void onLoops(
+    public static <A extends @Nullable Object> void queryLoops(
             List<SerialExecutor> loops, SerialExecutor callerLoop, IntFunction<A> query, Consumer<List<A>> onAll) {
         List<Integer> indexes = IntStream.range(0, loops.size()).boxed().toList();
-        ScatterGather.<Integer, A>each(
+        ScatterGather.<Integer, A>queryEach(
                 indexes,
                 (index, onResult) -> loops.get(index).execute(() -> {
                     A value = query.apply(index);

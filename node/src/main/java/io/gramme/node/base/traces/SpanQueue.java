@@ -112,11 +112,11 @@ public final class SpanQueue implements SpanSink {
     private void sendBatch() {
         attempts++;
         try {
-            SpanSender.Receipt receipt = ports.sender.send(batch);
+            SpanSender.CollectorResponse receipt = ports.sender.send(batch);
             onSent();
             logRejection(receipt);
             finishBatch(batch.size() - receipt.rejected());
-        } catch (SpanSender.Busy busy) {
+        } catch (SpanSender.BusyException busy) {
             long backoffMillis = new Backoff(FLUSH_MILLIS, MAX_PAUSE_MILLIS).delay(attempts - 1);
             pause(Math.max(backoffMillis, Math.min(busy.retryAfterMillis(), MAX_PAUSE_MILLIS)));
             if (attempts == MAX_ATTEMPTS) {
@@ -145,8 +145,8 @@ public final class SpanQueue implements SpanSink {
         attempts = 0;
     }
 
-    private void logRejection(SpanSender.Receipt receipt) {
-        if (!receipt.equals(SpanSender.Receipt.ACCEPTED) && !rejectionLogged) {
+    private void logRejection(SpanSender.CollectorResponse receipt) {
+        if (!receipt.equals(SpanSender.CollectorResponse.ACCEPTED) && !rejectionLogged) {
             rejectionLogged = true;
             ports.timers.schedule(REJECTION_LOG_INTERVAL_MILLIS, () -> rejectionLogged = false);
             LOG.warn(

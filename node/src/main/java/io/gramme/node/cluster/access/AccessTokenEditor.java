@@ -31,7 +31,7 @@ public interface AccessTokenEditor {
         /** A majority of the nodes is unreachable. */
         NO_MAJORITY,
         /** This node's disk is full. */
-        NO_ROOM,
+        DISK_FULL,
         /** The token does not exist. */
         UNKNOWN
     }

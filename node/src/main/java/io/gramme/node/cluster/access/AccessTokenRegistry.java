@@ -122,7 +122,7 @@ public final class AccessTokenRegistry implements AccessTokenEditor {
     }
 
     /** Describes how the map is replicated. While this node may be stale, it accepts only configured tokens. */
-    public MetadataReplicator.Kind<?> kind() {
+    public MetadataReplicator.Kind<?> replicationKind() {
         return new MetadataReplicator.Kind<>(
                 ANNOUNCEMENT_KIND,
                 AccessTokensPush.class,
@@ -162,11 +162,11 @@ public final class AccessTokenRegistry implements AccessTokenEditor {
                     hash,
                     new Entry(
                             token,
-                            awaitsPeers && status == AccessTokenStatus.GOOD
+                            awaitsPeers && status == AccessTokenStatus.VALID
                                     ? AccessTokenStatus.NOT_YET_KNOWN
                                     : status));
         });
-        configured.forEach((hash, token) -> tableEntries.put(hash, new Entry(token, AccessTokenStatus.GOOD)));
+        configured.forEach((hash, token) -> tableEntries.put(hash, new Entry(token, AccessTokenStatus.VALID)));
         return new AccessTokenTable(tableEntries, tableEntries.isEmpty(), awaitsPeers);
     }
 
@@ -174,7 +174,7 @@ public final class AccessTokenRegistry implements AccessTokenEditor {
         if (entry.isRevoked()) {
             return AccessTokenStatus.REVOKED;
         }
-        return isConfigured(entry.spec().name()) ? AccessTokenStatus.REPLACED : AccessTokenStatus.GOOD;
+        return isConfigured(entry.spec().name()) ? AccessTokenStatus.REPLACED : AccessTokenStatus.VALID;
     }
 
     private boolean isConfigured(String name) {
@@ -186,7 +186,7 @@ public final class AccessTokenRegistry implements AccessTokenEditor {
         long now = clock.wallMillis();
         Stream<ListedToken> fromConfig = configured.values().stream()
                 .map(token ->
-                        new ListedToken(token.spec(), true, "", 0, 0, AccessTokenStatus.GOOD, token.lastUsedMillis()));
+                        new ListedToken(token.spec(), true, "", 0, 0, AccessTokenStatus.VALID, token.lastUsedMillis()));
         Stream<ListedToken> created = map.entries().entrySet().stream()
                 .filter(stored -> !stored.getValue().isRevoked())
                 .map(entry -> toListedToken(entry.getKey(), entry.getValue(), now));
@@ -224,7 +224,7 @@ public final class AccessTokenRegistry implements AccessTokenEditor {
         map.edit(map.entries(), replication -> {
             if (replication.diskFull()) {
                 onEdited.accept(
-                        new Refused(Reason.NO_ROOM, "this node's disk is full; send the request to another node"));
+                        new Refused(Reason.DISK_FULL, "this node's disk is full; send the request to another node"));
                 return;
             }
             // Authorize the caller against the state just merged from the peers.

@@ -12,7 +12,7 @@ public final class AccessTokenTable {
     /** The status of a token. */
     public enum AccessTokenStatus {
         /** The token is valid. */
-        GOOD,
+        VALID,
         /** No node has reported this token. */
         UNKNOWN,
         REVOKED,
@@ -45,7 +45,7 @@ public final class AccessTokenTable {
     }
 
     /** Whether requests need no token. */
-    public boolean isOpen() {
+    public boolean allowsAnonymous() {
         return open && !stale;
     }
 
@@ -60,10 +60,10 @@ public final class AccessTokenTable {
             return new LookupResult(stale ? AccessTokenStatus.NOT_YET_KNOWN : AccessTokenStatus.UNKNOWN, null);
         }
         AccessTokenState token = entry.token();
-        if (entry.status() != AccessTokenStatus.GOOD) {
+        if (entry.status() != AccessTokenStatus.VALID) {
             return new LookupResult(entry.status(), token);
         }
         return new LookupResult(
-                token.isExpired(wallMillis) ? AccessTokenStatus.EXPIRED : AccessTokenStatus.GOOD, token);
+                token.isExpired(wallMillis) ? AccessTokenStatus.EXPIRED : AccessTokenStatus.VALID, token);
     }
 }

@@ -72,13 +72,13 @@ public final class BucketRegistry {
     }
 
     /** Describes how the map is replicated. A node does not coordinate while its settings may be stale. */
-    public static MetadataReplicator.Kind<?> kind(ClusterViewPublisher publisher) {
+    public static MetadataReplicator.Kind<?> replicationKind(ClusterViewPublisher publisher) {
         return new MetadataReplicator.Kind<>(
                 ANNOUNCEMENT_KIND,
                 SettingsPush.class,
                 SettingsPush::new,
                 SettingsReply::new,
-                stale -> publisher.setWriteBlock(WriteBlock.SETTINGS, stale));
+                stale -> publisher.setWriteBlock(WriteBlock.NO_BUCKET_SETTINGS, stale));
     }
 
     void change(

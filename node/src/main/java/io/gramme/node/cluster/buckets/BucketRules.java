@@ -64,7 +64,8 @@ final class BucketRules implements MetadataMap.Rules<BucketName, BucketEntry> {
                 && local.siblings() != null
                 && remote.siblings() != null
                 && local.siblings() != remote.siblings()) {
-            events.alarm("bucket " + name + ": siblings was set concurrently to " + lowerCaseName(local.siblings())
+            events.reportAlarm("bucket " + name + ": siblings was set concurrently to "
+                    + lowerCaseName(local.siblings())
                     + " and to "
                     + lowerCaseName(remote.siblings()) + " on different nodes; " + lowerCaseName(combined.siblings())
                     + " was set first and is kept");

@@ -47,9 +47,9 @@ public final class ClockSkewMonitor {
         boolean isAhead = !HybridClock.mayIssueTimestamps(localMillis, peerMillis);
         if (isAhead != ahead) {
             ahead = isAhead;
-            publisher.setWriteBlock(WriteBlock.CLOCK, isAhead);
+            publisher.setWriteBlock(WriteBlock.CLOCK_AHEAD, isAhead);
             if (isAhead) {
-                events.alarm("this node's clock is " + (localMillis - peerMillis) / 1_000
+                events.reportAlarm("this node's clock is " + (localMillis - peerMillis) / 1_000
                         + " s ahead of its peers'; other nodes coordinate its writes until the clock is corrected");
             } else {
                 events.report("this node's clock agrees with its peers' again");
@@ -64,7 +64,7 @@ public final class ClockSkewMonitor {
         if (isBehind != behind) {
             behind = isBehind;
             if (isBehind) {
-                events.alarm("this node's clock is " + lagMillis / 1_000
+                events.reportAlarm("this node's clock is " + lagMillis / 1_000
                         + " s behind its peers': it uses their time until its own is corrected");
             } else {
                 events.report("this node's clock is no longer behind its peers'");

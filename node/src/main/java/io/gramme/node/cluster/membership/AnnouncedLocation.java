@@ -1,7 +1,7 @@
 package io.gramme.node.cluster.membership;
 
 import io.gramme.gossip.MemberFlag;
-import io.gramme.gossip.Meta;
+import io.gramme.gossip.MemberMetadata;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Region;
 import io.gramme.ring.Ring;
@@ -21,7 +21,7 @@ record AnnouncedLocation(String region, String zone) {
     }
 
     /** Reads a member's announcement. An invalid region counts as none. */
-    static AnnouncedLocation of(Meta meta) {
+    static AnnouncedLocation of(MemberMetadata meta) {
         String text = meta.zone();
         int slash = text.indexOf('/');
         if (!meta.has(MemberFlag.ZONE_HAS_REGION) || slash < 0) {

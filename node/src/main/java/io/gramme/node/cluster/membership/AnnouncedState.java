@@ -1,10 +1,10 @@
 package io.gramme.node.cluster.membership;
 
-import io.gramme.gossip.Marks;
+import io.gramme.gossip.DiskWatermarks;
 import io.gramme.gossip.MemberFlag;
+import io.gramme.gossip.MemberMetadata;
 import io.gramme.gossip.MemberState;
 import io.gramme.gossip.MemberView;
-import io.gramme.gossip.Meta;
 import io.gramme.gossip.RingVersionId;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.ring.Epoch;
@@ -28,7 +28,7 @@ final class AnnouncedState {
     private int conditions;
 
     private final EpochAnnouncements epochs;
-    private @Nullable Meta lastAnnounced;
+    private @Nullable MemberMetadata lastAnnounced;
 
     AnnouncedState(LocalIdentity identity, ClusterViewPublisher publisher, AnnouncedLogPosition logPosition) {
         this.identity = identity;
@@ -57,9 +57,9 @@ final class AnnouncedState {
         logPosition.onReply(nowMillis);
     }
 
-    Marks marks(long nowMillis) {
+    DiskWatermarks watermarks(long nowMillis) {
         DiskIdentity disk = identity.current();
-        return new Marks(disk.generation(), disk.counterRangeEnd(), logPosition.positionAt(nowMillis));
+        return new DiskWatermarks(disk.generation(), disk.counterRangeEnd(), logPosition.positionAt(nowMillis));
     }
 
     /** Returns the configured name, unless another ring member already has it. */
@@ -79,7 +79,7 @@ final class AnnouncedState {
     boolean onRing(KnownRing ring, long nowMillis) {
         boolean urgent = epochs.onRing(ring.ring(), nowMillis);
         // A ring can also rename this node, restore its vote or let it announce its region.
-        Meta current = build(ring);
+        MemberMetadata current = build(ring);
         return urgent
                 || lastAnnounced == null
                 || !lastAnnounced.name().equals(current.name())
@@ -92,7 +92,7 @@ final class AnnouncedState {
     }
 
     /** Whether a postponed announcement of the ring is due. */
-    boolean isRingDue(long nowMillis, Supplier<List<MemberView>> members) {
+    boolean isRingAnnouncementDue(long nowMillis, Supplier<List<MemberView>> members) {
         return epochs.isDue(
                 nowMillis,
                 epoch -> members.get().stream()
@@ -102,14 +102,14 @@ final class AnnouncedState {
     }
 
     /** Returns the state to gossip, and records that it is announced. */
-    Meta announce(@Nullable KnownRing ring) {
-        Meta meta = build(ring);
+    MemberMetadata announce(@Nullable KnownRing ring) {
+        MemberMetadata meta = build(ring);
         lastAnnounced = meta;
         epochs.onAnnounced(GossipConversions.epoch(meta.ring()));
         return meta;
     }
 
-    private Meta build(@Nullable KnownRing ring) {
+    private MemberMetadata build(@Nullable KnownRing ring) {
         NodeProfile nodeProfile = profile();
         RingVersionId version = ring == null
                 ? RingVersionId.NONE
@@ -117,7 +117,7 @@ final class AnnouncedState {
         boolean mustAbstain = ring != null
                 && identity.current().mustAbstainAfter(ring.ring().epoch().packed());
         AnnouncedLocation location = AnnouncedLocation.of(nodeProfile, ring == null ? null : ring.ring());
-        return new Meta(
+        return new MemberMetadata(
                 name(ring),
                 GossipConversions.address(nodeProfile.addresses().peer()),
                 GossipConversions.address(nodeProfile.addresses().data()),
@@ -125,10 +125,10 @@ final class AnnouncedState {
                 location.zoneText(),
                 nodeProfile.weight(),
                 version,
-                nodeProfile.supportedLevel().features(),
+                nodeProfile.supportedLevel().featureBits(),
                 Condition.flags(publisher.writeBlocks())
                         | conditions
                         | location.flags()
-                        | (mustAbstain ? MemberFlag.NO_VOTE.mask() : 0));
+                        | (mustAbstain ? MemberFlag.ABSTAINS_AS_VOTER.mask() : 0));
     }
 }

@@ -48,7 +48,7 @@ public final class ClusterEvents {
     }
 
     /** Records an event that needs an operator's attention. */
-    public void alarm(String text) {
+    public void reportAlarm(String text) {
         add(true, text);
         LOG.warn("{}", text);
     }
@@ -57,7 +57,7 @@ public final class ClusterEvents {
     void reportLiveness(String name, Liveness liveness) {
         String text = name + " is " + liveness.text();
         if (liveness == Liveness.DEAD) {
-            alarm(text);
+            reportAlarm(text);
         } else {
             report(text);
         }
@@ -90,7 +90,7 @@ public final class ClusterEvents {
      * Returns the retained events with a higher sequence number, oldest first. A number from the future returns all
      * events, because it comes from an earlier process whose clock was ahead.
      */
-    public List<Event> since(long sequenceSeen) {
+    public List<Event> eventsAfter(long sequenceSeen) {
         long afterSequence = sequenceSeen > sequence ? 0 : sequenceSeen;
         List<Event> events = new ArrayList<>();
         for (Event event : history) {

@@ -42,12 +42,12 @@ public final class ClusterView {
     /** This node's own state and findings; see the methods of the same names. */
     record LocalState(
             boolean mayCoordinate,
-            boolean isDiskConfirmed,
-            boolean isDiskSuspect,
+            boolean isRestoreRuledOut,
+            boolean isRestoreSuspected,
             String lostMajorityMessage,
             Map<String, String> unreachableRegions,
             List<String> unreachableMembers,
-            OtherClusterEvidence otherClusters,
+            OtherClusterEvidence otherClusterEvidence,
             Set<Integer> abstainingMembers) {}
 
     ClusterView(@Nullable Ring ring, NodeId self, Map<Integer, PeerView> peers, LocalState localState) {
@@ -110,16 +110,16 @@ public final class ClusterView {
      * stored here. False from startup until two probe rounds after the first peer response, and while a restored disk
      * gets its new generation.
      */
-    public boolean isDiskConfirmed() {
-        return localState.isDiskConfirmed;
+    public boolean isRestoreRuledOut() {
+        return localState.isRestoreRuledOut;
     }
 
     /**
      * Whether the disk is unconfirmed and nothing suggests that it is current: this node is waiting for the first peer
      * response since startup, or for its new generation after a restore.
      */
-    public boolean isDiskSuspect() {
-        return localState.isDiskSuspect;
+    public boolean isRestoreSuspected() {
+        return localState.isRestoreSuspected;
     }
 
     /** A message that names the missing members if this node cannot reach a majority of its region; otherwise empty. */
@@ -140,8 +140,8 @@ public final class ClusterView {
     }
 
     /** The recent evidence of a cluster that this node is not part of. */
-    public OtherClusterEvidence otherClusters() {
-        return localState.otherClusters;
+    public OtherClusterEvidence otherClusterEvidence() {
+        return localState.otherClusterEvidence;
     }
 
     /** The members that report that they cannot vote on the next ring, because their disks were restored. */

@@ -43,13 +43,13 @@ public final class ClusterViewPublisher {
     private final List<ShardViews> shards = new ArrayList<>();
     private final Map<NodeId, Long> failedAtMillis = new HashMap<>();
     private final PeerProblemDetector detector = new PeerProblemDetector();
-    private final Set<WriteBlock> writeBlocks = EnumSet.of(WriteBlock.COUNTER_RANGE, WriteBlock.UNANSWERED);
+    private final Set<WriteBlock> writeBlocks = EnumSet.of(WriteBlock.NO_COUNTER_RANGE, WriteBlock.NO_PEER_RESPONSE);
     private Function<NodeId, Liveness> liveness = node -> Liveness.UNKNOWN;
     private Function<NodeId, Optional<MemberView>> members = node -> Optional.empty();
     private @Nullable ConnectivityMonitor connectivity;
     private BiConsumer<Epoch, NodeId> onRingRequested = (epoch, from) -> {};
     private RingDeltaListener onRingOffered = (epoch, delta, from) -> {};
-    private Runnable onWriteBlocks = () -> {};
+    private Runnable onWriteBlocksChanged = () -> {};
     private @Nullable Ring ring;
     private OtherClusterEvidence otherClusters = OtherClusterEvidence.NONE;
     private boolean diskConfirmed;
@@ -112,13 +112,13 @@ public final class ClusterViewPublisher {
     }
 
     /** Sets the listener that is called when a peer reports a newer ring. */
-    public void onRingRequested(BiConsumer<Epoch, NodeId> listener) {
+    public void setRingRequestListener(BiConsumer<Epoch, NodeId> listener) {
         onRingRequested = listener;
     }
 
     /** Sets the listener that is called after every change of {@link #writeBlocks()}. */
-    void onWriteBlocks(Runnable listener) {
-        onWriteBlocks = listener;
+    void onWriteBlocksChanged(Runnable listener) {
+        onWriteBlocksChanged = listener;
     }
 
     /** Publishes a newer ring. */
@@ -141,12 +141,12 @@ public final class ClusterViewPublisher {
     /** Sets or clears a write block. */
     public void setWriteBlock(WriteBlock block, boolean blocked) {
         if (blocked ? writeBlocks.add(block) : writeBlocks.remove(block)) {
-            if (block == WriteBlock.UNANSWERED && !blocked) {
+            if (block == WriteBlock.NO_PEER_RESPONSE && !blocked) {
                 // The first peer to respond may not be the one that remembers a later state of this disk.
                 ports.timers().schedule(DISK_CONFIRM_MILLIS, this::confirmDisk);
             }
             publish();
-            onWriteBlocks.run();
+            onWriteBlocksChanged.run();
         }
     }
 
@@ -157,7 +157,7 @@ public final class ClusterViewPublisher {
         }
     }
 
-    /** The active write blocks; empty on a healthy node. {@link WriteBlock#STORE} blocks only new values. */
+    /** The active write blocks; empty on a healthy node. {@link WriteBlock#DISK_FULL} blocks only new values. */
     public Set<WriteBlock> writeBlocks() {
         return Collections.unmodifiableSet(EnumSet.copyOf(writeBlocks));
     }
@@ -178,7 +178,7 @@ public final class ClusterViewPublisher {
         List<String> unreachableMembers = connectivity == null ? List.of() : connectivity.unreachableMembers();
         boolean confirmed = (diskConfirmed || alone) && !writeBlocks.contains(WriteBlock.RESTORED);
         boolean suspect = !confirmed
-                && (writeBlocks.contains(WriteBlock.UNANSWERED) || writeBlocks.contains(WriteBlock.RESTORED));
+                && (writeBlocks.contains(WriteBlock.NO_PEER_RESPONSE) || writeBlocks.contains(WriteBlock.RESTORED));
         ClusterView.LocalState localState = new ClusterView.LocalState(
                 mayCoordinate(),
                 confirmed,
@@ -197,7 +197,7 @@ public final class ClusterViewPublisher {
 
     /** A full store is gossiped but does not stop coordination: the node accepts deletes and refuses other writes. */
     private boolean mayCoordinate() {
-        return writeBlocks.stream().allMatch(block -> block == WriteBlock.STORE);
+        return writeBlocks.stream().allMatch(block -> block == WriteBlock.DISK_FULL);
     }
 
     private Set<Condition> conditions(NodeId node) {
@@ -209,7 +209,7 @@ public final class ClusterViewPublisher {
                 ? Set.of()
                 : ring.members().all().stream()
                         .filter(member -> members.apply(member.id())
-                                .filter(state -> state.meta().has(MemberFlag.NO_VOTE))
+                                .filter(state -> state.meta().has(MemberFlag.ABSTAINS_AS_VOTER))
                                 .isPresent())
                         .map(Member::index)
                         .collect(Collectors.toCollection(TreeSet::new));
@@ -265,7 +265,7 @@ public final class ClusterViewPublisher {
     }
 
     /** May be called on any shard's event loop. */
-    void onPeerOutcome(NodeId peer, boolean delivered) {
+    void onPeerDelivery(NodeId peer, boolean delivered) {
         ports.control().execute(() -> {
             if (delivered) {
                 detector.onRequestDelivered(peer);

@@ -34,5 +34,5 @@ public interface ClusterViews {
     }
 
     /** Records whether a request reached a peer. A failure counts for one second. */
-    void reportPeerOutcome(NodeId peer, boolean delivered);
+    void reportPeerDelivery(NodeId peer, boolean delivered);
 }

@@ -1,7 +1,7 @@
 package io.gramme.node.cluster.membership;
 
 import io.gramme.gossip.MemberFlag;
-import io.gramme.gossip.Meta;
+import io.gramme.gossip.MemberMetadata;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;
@@ -52,10 +52,10 @@ public enum Condition {
         for (WriteBlock block : writeBlocks) {
             flags |= switch (block) {
                 case RESTORED -> MemberFlag.RESTORED.mask();
-                case STORE -> MemberFlag.DISK_FULL.mask();
-                case CLOCK -> MemberFlag.CLOCK_AHEAD.mask();
+                case DISK_FULL -> MemberFlag.DISK_FULL.mask();
+                case CLOCK_AHEAD -> MemberFlag.CLOCK_AHEAD.mask();
                 case DRAINING -> MemberFlag.DRAINING.mask();
-                case COUNTER_RANGE, UNANSWERED, SETTINGS -> 0;
+                case NO_COUNTER_RANGE, NO_PEER_RESPONSE, NO_BUCKET_SETTINGS -> 0;
             };
         }
         return flags;
@@ -66,7 +66,7 @@ public enum Condition {
     }
 
     /** Returns a member's conditions. Having no vote is not one, because the next ring restores the vote. */
-    static Set<Condition> of(Meta meta) {
+    static Set<Condition> of(MemberMetadata meta) {
         Set<Condition> conditions = EnumSet.noneOf(Condition.class);
         for (Condition condition : values()) {
             if (meta.has(condition.flag)) {

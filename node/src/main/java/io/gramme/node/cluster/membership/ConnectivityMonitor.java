@@ -109,7 +109,7 @@ final class ConnectivityMonitor {
         for (PeerProblem problem : PeerProblem.values()) {
             String text = name + ' ' + problem.description(self);
             if (problems.contains(problem) && !before.contains(problem)) {
-                events.alarm(text);
+                events.reportAlarm(text);
             } else if (before.contains(problem) && !problems.contains(problem)) {
                 events.report("resolved: " + text);
             }
@@ -159,7 +159,7 @@ final class ConnectivityMonitor {
         String before = majority.lossMessage();
         String message = majority.check(view.selfName(), peers, isIsolated.getAsBoolean(), nowMillis);
         if (before.isEmpty() && !message.isEmpty()) {
-            events.alarm(message);
+            events.reportAlarm(message);
         } else if (!before.isEmpty() && message.isEmpty()) {
             events.report("resolved: " + before);
         }

@@ -57,7 +57,7 @@ public final class CounterRangeReserver {
     public void onNewGeneration() {
         waiting.clear();
         counterRange = newAllocator();
-        publisher.setWriteBlock(WriteBlock.COUNTER_RANGE, true);
+        publisher.setWriteBlock(WriteBlock.NO_COUNTER_RANGE, true);
         extend();
     }
 
@@ -91,7 +91,7 @@ public final class CounterRangeReserver {
         }
         counterRange.onPersisted(request);
         onDurable.run();
-        publisher.setWriteBlock(WriteBlock.COUNTER_RANGE, false);
+        publisher.setWriteBlock(WriteBlock.NO_COUNTER_RANGE, false);
         while (!waiting.isEmpty()) {
             Granted granted = counterRange.allocate(BLOCK_SIZE);
             if (granted == null) {

@@ -45,7 +45,7 @@ final class EpochAnnouncements {
         known = ring.epoch();
         knownAtMillis = nowMillis;
         return localMember == null
-                || ring.group().contains(localMember.index())
+                || ring.voters().contains(localMember.index())
                 || known.term() != announced.term()
                 || !known.isAfter(proposed);
     }

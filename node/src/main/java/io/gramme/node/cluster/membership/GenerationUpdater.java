@@ -1,6 +1,6 @@
 package io.gramme.node.cluster.membership;
 
-import io.gramme.gossip.Marks;
+import io.gramme.gossip.DiskWatermarks;
 import io.gramme.node.base.runtime.FatalHandler;
 import java.util.function.Consumer;
 
@@ -31,7 +31,7 @@ final class GenerationUpdater {
      * @param peerMarks the marks that the peer knows, or this node's own if only the boot counter differs
      * @param newestEpoch a packed epoch; this node votes again once a later ring version names it as a voter
      */
-    void onLaterState(long boot, Marks peerMarks, Marks localMarks, long newestEpoch) {
+    void onStaleDisk(long boot, DiskWatermarks peerMarks, DiskWatermarks localMarks, long newestEpoch) {
         startNewGeneration(
                 new HighestCounters(boot, peerMarks.generation(), newestEpoch),
                 "a peer knows a later state of this node than its disk holds (boot " + boot + ", " + peerMarks
@@ -43,7 +43,7 @@ final class GenerationUpdater {
      * Handles a directory restored from a snapshot. It has lost its later promises about rings, and only peers know the
      * current epochs. A directory that was never in a cluster has made no promises.
      */
-    void onSnapshot() {
+    void onSnapshotRestored() {
         DiskIdentity identity = parts.identity().current();
         boolean isNew = identity.bootCounter() == 1;
         startNewGeneration(
@@ -62,7 +62,7 @@ final class GenerationUpdater {
         }
         updating = true;
         parts.publisher().setWriteBlock(WriteBlock.RESTORED, true);
-        parts.events().alarm(reason);
+        parts.events().reportAlarm(reason);
         try {
             parts.identity()
                     .change(
@@ -96,7 +96,7 @@ final class GenerationUpdater {
      *
      * @param onKnown called once this node knows after which epoch it may vote; synchronously if it already does
      */
-    void onAlone(long newestEpoch, Runnable onKnown) {
+    void onPeersDeclaredLost(long newestEpoch, Runnable onKnown) {
         if (parts.identity().current().votesAfterEpoch() == DiskIdentity.PEER_EPOCH_UNKNOWN) {
             parts.identity().change(current -> current.withPeerEpoch(newestEpoch), onKnown);
         } else {

@@ -2,9 +2,9 @@ package io.gramme.node.cluster.membership;
 
 import io.gramme.gossip.Address;
 import io.gramme.gossip.MemberFlag;
+import io.gramme.gossip.MemberMetadata;
 import io.gramme.gossip.MemberState;
 import io.gramme.gossip.MemberView;
-import io.gramme.gossip.Meta;
 import io.gramme.node.base.metrics.MembershipMetrics;
 import io.gramme.node.cluster.transport.Hello;
 import io.gramme.node.cluster.transport.PeerAddress;
@@ -52,9 +52,11 @@ final class GossipConversions {
         };
     }
 
-    static Addresses addresses(Meta meta) {
+    static Addresses addresses(MemberMetadata meta) {
         return new Addresses(
-                meta.data().toString(), meta.admin().toString(), meta.peer().toString());
+                meta.dataAddress().toString(),
+                meta.adminAddress().toString(),
+                meta.peerAddress().toString());
     }
 
     static io.gramme.gossip.RingVersionId ringVersionId(Epoch epoch, long hash) {

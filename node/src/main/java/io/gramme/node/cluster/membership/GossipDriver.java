@@ -137,10 +137,10 @@ final class GossipDriver {
                 transport.datagrams().send(GossipConversions.toPeerAddress(send.to()), send.bytes());
             }
             case EXCHANGE_STATE -> exchange((Effect.ExchangeState) effect);
-            case REPLY_STATE -> {
+            case SEND_STATE -> {
                 Responder responder = Invariants.checkNotNull(pendingResponder, "state reply without a request");
                 pendingResponder = null;
-                responder.reply(new PushPullReply(((Effect.ReplyState) effect).bytes()));
+                responder.reply(new PushPullReply(((Effect.SendState) effect).bytes()));
             }
             case TCP_PING -> ping((Effect.TcpPing) effect);
             default -> effectHandler.accept(effect);

@@ -55,9 +55,9 @@ public final class JoinCandidates {
                 location.zone(),
                 member.meta().weight(),
                 new Addresses(
-                        member.meta().data().toString(),
-                        member.meta().admin().toString(),
-                        member.meta().peer().toString()),
+                        member.meta().dataAddress().toString(),
+                        member.meta().adminAddress().toString(),
+                        member.meta().peerAddress().toString()),
                 location.region());
     }
 }

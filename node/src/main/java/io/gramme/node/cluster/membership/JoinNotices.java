@@ -25,12 +25,14 @@ final class JoinNotices {
             }
             reportRegion(events, ring, profile.region());
         } else if (members.byName(name).isPresent()) {
-            events.alarm("the ring has a node " + name + " with another identity, so this node is named " + displayName
+            events.reportAlarm("the ring has a node " + name + " with another identity, so this node is named "
+                    + displayName
                     + " and has not joined the ring; to replace that node, run gramme plan replace " + name + " "
                     + displayName);
         } else if (profile.region().isEmpty() && ring.regions().isMultiRegion()) {
-            events.alarm("this node cannot join the ring, because the cluster has several regions and node.region is"
-                    + " empty; set it and restart the node");
+            events.reportAlarm(
+                    "this node cannot join the ring, because the cluster has several regions and node.region is"
+                            + " empty; set it and restart the node");
         } else if (!profile.region().isEmpty()
                 && ring.regions().byName(profile.region()).isEmpty()) {
             events.report("this node has not joined the ring, which has no region " + profile.region()
@@ -48,8 +50,9 @@ final class JoinNotices {
         String difference = "this node is in region " + ring.region().name() + " in the ring and in " + configured
                 + " in its configuration; the ring's region is in use";
         if (ring.regions().byName(configured).isPresent()) {
-            events.alarm(difference + "; correct node.region, or move the node: remove it with gramme plan leave, empty"
-                    + " its data directory and let it join again");
+            events.reportAlarm(
+                    difference + "; correct node.region, or move the node: remove it with gramme plan leave, empty"
+                            + " its data directory and let it join again");
         } else {
             events.report(difference);
         }

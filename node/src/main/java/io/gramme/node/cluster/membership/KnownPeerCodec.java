@@ -1,7 +1,7 @@
 package io.gramme.node.cluster.membership;
 
-import io.gramme.gossip.HighestMarks;
-import io.gramme.gossip.Marks;
+import io.gramme.gossip.DiskWatermarks;
+import io.gramme.gossip.HighestWatermarks;
 import io.gramme.gossip.RememberedMember;
 import io.gramme.node.cluster.transport.PeerAddress;
 import java.nio.BufferUnderflowException;
@@ -29,17 +29,17 @@ final class KnownPeerCodec {
         List<byte[]> addresses = new ArrayList<>();
         int length = 1 + Integer.BYTES;
         for (RememberedMember peer : peers.subList(0, count)) {
-            byte[] address = peer.peer().toString().getBytes(StandardCharsets.UTF_8);
+            byte[] address = peer.peerAddress().toString().getBytes(StandardCharsets.UTF_8);
             addresses.add(address);
             length += FIXED_BYTES + address.length;
         }
         ByteBuffer out = ByteBuffer.allocate(length).put(VERSION).putInt(count);
         for (int i = 0; i < count; i++) {
-            HighestMarks highest = peers.get(i).highestMarks();
+            HighestWatermarks highest = peers.get(i).highestMarks();
             byte[] address = addresses.get(i);
             out.putShort((short) address.length).put(address);
             out.putLong(highest.node().high()).putLong(highest.node().low()).putLong(highest.bootCounter());
-            Marks marks = highest.marks();
+            DiskWatermarks marks = highest.marks();
             out.putLong(marks.generation()).putLong(marks.counterRangeEnd()).putLong(marks.logSequence());
         }
         return out.array();
@@ -69,7 +69,7 @@ final class KnownPeerCodec {
         PeerAddress peerAddress = PeerAddress.parse(new String(address, StandardCharsets.UTF_8));
         io.gramme.gossip.NodeId node = new io.gramme.gossip.NodeId(in.getLong(), in.getLong());
         long boot = in.getLong();
-        Marks marks = new Marks(in.getLong(), in.getLong(), in.getLong());
-        return new RememberedMember(GossipConversions.toGossip(peerAddress), new HighestMarks(node, boot, marks));
+        DiskWatermarks marks = new DiskWatermarks(in.getLong(), in.getLong(), in.getLong());
+        return new RememberedMember(GossipConversions.toGossip(peerAddress), new HighestWatermarks(node, boot, marks));
     }
 }

@@ -1,7 +1,7 @@
 package io.gramme.node.cluster.membership;
 
-import io.gramme.gossip.HighestMarks;
-import io.gramme.gossip.Marks;
+import io.gramme.gossip.DiskWatermarks;
+import io.gramme.gossip.HighestWatermarks;
 import io.gramme.gossip.RememberedMember;
 import io.gramme.node.base.runtime.CellWriter;
 import io.gramme.node.cluster.transport.PeerAddress;
@@ -37,7 +37,7 @@ final class KnownPeerStore {
     private boolean savePending;
 
     /** The current state of all known nodes, whether or not they are ring members. */
-    record Snapshot(Ring ring, List<HighestMarks> highestMarks, PeerAddressBook peers) {}
+    record Snapshot(Ring ring, List<HighestWatermarks> highestMarks, PeerAddressBook peers) {}
 
     /** @param snapshots supplies {@code null} before gossip starts and after it stops */
     KnownPeerStore(NodeId self, CellWriter cell, ClusterEvents events, Supplier<@Nullable Snapshot> snapshots) {
@@ -52,7 +52,7 @@ final class KnownPeerStore {
         try {
             return stored.map(KnownPeerCodec::decode).orElse(List.of());
         } catch (IllegalArgumentException e) {
-            events.alarm("the list of known peers is unreadable and will be rebuilt: " + e.getMessage());
+            events.reportAlarm("the list of known peers is unreadable and will be rebuilt: " + e.getMessage());
             return List.of();
         }
     }
@@ -106,7 +106,7 @@ final class KnownPeerStore {
 
     private List<RememberedMember> membersOf(Snapshot snapshot) {
         List<RememberedMember> members = new ArrayList<>();
-        for (HighestMarks highest : snapshot.highestMarks()) {
+        for (HighestWatermarks highest : snapshot.highestMarks()) {
             NodeId node = GossipConversions.fromGossip(highest.node());
             PeerAddress address = snapshot.peers().address(node);
             if (address != null
@@ -121,11 +121,11 @@ final class KnownPeerStore {
     private static List<RememberedMember> withoutLogPositions(List<RememberedMember> members) {
         return members.stream()
                 .map(member -> {
-                    HighestMarks highest = member.highestMarks();
-                    Marks marks = new Marks(
+                    HighestWatermarks highest = member.highestMarks();
+                    DiskWatermarks marks = new DiskWatermarks(
                             highest.marks().generation(), highest.marks().counterRangeEnd(), 0);
                     return new RememberedMember(
-                            member.peer(), new HighestMarks(highest.node(), highest.bootCounter(), marks));
+                            member.peerAddress(), new HighestWatermarks(highest.node(), highest.bootCounter(), marks));
                 })
                 .toList();
     }

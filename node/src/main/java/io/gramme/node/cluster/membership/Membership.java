@@ -1,11 +1,11 @@
 package io.gramme.node.cluster.membership;
 
 import io.gramme.gossip.Announcement;
+import io.gramme.gossip.DiskWatermarks;
 import io.gramme.gossip.Effect;
 import io.gramme.gossip.Gossip;
 import io.gramme.gossip.GossipConfig;
 import io.gramme.gossip.InitialIdentity;
-import io.gramme.gossip.Marks;
 import io.gramme.gossip.MemberFlag;
 import io.gramme.gossip.MemberState;
 import io.gramme.gossip.MemberView;
@@ -127,7 +127,7 @@ public final class Membership {
         parts.handshakePolicy().setMembership(this);
         parts.publisher().setLivenessSource(this::liveness);
         parts.publisher().setMemberSource(this::member, driver::isIsolated, parts.events());
-        parts.publisher().onWriteBlocks(this::publishMeta);
+        parts.publisher().onWriteBlocksChanged(this::publishMeta);
     }
 
     /** Sets the listener. Call before starting. */
@@ -163,13 +163,13 @@ public final class Membership {
         JoinNotices.report(parts.events(), firstRing.ring(), self(), profile());
         if (firstRing.ring().members().all().stream()
                 .allMatch(member -> member.id().equals(self()))) {
-            parts.publisher().setWriteBlock(WriteBlock.UNANSWERED, false);
+            parts.publisher().setWriteBlock(WriteBlock.NO_PEER_RESPONSE, false);
         } else {
             ports.viewPorts()
                     .timers()
                     .schedule(
                             FIRST_REPLY_TIMEOUT_MILLIS,
-                            () -> parts.publisher().setWriteBlock(WriteBlock.UNANSWERED, false));
+                            () -> parts.publisher().setWriteBlock(WriteBlock.NO_PEER_RESPONSE, false));
         }
         peerStore.start(nowMillis());
         reconnection.start();
@@ -214,17 +214,17 @@ public final class Membership {
 
     /** Treats the disk as restored because it has lost durable data. */
     public void onDamage() {
-        generations.onLaterState(parts.identity().current().bootCounter(), marks(), marks(), newestEpoch());
+        generations.onStaleDisk(parts.identity().current().bootCounter(), marks(), marks(), newestEpoch());
     }
 
     /** Handles a data directory that was restored from a snapshot. */
     public void onSnapshotRestored() {
-        generations.onSnapshot();
+        generations.onSnapshotRestored();
     }
 
     /** Prepares a recovery without other members. Runs {@code onMayVote} once this node may vote in the new term. */
     public void onRecovery(Runnable onMayVote) {
-        generations.onAlone(newestEpoch(), onMayVote);
+        generations.onPeersDeclaredLost(newestEpoch(), onMayVote);
     }
 
     /** Sets or clears a gossiped condition that is not derived from a write block. */
@@ -289,7 +289,9 @@ public final class Membership {
 
     /** Whether a node reports that it cannot vote on the next ring because its disk was restored. */
     public boolean isAbstaining(NodeId node) {
-        return member(node).map(state -> state.meta().has(MemberFlag.NO_VOTE)).orElse(false);
+        return member(node)
+                .map(state -> state.meta().has(MemberFlag.ABSTAINS_AS_VOTER))
+                .orElse(false);
     }
 
     /** Returns the live members that report a newer epoch, by ascending id. */
@@ -333,12 +335,12 @@ public final class Membership {
 
     /** This disk's generation, counter range end and log position. */
     public Hello.Disk disk() {
-        Marks marks = marks();
+        DiskWatermarks marks = marks();
         return new Hello.Disk(marks.generation(), marks.counterRangeEnd(), marks.logSequence());
     }
 
     /** Passes the latest durable counter range end and log sequence to gossip, which adds them to every packet. */
-    public void publishMarks() {
+    public void publishWatermarks() {
         driver.dispatch((gossip, now) -> gossip.onMarks(now, marks()));
     }
 
@@ -346,8 +348,8 @@ public final class Membership {
         if (stopped) {
             return;
         }
-        publishMarks();
-        if (announced.isRingDue(nowMillis(), this::members)) {
+        publishWatermarks();
+        if (announced.isRingAnnouncementDue(nowMillis(), this::members)) {
             publishMeta();
         }
         gossipMetrics.report(driver.machine(), knownRing);
@@ -375,8 +377,8 @@ public final class Membership {
                 : new KnownPeerStore.Snapshot(ring.ring(), machine.highestMarks(), peers);
     }
 
-    private Marks marks() {
-        return announced.marks(nowMillis());
+    private DiskWatermarks marks() {
+        return announced.watermarks(nowMillis());
     }
 
     private void publishMeta() {
@@ -385,7 +387,7 @@ public final class Membership {
 
     private void onHealth(boolean healthy) {
         if (!healthy) {
-            parts.events().alarm("event loop or log writer stalled for 1 s; not responding to probes");
+            parts.events().reportAlarm("event loop or log writer stalled for 1 s; not responding to probes");
         }
         driver.onHealth(healthy);
     }
@@ -394,23 +396,24 @@ public final class Membership {
         switch (effect.kind()) {
             case RESTORED_DISK_DETECTED -> {
                 Effect.RestoredDiskDetected restored = (Effect.RestoredDiskDetected) effect;
-                generations.onLaterState(
+                generations.onStaleDisk(
                         restored.reported().bootCounter(), restored.reported().marks(), marks(), newestEpoch());
             }
             case REFUSED -> onRefused((Effect.Refused) effect);
             case IDENTITY_CONFLICT -> {
                 Effect.IdentityConflict conflict = (Effect.IdentityConflict) effect;
                 parts.events()
-                        .alarm("two processes run as node " + conflict.known().node() + ": " + conflict.known()
-                                + " and "
-                                + conflict.newProcess() + ", which receives the verdict " + conflict.verdict()
-                                + "; a data directory was copied");
+                        .reportAlarm(
+                                "two processes run as node " + conflict.known().node() + ": " + conflict.known()
+                                        + " and "
+                                        + conflict.newProcess() + ", which receives the verdict " + conflict.verdict()
+                                        + "; a data directory was copied");
             }
             case FOREIGN_CLUSTER_DETECTED -> {
                 Effect.ForeignClusterDetected foreign = (Effect.ForeignClusterDetected) effect;
                 parts.events()
-                        .alarm("ignoring packets of another cluster, " + foreign.cluster() + ", from " + foreign.from()
-                                + "; check the seeds of both clusters");
+                        .reportAlarm("ignoring packets of another cluster, " + foreign.cluster() + ", from "
+                                + foreign.from() + "; check the seeds of both clusters");
             }
             case MEMBER_CHANGED -> onMemberChanged((Effect.MemberChanged) effect);
             case MEMBER_FORGOTTEN -> onForgotten(((Effect.MemberForgotten) effect).last());
@@ -423,8 +426,8 @@ public final class Membership {
     }
 
     private void onRefused(Effect.Refused refused) {
-        if (refused.verdict() == Effect.Verdict.RESTORED) {
-            generations.onLaterState(refused.known().bootCounter(), marks(), marks(), newestEpoch());
+        if (refused.verdict() == Effect.CloneVerdict.RESTORED) {
+            generations.onStaleDisk(refused.known().bootCounter(), marks(), marks(), newestEpoch());
             return;
         }
         ports.fatal()
@@ -439,16 +442,16 @@ public final class Membership {
         MemberView before = change.before();
         if (before == null || before.state() != after.state()) {
             parts.events()
-                    .reportLiveness(after.meta().name() + " (" + after.meta().peer() + ")", Liveness.of(after.state()));
+                    .reportLiveness(
+                            after.meta().name() + " (" + after.meta().peerAddress() + ")", Liveness.of(after.state()));
         }
         if (after.state() == MemberState.ALIVE) {
             announced.onMemberAlive(nowMillis());
-            parts.publisher().setWriteBlock(WriteBlock.UNANSWERED, false);
+            parts.publisher().setWriteBlock(WriteBlock.NO_PEER_RESPONSE, false);
         }
         regions.onMember(after);
         peers.setAddress(
-                GossipConversions.fromGossip(after.node()),
-                GossipConversions.toPeerAddress(after.meta().peer()));
+                idOf(after), GossipConversions.toPeerAddress(after.meta().peerAddress()));
         if (before == null || !before.process().equals(after.process())) {
             peerStore.saveIdentities();
             if (before != null && after.state() == MemberState.ALIVE) {
@@ -458,10 +461,7 @@ public final class Membership {
         parts.publisher().publish();
         Epoch epoch = epochOf(after);
         if (!epoch.equals(Epoch.NONE)) {
-            listener.onRingAnnounced(
-                    GossipConversions.fromGossip(after.node()),
-                    epoch,
-                    after.meta().ring().hash());
+            listener.onRingAnnounced(idOf(after), epoch, after.meta().ring().hash());
         }
     }
 
@@ -470,8 +470,7 @@ public final class Membership {
         regions.forget(idOf(last));
         parts.publisher().publish();
         KnownRing ring = knownRing;
-        boolean hasDeparted =
-                ring != null && ring.ring().members().hasDeparted(GossipConversions.fromGossip(last.node()));
+        boolean hasDeparted = ring != null && ring.ring().members().hasDeparted(idOf(last));
         parts.events()
                 .report(last.meta().name()
                         + (hasDeparted
@@ -480,7 +479,7 @@ public final class Membership {
     }
 
     private void onGenerationDurable(DiskIdentity identity) {
-        driver.dispatch((gossip, now) -> gossip.onIdentityRaised(now, identity.bootCounter(), marks()));
+        driver.dispatch((gossip, now) -> gossip.onNewGeneration(now, identity.bootCounter(), marks()));
         listener.onNewGeneration(identity);
     }
 

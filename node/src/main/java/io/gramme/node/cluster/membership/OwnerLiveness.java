@@ -24,15 +24,15 @@ public record OwnerLiveness(ClusterView view, Ring ring) {
     }
 
     /** Whether a member was declared lost, or is down and leaving. */
-    public boolean isGivenUp(int node) {
+    public boolean isLostOrDownAndLeaving(int node) {
         Member member = ring.member(node);
         return member != null && !member.isActive() && !isUp(node);
     }
 
     /** Whether more than half of the voters are up and have not lost their votes in a restore. */
     public boolean hasVotingMajority() {
-        return ring.group()
-                .hasMajorityWithout(ring.group().nodes().stream()
+        return ring.voters()
+                .hasMajorityWithout(ring.voters().nodes().stream()
                         .filter(node -> !isUp(node) || view.abstainingMembers().contains(node))
                         .toList());
     }
@@ -49,15 +49,15 @@ public record OwnerLiveness(ClusterView view, Ring ring) {
 
     /** Whether so many owners are given up that the partition will not have a majority until it has moved. */
     public boolean cannotRegainMajority(int partition) {
-        return !isMajority(partition, node -> !isGivenUp(node));
+        return !isMajority(partition, node -> !isLostOrDownAndLeaving(node));
     }
 
     /** Whether an owner is given up while no majority is up, so that its successor may miss acknowledged writes. */
-    public boolean movesFromMinority(int partition) {
+    public boolean movesWithoutMajority(int partition) {
         // Just after startup, the owners that have not been seen yet may well be running.
-        return view.isDiskConfirmed()
+        return view.isRestoreRuledOut()
                 ? !hasMajority(partition)
-                        && Arrays.stream(ring.current(partition).toArray()).anyMatch(this::isGivenUp)
+                        && Arrays.stream(ring.current(partition).toArray()).anyMatch(this::isLostOrDownAndLeaving)
                 : cannotRegainMajority(partition);
     }
 
@@ -72,19 +72,20 @@ public record OwnerLiveness(ClusterView view, Ring ring) {
             return false;
         }
         // Just after startup, a member that has not been seen yet may well be running.
-        boolean mayBeRunning = view.peer(owner).liveness() == Liveness.UNKNOWN && !view.isDiskConfirmed();
+        boolean mayBeRunning = view.peer(owner).liveness() == Liveness.UNKNOWN && !view.isRestoreRuledOut();
         return mayBeRunning
-                || !isGivenUp(owner)
+                || !isLostOrDownAndLeaving(owner)
                 || Arrays.stream(ring.current(partition).toArray())
                         .allMatch(other -> other == view.selfIndex()
-                                || isGivenUp(other)
+                                || isLostOrDownAndLeaving(other)
                                 || ((!isUp(other) || isUntrusted(other))
                                         && !ring.regions().isMultiRegion()));
     }
 
     /** Whether only owners that are given up may have an intact copy of a partition. */
     public boolean lacksIntactOwner(int partition) {
-        return Arrays.stream(ring.current(partition).toArray()).allMatch(node -> isGivenUp(node) || isUntrusted(node));
+        return Arrays.stream(ring.current(partition).toArray())
+                .allMatch(node -> isLostOrDownAndLeaving(node) || isUntrusted(node));
     }
 
     /** Whether a partition is moving away from an owner that is down, and no other peer has an intact copy of it. */

@@ -23,7 +23,7 @@ public record OwnerLoss(OwnerLiveness liveness, int writeQuorum) {
     /** Whether a member was declared lost, or is known to be down while a plan removes it. */
     public boolean isAbandoned(int node) {
         return liveness.ring().isLost(node)
-                || (liveness.isGivenUp(node)
+                || (liveness.isLostOrDownAndLeaving(node)
                         && liveness.view().peer(node).liveness().isDeadOrLeft());
     }
 
@@ -53,7 +53,7 @@ public record OwnerLoss(OwnerLiveness liveness, int writeQuorum) {
                 .filter(owners -> formsWriteQuorum(owners, node -> !liveness.isUp(node)))
                 .flatMapToInt(owners -> {
                     boolean reachable = Arrays.stream(owners.toArray()).anyMatch(liveness::isUp);
-                    IntPredicate skipped = reachable ? liveness::isGivenUp : liveness.ring()::isLost;
+                    IntPredicate skipped = reachable ? liveness::isLostOrDownAndLeaving : liveness.ring()::isLost;
                     return Arrays.stream(owners.toArray()).filter(node -> !liveness.isUp(node) && !skipped.test(node));
                 });
     }

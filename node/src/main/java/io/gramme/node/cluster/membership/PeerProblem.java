@@ -24,12 +24,12 @@ public enum PeerProblem {
             "lossy",
             "is alive, but packets between it and %s are being lost; check the network between them, and whether a machine is overloaded"),
     /** The peer's packets reach other nodes, but not this node. */
-    UNHEARD(
+    INBOUND_BLOCKED(
             "unheard",
             "reaches other nodes, but its packets do not reach %s; check the network and firewalls in"
                     + " that direction, and whether a machine is overloaded"),
     /** The peer's packets reach this node, but this node's packets do not reach the peer. */
-    DEAF(
+    OUTBOUND_BLOCKED(
             "deaf",
             "is alive, but receives no packets from %s; check the network and firewalls in that direction, and whether a machine is overloaded");
 
@@ -51,8 +51,8 @@ public enum PeerProblem {
         return switch (link) {
             case GOOD -> Set.of();
             case LOSSY -> Set.of(LOSSY);
-            case INBOUND_BLOCKED -> Set.of(UNHEARD);
-            case OUTBOUND_BLOCKED -> Set.of(DEAF);
+            case INBOUND_BLOCKED -> Set.of(INBOUND_BLOCKED);
+            case OUTBOUND_BLOCKED -> Set.of(OUTBOUND_BLOCKED);
             case TCP_ONLY -> Set.of(NO_DATAGRAMS);
         };
     }

@@ -114,7 +114,7 @@ public final class ReconnectionCheck {
         List<String> missing = unconnectedMembers();
         finished = true;
         if (!missing.isEmpty()) {
-            events.alarm("connections to or from " + String.join(", ", missing) + " are still missing "
+            events.reportAlarm("connections to or from " + String.join(", ", missing) + " are still missing "
                     + TIMEOUT_MILLIS / 1000 + " s after the start, and readiness no longer waits for them; check the"
                     + " nodes' host names, listen.advertise and firewalls before you stop another node");
         }

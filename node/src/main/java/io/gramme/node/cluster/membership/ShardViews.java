@@ -60,10 +60,10 @@ final class ShardViews implements ClusterViews {
 
     /** Drops most reports: successes of peers that have not failed, and failures that were just reported. */
     @Override
-    public void reportPeerOutcome(NodeId peer, boolean delivered) {
+    public void reportPeerDelivery(NodeId peer, boolean delivered) {
         if (delivered) {
             if (failedAtMillis.remove(peer) != null) {
-                publisher.onPeerOutcome(peer, true);
+                publisher.onPeerDelivery(peer, true);
             }
             return;
         }
@@ -74,7 +74,7 @@ final class ShardViews implements ClusterViews {
         }
         if (reportedMillis == null || now - reportedMillis >= REPORT_INTERVAL_MILLIS) {
             failedAtMillis.put(peer, now);
-            publisher.onPeerOutcome(peer, false);
+            publisher.onPeerDelivery(peer, false);
         }
     }
 }

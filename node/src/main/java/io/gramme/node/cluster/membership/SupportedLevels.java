@@ -53,6 +53,6 @@ public final class SupportedLevels {
     }
 
     static int levelOf(MemberView node) {
-        return FeatureLevel.ofFeatures(node.meta().features());
+        return FeatureLevel.fromFeatureBits(node.meta().features());
     }
 }

@@ -3,17 +3,17 @@ package io.gramme.node.cluster.membership;
 /** A reason why this node currently must not coordinate writes (issue dots). */
 public enum WriteBlock {
     /** No counter range is durable yet. */
-    COUNTER_RANGE,
+    NO_COUNTER_RANGE,
     /** No peer has responded since startup, so the disk might be a restored one. */
-    UNANSWERED,
+    NO_PEER_RESPONSE,
     /** The disk was restored, and the new generation is not yet in effect. */
     RESTORED,
     /** The bucket settings have not arrived, so the node does not know which buckets use LWW. */
-    SETTINGS,
+    NO_BUCKET_SETTINGS,
     /** The store has no space for new values. The node still coordinates deletes. */
-    STORE,
+    DISK_FULL,
     /** The clock is too far ahead of the peers' clocks. */
-    CLOCK,
+    CLOCK_AHEAD,
     /** The node is draining. */
     DRAINING
 }

@@ -101,7 +101,7 @@ public final class MetadataMap<K, V> {
             initialized = true;
         } catch (IllegalArgumentException e) {
             ports.events()
-                    .alarm("the " + rules.name() + " on disk are unreadable and will be fetched from peers: "
+                    .reportAlarm("the " + rules.name() + " on disk are unreadable and will be fetched from peers: "
                             + e.getMessage());
         }
     }
@@ -210,7 +210,7 @@ public final class MetadataMap<K, V> {
         } else {
             install(next, replicate);
         }
-        ports.cell().ifWaiting(() -> respond.accept(ReplicationResult.DISK_FULL));
+        ports.cell().ifWaitingForSpace(() -> respond.accept(ReplicationResult.DISK_FULL));
     }
 
     private void install(SortedMap<K, V> next, Runnable onDurable) {

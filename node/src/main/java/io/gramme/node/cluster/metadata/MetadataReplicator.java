@@ -13,7 +13,7 @@ import io.gramme.node.cluster.metadata.MetadataMap.ReplicationResult;
 import io.gramme.node.cluster.metadata.MetadataRollout.PushResult;
 import io.gramme.node.cluster.transport.Failure;
 import io.gramme.node.cluster.transport.MapMessage;
-import io.gramme.node.cluster.transport.Outcome;
+import io.gramme.node.cluster.transport.PeerOutcome;
 import io.gramme.node.cluster.transport.Refusal.NotServed;
 import io.gramme.node.cluster.transport.Refusal.Reason;
 import io.gramme.node.cluster.transport.Transport;
@@ -242,7 +242,7 @@ public final class MetadataReplicator {
         });
     }
 
-    private PushResult handleOutcome(NodeId peer, Outcome outcome) {
+    private PushResult handleOutcome(NodeId peer, PeerOutcome outcome) {
         if (outcome instanceof MapMessage.PushReply reply && merge(reply.body())) {
             onUpToDate();
             return PushResult.APPLIED;
@@ -275,7 +275,7 @@ public final class MetadataReplicator {
             map.merge(encoded);
             return true;
         } catch (IllegalArgumentException e) {
-            ports.events().alarm("a peer sent " + map.name() + " that cannot be read: " + e.getMessage());
+            ports.events().reportAlarm("a peer sent " + map.name() + " that cannot be read: " + e.getMessage());
             return false;
         }
     }

@@ -88,7 +88,7 @@ public final class Proposal {
     /** Handles a timer. Early and duplicate calls are ignored. */
     public List<ProposalEffect> onTimer(long nowMillis) {
         if (phase != Phase.ENDED && nowMillis >= deadlineMillis) {
-            finish(new Outcome.Unknown(ownValueSent));
+            finish(new RegisterOutcome.Unknown(ownValueSent));
         } else if (phase != Phase.ENDED && nowMillis >= wakeAtMillis) {
             if (phase == Phase.WAITING) {
                 prepare(nowMillis);
@@ -104,7 +104,7 @@ public final class Proposal {
         if (decision.id().equals(plan.id())) {
             decide(decision.value());
         } else if (decision.closes(plan.id())) {
-            finish(new Outcome.Superseded(decision));
+            finish(new RegisterOutcome.Superseded(decision));
         }
     }
 
@@ -128,7 +128,7 @@ public final class Proposal {
         if (votes.add(acceptor) && votes.size() == plan.majority()) {
             Value value = highestVote == null ? plan.value() : highestVote.value();
             if (value == null) {
-                finish(new Outcome.Undecided());
+                finish(new RegisterOutcome.Undecided());
             } else {
                 accept(value, nowMillis);
             }
@@ -154,7 +154,7 @@ public final class Proposal {
 
     private void prepare(long nowMillis) {
         if (highestRound >= Ballot.MAX_ROUND) {
-            finish(new Outcome.Unknown(ownValueSent));
+            finish(new RegisterOutcome.Unknown(ownValueSent));
             return;
         }
         highestRound++;
@@ -195,7 +195,7 @@ public final class Proposal {
 
     private void decide(Value value) {
         sendToAll(new Request.Learn(new Decision(plan.id(), value)));
-        finish(new Outcome.Decided(value));
+        finish(new RegisterOutcome.Decided(value));
     }
 
     private void sendToAll(Request request) {
@@ -204,7 +204,7 @@ public final class Proposal {
         }
     }
 
-    private void finish(Outcome outcome) {
+    private void finish(RegisterOutcome outcome) {
         phase = Phase.ENDED;
         effects.add(new Finish(outcome));
     }

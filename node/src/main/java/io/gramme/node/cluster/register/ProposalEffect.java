@@ -9,5 +9,5 @@ public sealed interface ProposalEffect {
     record SetTimer(long atMillis) implements ProposalEffect {}
 
     /** The proposal has ended and emits no further effects. */
-    record Finish(Outcome outcome) implements ProposalEffect {}
+    record Finish(RegisterOutcome outcome) implements ProposalEffect {}
 }

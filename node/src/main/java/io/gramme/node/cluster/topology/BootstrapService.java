@@ -7,8 +7,8 @@ import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.cluster.membership.NodeProfile;
 import io.gramme.node.cluster.membership.OtherClusterEvidence.Caller;
 import io.gramme.node.cluster.register.MessageCodec;
-import io.gramme.node.cluster.register.Outcome;
 import io.gramme.node.cluster.register.ProposalPlan;
+import io.gramme.node.cluster.register.RegisterOutcome;
 import io.gramme.node.cluster.register.Reply;
 import io.gramme.node.cluster.register.Request;
 import io.gramme.node.cluster.register.Value;
@@ -202,7 +202,7 @@ final class BootstrapService {
             return;
         }
         BootstrapGuard activeGuard = Invariants.checkNotNull(guard, "polled before the start");
-        Caller caller = ports.views().current().otherClusters().caller();
+        Caller caller = ports.views().current().otherClusterEvidence().caller();
         if (caller != null) {
             activeGuard.onMemberConnected(caller);
         }
@@ -216,7 +216,7 @@ final class BootstrapService {
         proposeIfReady(seeds, true);
         String blockReason = ownIndex < 0 ? "" : activeGuard.blockReason();
         if (!blockReason.isEmpty() && !status.blocked()) {
-            ports.events().alarm("this node has no ring: " + blockReason);
+            ports.events().reportAlarm("this node has no ring: " + blockReason);
         }
         status = new BootstrapStatus(
                 !blockReason.isEmpty(), blockReason.isEmpty() ? describeProgress(others) : blockReason);
@@ -278,7 +278,7 @@ final class BootstrapService {
     }
 
     /** Earlier releases do not understand the name request; they are joined without the check. */
-    private static boolean isUnsupported(io.gramme.node.cluster.transport.Outcome outcome) {
+    private static boolean isUnsupported(io.gramme.node.cluster.transport.PeerOutcome outcome) {
         return outcome instanceof Failure.Refused refused
                 && refused.refusal() instanceof NotServed notServed
                 && (notServed.reason() == Reason.MALFORMED || notServed.reason() == Reason.UNSUPPORTED);
@@ -293,7 +293,7 @@ final class BootstrapService {
         if (!request.name().equals(clusterName) && !request.name().equals(lastForeignName)) {
             lastForeignName = request.name();
             ports.events()
-                    .alarm("a node whose cluster.name is " + request.name()
+                    .reportAlarm("a node whose cluster.name is " + request.name()
                             + " tried to join this cluster, " + clusterName
                             + ", and was not admitted; check its cluster.name and cluster.seeds");
         }
@@ -302,7 +302,7 @@ final class BootstrapService {
 
     private void onProfile(PeerAddress seed, InitialMemberProfile peerProfile) {
         boolean changed = seen.record(seed, peerProfile.joiningNode().id());
-        changed |= seen.record(peerProfile.seen(), seedAddresses());
+        changed |= seen.record(peerProfile.seenMembers(), seedAddresses());
         if (changed) {
             seenCell.write(seen.encode(), () -> {});
         }
@@ -461,11 +461,11 @@ final class BootstrapService {
         });
     }
 
-    private void onOutcome(Outcome outcome) {
+    private void onOutcome(RegisterOutcome outcome) {
         proposal = null;
-        if (outcome instanceof Outcome.Decided decided) {
+        if (outcome instanceof RegisterOutcome.Decided decided) {
             ringStore.offer(decided.value().bytes());
-        } else if (outcome instanceof Outcome.Superseded superseded) {
+        } else if (outcome instanceof RegisterOutcome.Superseded superseded) {
             ringStore.offer(superseded.newest().value().bytes());
         }
     }
@@ -473,7 +473,7 @@ final class BootstrapService {
     private void reportProblem(String text) {
         if (!text.equals(lastProblem)) {
             lastProblem = text;
-            ports.events().alarm(text);
+            ports.events().reportAlarm(text);
         }
     }
 

@@ -115,7 +115,7 @@ final class ClusterRecovery {
             onResult.accept(EditResolver.unknownRegion(ring, name));
             return;
         }
-        PlanResult.Refused refusal = RegionLoss.refuseIfRunning(proposer, ring, region);
+        PlanResult.Refused refusal = RegionLossCheck.refuseIfRunning(proposer, ring, region);
         ChangeResult change = Recovery.loseRegion(
                 ring, region.id(), proposer.abstainingVoters(ring), proposer.unavailableMembers(ring));
         if (refusal != null) {
@@ -158,7 +158,7 @@ final class ClusterRecovery {
                             + " wait for, and --lost names members that will never return"));
         } else {
             decideByVoters.accept(
-                    current -> Recovery.abandon(current, lost, proposer.unreliableMembers(current)), onDecided);
+                    current -> Recovery.markLost(current, lost, proposer.unreliableMembers(current)), onDecided);
         }
     }
 
@@ -195,7 +195,7 @@ final class ClusterRecovery {
                             + " will never return; if a whole region is lost, use --lost-region first"));
         } else if (running.isEmpty()) {
             decideByVoters.accept(
-                    current -> Recovery.abandon(current, lost, proposer.unreliableMembers(current)), onResult);
+                    current -> Recovery.markLost(current, lost, proposer.unreliableMembers(current)), onResult);
         } else {
             onResult.accept(
                     new PlanResult.Refused(
@@ -230,7 +230,7 @@ final class ClusterRecovery {
                     .collect(Collectors.joining(", "));
             proposer.ringStore()
                     .events()
-                    .alarm("after the recovery, the strong keys and locks of " + atRisk.size()
+                    .reportAlarm("after the recovery, the strong keys and locks of " + atRisk.size()
                             + " partitions may lack acknowledged changes, because a majority of their owners is lost or restored: "
                             + listed + (atRisk.size() > MAX_LISTED_PARTITIONS ? ", ..." : "")
                             + "; gramme locate shows the partition of a key");

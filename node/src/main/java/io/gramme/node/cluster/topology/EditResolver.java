@@ -77,10 +77,10 @@ final class EditResolver {
                 return notJoinCandidate(replace.replacement());
             }
             edits.add(new Edit.Replace(member.index(), node));
-        } else if (edit instanceof PlanEdit.Weight weight) {
-            edits.add(new Edit.Weight(member.index(), weight.weight()));
-        } else if (edit instanceof PlanEdit.Zone zone) {
-            edits.add(new Edit.Zone(member.index(), zone.zone()));
+        } else if (edit instanceof PlanEdit.SetWeight weight) {
+            edits.add(new Edit.SetWeight(member.index(), weight.weight()));
+        } else if (edit instanceof PlanEdit.SetZone zone) {
+            edits.add(new Edit.SetZone(member.index(), zone.zone()));
         } else {
             edits.add(new Edit.Leave(member.index()));
         }
@@ -98,15 +98,15 @@ final class EditResolver {
         if (id == null) {
             return unknownRegion(ring, edit.region());
         }
-        if (edit instanceof PlanEdit.Replicas replicas) {
-            edits.add(new Edit.Replicas(id, replicas.replicas()));
+        if (edit instanceof PlanEdit.SetReplicas replicas) {
+            edits.add(new Edit.SetReplicas(id, replicas.replicas()));
         } else if (edit instanceof PlanEdit.RenameRegion rename) {
             regionIds.putIfAbsent(rename.name(), id);
             edits.add(new Edit.RenameRegion(id, rename.name()));
         } else if (edit instanceof PlanEdit.RemoveRegion remove) {
             edits.add(new Edit.RemoveRegion(id, remove.lost()));
         } else {
-            edits.add(new Edit.Home(id));
+            edits.add(new Edit.SetHome(id));
         }
         return null;
     }

@@ -157,7 +157,7 @@ public final class FeatureLevelService {
                         proposer.ringStore().whenAtEpoch(epoch, () -> onResult.accept(new PlanResult.Decided(epoch)));
                     } else if (outcome instanceof ProposalResult.Unknown unknown) {
                         onResult.accept(new PlanResult.Unknown(unknown.mayTakeEffect()));
-                    } else if (retriesLeft > 0 && !proposer.ringStore().isDisputed()) {
+                    } else if (retriesLeft > 0 && !proposer.ringStore().hasConflictingRings()) {
                         ports.timers().schedule(RETRY_MILLIS, () -> raise(onResult, retriesLeft - 1));
                     } else {
                         String reason = outcome instanceof ProposalResult.NotProposed notProposed

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param seedListId the id of its seed list
  * @param shape its configured partition count and N, which bootstrap fixes
  * @param joiningNode the node
- * @param seen the node ids that it has seen at each seed address
+ * @param seenMembers the node ids that it has seen at each seed address
  * @param cluster its configured {@code cluster.name}; empty from releases that do not send it
  * @param supportedLevel the highest feature level that its release supports; 1 from releases that do not send it
  */
@@ -25,7 +25,7 @@ record InitialMemberProfile(
         SeedList.Id seedListId,
         RingStore.ConfiguredShape shape,
         JoiningNode joiningNode,
-        SeenInitialMembers seen,
+        SeenInitialMembers seenMembers,
         String cluster,
         int supportedLevel) {
     private static final byte VERSION = 1;
@@ -50,7 +50,7 @@ record InitialMemberProfile(
             out.writeUTF(joiningNode.addresses().data());
             out.writeUTF(joiningNode.addresses().admin());
             out.writeUTF(joiningNode.addresses().peer());
-            seen.writeTo(out);
+            seenMembers.writeTo(out);
             // Earlier releases stop reading here.
             out.writeUTF(cluster);
             out.writeInt(supportedLevel);

@@ -36,9 +36,9 @@ final class LivenessRules {
 
     /** Returns the reason why a plan may not be committed now, or {@code null}. */
     static PlanResult.@Nullable Refused check(RingProposer proposer, Plan plan) {
-        if (RegionLoss.droppedBy(plan) != null) {
+        if (RegionLossCheck.droppedBy(plan) != null) {
             // Whatever state the survivors are in, keeping a lost region does not improve it.
-            return RegionLoss.check(proposer, plan);
+            return RegionLossCheck.check(proposer, plan);
         }
         Ring ring = Objects.requireNonNullElse(proposer.ring(), plan.base());
         return check(proposer, ring, RingChanges.commit(ring, plan, proposer.unreliableMembers(ring)));
@@ -78,7 +78,7 @@ final class LivenessRules {
                     + down.stream().map(Member::name).collect(Collectors.joining(",")));
         }
         List<Member> receivers = down.stream()
-                .filter(member -> IntStream.range(0, plan.owners().partitions())
+                .filter(member -> IntStream.range(0, plan.owners().partitionCount())
                         .anyMatch(p -> plan.owners().replicaSet(p).contains(member.index())
                                 && !plan.previousOwners(p).contains(member.index())))
                 .toList();
@@ -150,12 +150,12 @@ final class LivenessRules {
                 ? ""
                 : "the ring could not be changed again, because the new voters have no majority"
                         + withoutClause(after.members().all().stream()
-                                .filter(member -> after.group().contains(member.index())));
+                                .filter(member -> after.voters().contains(member.index())));
     }
 
     private boolean hasVoterMajority(Ring ring) {
-        return ring.group().nodes().stream().filter(this::isAlive).count()
-                >= ring.group().majority();
+        return ring.voters().nodes().stream().filter(this::isAlive).count()
+                >= ring.voters().majority();
     }
 
     private boolean hasQuorums(Region region) {

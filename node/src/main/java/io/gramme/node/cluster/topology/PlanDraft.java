@@ -51,13 +51,13 @@ sealed interface PlanDraft {
 
         PlanView view(List<String> edits, SizeEstimates sizes, long bytesPerSecond) {
             boolean removesRegion =
-                    RegionLoss.droppedBy(plan) != null || plan.region().state() == RegionState.LEAVING;
+                    RegionLossCheck.droppedBy(plan) != null || plan.region().state() == RegionState.LEAVING;
             PlanCost cost = removesRegion && plan.changedMembers().isEmpty()
                     ? new PlanCost(0, 0, 0, List.of(), List.of())
                     : PlanCost.of(plan, sizes::bytesOf, Math.max(1.0, (double) bytesPerSecond));
             List<String> warnings = new ArrayList<>(RegionWarnings.of(plan));
             if (plan.addsRegion()) {
-                long copyBytes = IntStream.range(0, plan.owners().partitions())
+                long copyBytes = IntStream.range(0, plan.owners().partitionCount())
                         .mapToLong(sizes::bytesOf)
                         .sum();
                 warnings.add("about " + copyBytes + " bytes cross the link to "
@@ -71,7 +71,7 @@ sealed interface PlanDraft {
         }
 
         private String regionName() {
-            Region dropped = RegionLoss.droppedBy(plan);
+            Region dropped = RegionLossCheck.droppedBy(plan);
             if (dropped != null) {
                 return dropped.name();
             }
@@ -122,7 +122,7 @@ sealed interface PlanDraft {
             long availableZones =
                     plan.activeMembers().stream().map(Member::zone).distinct().count();
             int count = 0;
-            for (int p = 0; p < plan.owners().partitions(); p++) {
+            for (int p = 0; p < plan.owners().partitionCount(); p++) {
                 Set<String> zones = new HashSet<>();
                 for (int node : plan.owners().replicaSet(p).toArray()) {
                     Member member = plan.members().at(node);

@@ -55,14 +55,14 @@ public sealed interface PlanEdit {
     }
 
     /** @param weight in hundredths, as stored in the ring */
-    record Weight(String node, int weight) implements OfMember {
+    record SetWeight(String node, int weight) implements OfMember {
         @Override
         public String text() {
             return "weight of " + node + " " + weight / 100.0;
         }
     }
 
-    record Zone(String node, String zone) implements OfMember {
+    record SetZone(String node, String zone) implements OfMember {
         @Override
         public String text() {
             return "zone of " + node + " " + zone;
@@ -78,7 +78,7 @@ public sealed interface PlanEdit {
     }
 
     /** Changes a region's replication factor. */
-    record Replicas(String region, int replicas) implements OfRegion {
+    record SetReplicas(String region, int replicas) implements OfRegion {
         @Override
         public String text() {
             return "set N=" + replicas + " in region " + region;
@@ -93,7 +93,7 @@ public sealed interface PlanEdit {
     }
 
     /** Makes a region the home region. */
-    record Home(String region) implements OfRegion {
+    record SetHome(String region) implements OfRegion {
         @Override
         public String text() {
             return "make " + region + " the home region";

@@ -193,7 +193,7 @@ public final class PlanService {
 
     /** Schedules another attempt, unless none is left or a disputed ring has suspended all changes. */
     private void retry(ProposalResult failure, int retriesLeft, Runnable attempt, Consumer<PlanResult> onResult) {
-        if (retriesLeft > 0 && !proposer.ringStore().isDisputed()) {
+        if (retriesLeft > 0 && !proposer.ringStore().hasConflictingRings()) {
             timers.schedule(RETRY_MILLIS, attempt);
             return;
         }

@@ -4,10 +4,10 @@ import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.base.runtime.Timers.Timer;
-import io.gramme.node.cluster.register.Outcome;
 import io.gramme.node.cluster.register.Proposal;
 import io.gramme.node.cluster.register.ProposalEffect;
 import io.gramme.node.cluster.register.ProposalPlan;
+import io.gramme.node.cluster.register.RegisterOutcome;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -18,14 +18,14 @@ final class ProposalShell {
     private final AcceptorClient client;
     private final Clock clock;
     private final Timers timers;
-    private final Consumer<Outcome> onOutcome;
+    private final Consumer<RegisterOutcome> onOutcome;
     private @Nullable Timer timer;
     private boolean finished;
 
     /** The dependencies shared by all proposals of a node. */
     record Ports(Clock clock, Timers timers, Randomness randomness) {}
 
-    private ProposalShell(ProposalPlan plan, Ports ports, AcceptorClient client, Consumer<Outcome> onOutcome) {
+    private ProposalShell(ProposalPlan plan, Ports ports, AcceptorClient client, Consumer<RegisterOutcome> onOutcome) {
         this.clock = ports.clock();
         this.timers = ports.timers();
         this.client = client;
@@ -34,7 +34,8 @@ final class ProposalShell {
     }
 
     /** Starts a proposal. {@code onOutcome} is called once, unless {@link #abandon} is called first. */
-    static ProposalShell start(ProposalPlan plan, Ports ports, AcceptorClient client, Consumer<Outcome> onOutcome) {
+    static ProposalShell start(
+            ProposalPlan plan, Ports ports, AcceptorClient client, Consumer<RegisterOutcome> onOutcome) {
         ProposalShell shell = new ProposalShell(plan, ports, client, onOutcome);
         shell.execute(shell.proposal.start(ports.clock().monotonicMillis()));
         return shell;

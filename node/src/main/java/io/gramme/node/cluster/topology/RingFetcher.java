@@ -98,7 +98,7 @@ final class RingFetcher {
 
     /** Handles a member's announcement of its ring. */
     void onRingAnnounced(NodeId member, Epoch epoch, long hash) {
-        ringStore.onHash(epoch, hash);
+        ringStore.onPeerHash(epoch, hash);
         fetchIfNewer(epoch, member);
     }
 

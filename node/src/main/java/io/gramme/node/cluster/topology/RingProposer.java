@@ -75,7 +75,7 @@ public final class RingProposer {
             return false;
         }
         ClusterView view = publisher.current();
-        List<Integer> voters = ring.group().nodes();
+        List<Integer> voters = ring.voters().nodes();
         long present = voters.stream()
                 .filter(node -> ring.isLocal(node) || view.peer(node).liveness() == Liveness.ALIVE)
                 .count();
@@ -113,7 +113,7 @@ public final class RingProposer {
         Set<Integer> absent = new TreeSet<>(lost);
         absent.addAll(unavailableMembers(ring));
         absent.addAll(abstainingVoters(ring));
-        return ring.group().hasMajorityWithout(absent);
+        return ring.voters().hasMajorityWithout(absent);
     }
 
     /** Applies {@code step} to the newest ring and proposes the result. */

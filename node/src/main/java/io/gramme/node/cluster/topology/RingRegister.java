@@ -6,9 +6,9 @@ import io.gramme.node.cluster.membership.KnownRing;
 import io.gramme.node.cluster.membership.LocalIdentity;
 import io.gramme.node.cluster.register.Decision;
 import io.gramme.node.cluster.register.MessageCodec;
-import io.gramme.node.cluster.register.Outcome;
 import io.gramme.node.cluster.register.ProposalPlan;
 import io.gramme.node.cluster.register.RegisterId;
+import io.gramme.node.cluster.register.RegisterOutcome;
 import io.gramme.node.cluster.register.Reply;
 import io.gramme.node.cluster.register.Request;
 import io.gramme.node.cluster.register.Value;
@@ -78,7 +78,7 @@ public final class RingRegister {
             onResult.accept(new ProposalResult.NotProposed(refusalReason == null ? "no ring is known" : refusalReason));
             return;
         }
-        propose(known, next, known.ring().group().nodes(), BUDGET_MILLIS, onResult);
+        propose(known, next, known.ring().voters().nodes(), BUDGET_MILLIS, onResult);
     }
 
     /**
@@ -120,7 +120,7 @@ public final class RingRegister {
                 phaseMillis(known.ring()));
         ProposalShell.start(plan, ports.proposals(), acceptorClient(known.ring()), outcome -> {
             proposing = false;
-            if (outcome instanceof Outcome.Decided decided) {
+            if (outcome instanceof RegisterOutcome.Decided decided) {
                 notifyNewMembers(known.ring(), new Decision(plan.id(), decided.value()));
             }
             onResult.accept(toResult(next, outcome));
@@ -148,7 +148,7 @@ public final class RingRegister {
         if (known == null) {
             return "no ring is known yet";
         }
-        if (ringStore.isDisputed()) {
+        if (ringStore.hasConflictingRings()) {
             return "two different rings have the same epoch, so ring changes are suspended";
         }
         if (proposing) {
@@ -160,14 +160,15 @@ public final class RingRegister {
                         + known.ring().epoch();
     }
 
-    private ProposalResult toResult(Ring next, Outcome outcome) {
-        if (outcome instanceof Outcome.Decided decided) {
+    private ProposalResult toResult(Ring next, RegisterOutcome outcome) {
+        if (outcome instanceof RegisterOutcome.Decided decided) {
             return adoptDecided(next, decided.value());
         }
-        if (outcome instanceof Outcome.Superseded superseded) {
+        if (outcome instanceof RegisterOutcome.Superseded superseded) {
             return adoptDecided(next, superseded.newest().value());
         }
-        return new ProposalResult.Unknown(outcome instanceof Outcome.Unknown unknown && unknown.mayTakeEffect());
+        return new ProposalResult.Unknown(
+                outcome instanceof RegisterOutcome.Unknown unknown && unknown.mayTakeEffect());
     }
 
     private ProposalResult adoptDecided(Ring next, Value value) {
@@ -238,12 +239,12 @@ public final class RingRegister {
      */
     private boolean mayVote(RegisterId id) {
         KnownRing known = ringStore.known();
-        if (known == null || ringStore.isDisputed()) {
+        if (known == null || ringStore.hasConflictingRings()) {
             return false;
         }
         Ring ring = known.ring();
         return id.equals(idOf(ring, ring.epoch().next()))
-                && ring.group().contains(ownIndexIn(ring))
+                && ring.voters().contains(ownIndexIn(ring))
                 && !ports.identity().current().mustAbstainAfter(ring.epoch().packed());
     }
 
@@ -254,10 +255,10 @@ public final class RingRegister {
     private boolean mayVoteForTerm(RegisterId id) {
         KnownRing known = ringStore.known();
         return known != null
-                && !ringStore.isDisputed()
+                && !ringStore.hasConflictingRings()
                 && id.equals(idOf(known.ring(), known.ring().epoch().nextTerm()))
                 && (mustAbstain(known.ring())
-                        || !known.ring().group().hasMajorityWithout(restoredVoters(known.ring())));
+                        || !known.ring().voters().hasMajorityWithout(restoredVoters(known.ring())));
     }
 
     /**
@@ -267,7 +268,7 @@ public final class RingRegister {
     Set<Integer> abstainingVoters(Ring ring) {
         Set<Integer> voters = restoredVoters(ring);
         int self = ownIndexIn(ring);
-        if (ring.group().contains(self)
+        if (ring.voters().contains(self)
                 && ports.identity().current().votesAfterEpoch() == DiskIdentity.PEER_EPOCH_UNKNOWN) {
             voters.add(self);
         }
@@ -277,7 +278,7 @@ public final class RingRegister {
     /** Returns the live voters that cannot vote because their disks were restored. */
     private Set<Integer> restoredVoters(Ring ring) {
         Set<Integer> voters = new TreeSet<>();
-        for (int voter : ring.group().nodes()) {
+        for (int voter : ring.voters().nodes()) {
             Member member = ring.member(voter);
             boolean isSelf = member != null && member.id().equals(self());
             if (isSelf
@@ -292,7 +293,7 @@ public final class RingRegister {
     /** Whether this member's disk was restored and no later ring version has named it. */
     boolean mustAbstain(Ring ring) {
         long votesAfter = ports.identity().current().votesAfterEpoch();
-        return !ringStore.isDisputed()
+        return !ringStore.hasConflictingRings()
                 && votesAfter != DiskIdentity.PEER_EPOCH_UNKNOWN
                 && ports.identity().current().mustAbstainAfter(ring.epoch().packed())
                 && ownIndexIn(ring) != ClusterView.NOT_JOINED;

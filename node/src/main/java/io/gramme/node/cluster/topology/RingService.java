@@ -38,7 +38,7 @@ public final class RingService {
     private final RingRegister register;
     private final BootstrapService bootstrap;
     private final RingFetcher fetcher;
-    private final RestoredCluster restoredCluster;
+    private final RestoreTermProposer restoredCluster;
 
     /** The external dependencies. */
     public record Ports(Clock clock, Timers timers, Randomness randomness, Transport control, ClusterViews views) {}
@@ -92,8 +92,8 @@ public final class RingService {
                         parts.initialMembers()),
                 parts.identity().current().node());
         this.fetcher = new RingFetcher(proposals, ports.control(), ringStore, parts.membership());
-        this.restoredCluster = new RestoredCluster(
-                new RestoredCluster.Ports(ports.timers(), parts.membership(), parts.events()), ringStore, register);
+        this.restoredCluster = new RestoreTermProposer(
+                new RestoreTermProposer.Ports(ports.timers(), parts.membership(), parts.events()), ringStore, register);
         ports.control().handle(RingPull.class, this::onPull);
         ports.control().handle(RegisterRequest.class, this::onRegisterRequest);
     }

@@ -100,7 +100,7 @@ public final class RingStore {
     }
 
     /** Whether two different rings with the same epoch were seen, which suspends ring changes. */
-    public boolean isDisputed() {
+    public boolean hasConflictingRings() {
         return disputed;
     }
 
@@ -170,7 +170,7 @@ public final class RingStore {
     private void reportUnreadable(String problem) {
         if (!problem.equals(lastProblem)) {
             lastProblem = problem;
-            events.alarm("a peer sent a ring that cannot be read: " + problem);
+            events.reportAlarm("a peer sent a ring that cannot be read: " + problem);
         }
     }
 
@@ -191,18 +191,18 @@ public final class RingStore {
         }
         int order = before == null ? 1 : ring.epoch().compareTo(before.ring().epoch());
         if (before != null && order == 0) {
-            onHash(ring.epoch(), RingCodec.hash(ring));
+            onPeerHash(ring.epoch(), RingCodec.hash(ring));
         } else if (order > 0) {
             adopt(new KnownRing(regionSelector.apply(ring), RingCodec.hash(ring)));
         }
     }
 
     /** Compares a peer's ring hash with this node's, to detect two rings with the same epoch. */
-    public void onHash(Epoch epoch, long hash) {
+    public void onPeerHash(Epoch epoch, long hash) {
         KnownRing current = newest;
         if (current != null && current.ring().epoch().equals(epoch) && current.hash() != hash && !disputed) {
             disputed = true;
-            events.alarm(
+            events.reportAlarm(
                     "two rings of epoch " + epoch + " exist, with hashes " + Long.toHexString(current.hash()) + " and "
                             + Long.toHexString(hash)
                             + "; this node has suspended ring changes; compare `gramme cluster ring` on all"
@@ -211,7 +211,7 @@ public final class RingStore {
     }
 
     void onOtherCluster(ClusterId other) {
-        events.alarm("a peer belongs to another cluster, " + other + "; check the seeds of both clusters");
+        events.reportAlarm("a peer belongs to another cluster, " + other + "; check the seeds of both clusters");
     }
 
     private boolean failOnShapeMismatch(Ring first) {
@@ -239,7 +239,7 @@ public final class RingStore {
             deltas.add(next.ring());
             events.report("ring " + next.ring().epoch() + " is in force: "
                     + next.ring().members().active().size() + " nodes, "
-                    + next.ring().ownership().pendingCount() + " partitions to move");
+                    + next.ring().ownership().movingCount() + " partitions to move");
             if (before != null
                     && next.ring().level().number() > before.ring().level().number()) {
                 events.report(

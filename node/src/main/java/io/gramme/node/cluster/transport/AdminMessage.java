@@ -45,7 +45,7 @@ public sealed interface AdminMessage extends Message {
      */
     record ScanNames(
             int partition,
-            ReplicaSetVersion setVersion,
+            ReplicaSetVersion replicaSetVersion,
             byte[] from,
             byte[] to,
             boolean reverse,

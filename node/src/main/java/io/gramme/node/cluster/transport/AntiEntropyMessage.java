@@ -128,14 +128,18 @@ public sealed interface AntiEntropyMessage extends Message {
     /**
      * The existing, readable records for a prefix of the requested key hashes.
      *
-     * @param covered the number of hashes covered, at least one
+     * @param hashesCovered the number of hashes covered, at least one
      * @param unreadable the number of covered keys whose records this node cannot read
      */
-    record RecordList(List<KeyedRecord> records, int covered, int unreadable) implements AntiEntropyMessage, Reply {
+    record RecordList(List<KeyedRecord> records, int hashesCovered, int unreadable)
+            implements AntiEntropyMessage, Reply {
         public RecordList {
             records = List.copyOf(records);
-            if (covered < 1 || covered > MAX_REQUESTED_KEYS || unreadable < 0 || records.size() > MAX_KEYS) {
-                throw new IllegalArgumentException(records.size() + " records for " + covered + " keys");
+            if (hashesCovered < 1
+                    || hashesCovered > MAX_REQUESTED_KEYS
+                    || unreadable < 0
+                    || records.size() > MAX_KEYS) {
+                throw new IllegalArgumentException(records.size() + " records for " + hashesCovered + " keys");
             }
         }
     }

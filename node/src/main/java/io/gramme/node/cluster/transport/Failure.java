@@ -1,7 +1,7 @@
 package io.gramme.node.cluster.transport;
 
 /** The outcome of a request that got no reply. Failures are routine and are not logged individually. */
-public sealed interface Failure extends Outcome {
+public sealed interface Failure extends PeerOutcome {
     /** Not sent: there is no connection or address, or the handshake failed. Another peer may be tried immediately. */
     record Unreachable() implements Failure {
         public static final Unreachable UNREACHABLE = new Unreachable();

@@ -67,17 +67,18 @@ public sealed interface FeedMessage extends Message {
 
     /**
      * @param next the position after these notices
-     * @param end the fsynced end of the log, {@code endAfterMillis} or more after the request arrived, or {@link
+     * @param logEnd the fsynced end of the log, {@code endAfterMillis} or more after the request arrived, or {@link
      *     #NO_END}
-     * @param horizonMillis the newest timestamp among the entries that the member has dropped from its purge ledger
+     * @param purgeHorizonMillis the newest timestamp among the entries that the member has dropped from its purge
+     *     ledger
      * @param retentionMillis how long the member keeps the entries of its purge ledger
      */
     record Notices(
             List<Notice> notices,
             FeedPosition next,
-            long end,
+            long logEnd,
             int endAfterMillis,
-            long horizonMillis,
+            long purgeHorizonMillis,
             long retentionMillis)
             implements FeedMessage, Reply {
         /** The end of a log that lacks changes. No reader reaches it, including those of release 0.4.0. */
@@ -86,16 +87,16 @@ public sealed interface FeedMessage extends Message {
         public Notices {
             notices = List.copyOf(notices);
             if (notices.size() > MAX_NOTICES
-                    || end < 0
+                    || logEnd < 0
                     || endAfterMillis < 0
-                    || horizonMillis < 0
+                    || purgeHorizonMillis < 0
                     || retentionMillis < 0) {
                 throw new IllegalArgumentException("too many notices, or a negative position or time");
             }
         }
 
         public Notices withoutEnd() {
-            return new Notices(notices, next, NO_END, endAfterMillis, horizonMillis, retentionMillis);
+            return new Notices(notices, next, NO_END, endAfterMillis, purgeHorizonMillis, retentionMillis);
         }
     }
 

@@ -10,11 +10,11 @@ import java.nio.ByteBuffer;
  *
  * @param supported false for releases up to 0.3.0, which reply with no bytes
  * @param horizon the partition's purge horizon; 0 if it is not supported
- * @param votes whether the owner votes for the partition's strong keys
+ * @param isVoting whether the owner votes for the partition's strong keys
  */
-public record PurgeHorizonReply(boolean supported, long horizon, boolean votes) {
-    public static byte[] encode(long horizon, boolean votes) {
-        return ByteBuffer.allocate(votes ? Long.BYTES + 1 : Long.BYTES)
+public record PurgeHorizonReply(boolean supported, long horizon, boolean isVoting) {
+    public static byte[] encode(long horizon, boolean isVoting) {
+        return ByteBuffer.allocate(isVoting ? Long.BYTES + 1 : Long.BYTES)
                 .putLong(horizon)
                 .array();
     }

@@ -25,7 +25,7 @@ public sealed interface PurgeMessage extends Message {
         /** The owner has fsynced exactly this version, and none of it is readable (or its clock can be trimmed). */
         SAME(0),
         /** The owner has already purged it and lists it in the purge ledger. */
-        LISTED(1),
+        PURGED(1),
         /** The owner has a different version, or none. */
         OTHER(2),
         /** Undetermined: the record is not fsynced yet, or the disk is full or unreadable. */
@@ -39,7 +39,7 @@ public sealed interface PurgeMessage extends Message {
 
         /** Whether this owner agrees to the purge. */
         public boolean agrees() {
-            return this == SAME || this == LISTED;
+            return this == SAME || this == PURGED;
         }
 
         /** The wire code, 0..255. */
@@ -73,7 +73,7 @@ public sealed interface PurgeMessage extends Message {
         }
     }
 
-    /** One state per item, in request order. After a {@link PurgeApply}, {@code LISTED} replaces {@code SAME}. */
+    /** One state per item, in request order. After a {@link PurgeApply}, {@code PURGED} replaces {@code SAME}. */
     record PurgeItemStates(List<PurgeItemState> states) implements PurgeMessage, Reply {
         public PurgeItemStates {
             states = requireBatch(states);
@@ -171,7 +171,7 @@ public sealed interface PurgeMessage extends Message {
 
     /**
      * Makes an owner remove any copies of these purged versions. The reply is {@link PurgeItemStates}, with
-     * {@code LISTED} for each key of which it held no purged version. Requires feature level 4.
+     * {@code PURGED} for each key of which it held no purged version. Requires feature level 4.
      *
      * @param epoch the epoch of the ring from which the sender took the replica sets
      */
@@ -221,10 +221,10 @@ public sealed interface PurgeMessage extends Message {
     /**
      * An owner's response to a {@link WitnessRequest}.
      *
-     * @param horizon its purge horizon of the partition
+     * @param purgeHorizon its purge horizon of the partition
      * @param due whether it still has to push the partition to the sender's region
      */
-    record WitnessReport(CopyState state, long horizon, boolean due) implements PurgeMessage, Reply {}
+    record WitnessReport(CopyState state, long purgeHorizon, boolean due) implements PurgeMessage, Reply {}
 
     private static <T> List<T> requireBatch(List<T> list) {
         if (list.isEmpty() || list.size() > MAX_ITEMS) {

@@ -12,7 +12,7 @@ public sealed interface RelayMessage extends Message {
      *
      * @param record the encoded record, opaque to the transport
      */
-    record Relay(int partition, ReplicaSetVersion setVersion, NamedQuorum quorum, Key key, byte[] record)
+    record Relay(int partition, ReplicaSetVersion replicaSetVersion, RequestedQuorum quorum, Key key, byte[] record)
             implements RelayMessage, Request {
         public Relay {
             WireLimits.checkPartition(partition);
@@ -32,8 +32,8 @@ public sealed interface RelayMessage extends Message {
      */
     record RelayRead(
             int partition,
-            ReplicaSetVersion setVersion,
-            NamedQuorum quorum,
+            ReplicaSetVersion replicaSetVersion,
+            RequestedQuorum quorum,
             boolean consistent,
             long knownHash,
             Key key,

@@ -7,7 +7,7 @@ public sealed interface ReplicaMessage extends Message {
     /**
      * Merges a record into the replica's own and stores the result. The reply is {@link WriteAck}.
      *
-     * @param setVersion the version of the replica sets that the sender uses
+     * @param replicaSetVersion the version of the replica sets that the sender uses
      * @param hintedFor node indices of the owners for which the record is a hint; empty if the receiver is an owner
      * @param writeQuorum the W of the client write that the hint counts towards, or 0 if there is none
      * @param targetMissed the write could not reach the target replica set during a ring change
@@ -15,7 +15,7 @@ public sealed interface ReplicaMessage extends Message {
      */
     record ReplicaWrite(
             int partition,
-            ReplicaSetVersion setVersion,
+            ReplicaSetVersion replicaSetVersion,
             WriteKind kind,
             int[] hintedFor,
             int writeQuorum,
@@ -89,7 +89,7 @@ public sealed interface ReplicaMessage extends Message {
         /** The merged record would exceed the size limit. */
         TOO_LARGE(4, "too large"),
         /** The write missed the target replica set, and this replica has already sealed the partition. */
-        MARK_REFUSED(5, "mark refused"),
+        SEALED(5, "mark refused"),
         /** The hint store is full. */
         HINTS_FULL(6, "hints full");
 
@@ -120,18 +120,18 @@ public sealed interface ReplicaMessage extends Message {
     /**
      * Reads a key from a replica. The reply is a {@link ReadReply}.
      *
-     * @param setVersion the version of the replica sets that the sender uses
+     * @param replicaSetVersion the version of the replica sets that the sender uses
      * @param knownHash with {@link ReadMode#UNLESS_KNOWN}, the version hash of the sender's record; otherwise 0
      */
-    record ReplicaRead(int partition, ReplicaSetVersion setVersion, ReadMode mode, long knownHash, Key key)
+    record ReplicaRead(int partition, ReplicaSetVersion replicaSetVersion, ReadMode mode, long knownHash, Key key)
             implements ReplicaMessage, Request {
         public ReplicaRead {
             WireLimits.checkPartition(partition);
         }
 
         /** Creates a read for a sender that has no record to compare. */
-        public ReplicaRead(int partition, ReplicaSetVersion setVersion, ReadMode mode, Key key) {
-            this(partition, setVersion, mode, 0, key);
+        public ReplicaRead(int partition, ReplicaSetVersion replicaSetVersion, ReadMode mode, Key key) {
+            this(partition, replicaSetVersion, mode, 0, key);
         }
     }
 

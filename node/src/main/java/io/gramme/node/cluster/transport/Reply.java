@@ -1,4 +1,4 @@
 package io.gramme.node.cluster.transport;
 
 /** A handler's response to a request. */
-public non-sealed interface Reply extends Message, Outcome {}
+public non-sealed interface Reply extends Message, PeerOutcome {}

@@ -74,11 +74,11 @@ public sealed interface RoundMessage extends Message {
         }
     }
 
-    /** @param refused the number of the request's records that could not be stored */
-    record RoundAck(int refused) implements RoundMessage, Reply {
+    /** @param refusedCount the number of the request's records that could not be stored */
+    record RoundAck(int refusedCount) implements RoundMessage, Reply {
         public RoundAck {
-            if (refused < 0 || refused > MAX_RECORDS) {
-                throw new IllegalArgumentException("invalid number of refused records: " + refused);
+            if (refusedCount < 0 || refusedCount > MAX_RECORDS) {
+                throw new IllegalArgumentException("invalid number of refused records: " + refusedCount);
             }
         }
     }
@@ -103,15 +103,16 @@ public sealed interface RoundMessage extends Message {
      *
      * @param epoch the oldest ring that one of its shards uses
      * @param processId differs after each restart
-     * @param settled whether the node has done its part, apart from push rounds, for a region that fills or leaves
-     * @param down the members of its region that the node considers down, whose lag its own includes; must not be
-     *     modified
+     * @param readyForTransition whether the node has done its part, apart from push rounds, for a region that fills or
+     *     leaves
+     * @param downMembers the members of its region that the node considers down, whose lag its own includes; must not
+     *     be modified
      */
-    record LagReport(Epoch epoch, long processId, boolean settled, List<Lag> lags, BitSet down)
+    record LagReport(Epoch epoch, long processId, boolean readyForTransition, List<Lag> lags, BitSet downMembers)
             implements RoundMessage, Reply {
         /** A report that includes no other member's lag. */
-        public LagReport(Epoch epoch, long processId, boolean settled, List<Lag> lags) {
-            this(epoch, processId, settled, lags, new BitSet());
+        public LagReport(Epoch epoch, long processId, boolean readyForTransition, List<Lag> lags) {
+            this(epoch, processId, readyForTransition, lags, new BitSet());
         }
 
         public LagReport {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface StrongMessage extends Message {
     /** A request to the owners of exactly these replica sets, in this term. */
     sealed interface OwnerRequest extends StrongMessage, Request {
-        ReplicaSetVersion setVersion();
+        ReplicaSetVersion replicaSetVersion();
     }
 
     /**
@@ -20,7 +20,7 @@ public sealed interface StrongMessage extends Message {
      */
     record Prepare(
             int partition,
-            ReplicaSetVersion setVersion,
+            ReplicaSetVersion replicaSetVersion,
             StrongBallot ballot,
             @Nullable Key key) implements OwnerRequest {
         public Prepare {
@@ -31,11 +31,11 @@ public sealed interface StrongMessage extends Message {
     /**
      * A durable promise.
      *
-     * @param votes whether the owner has kept all its votes and promises, or has rejoined
-     * @param horizon the partition's purge horizon
+     * @param isVoting whether the owner has kept all its votes and promises, or has rejoined
+     * @param purgeHorizon the partition's purge horizon
      * @param record the key's record or its purge remnant; empty if there is neither
      */
-    record Promise(boolean votes, long horizon, byte[] record) implements StrongMessage, Reply {
+    record Promise(boolean isVoting, long purgeHorizon, byte[] record) implements StrongMessage, Reply {
         public Promise {
             WireLimits.checkBody(record);
         }
@@ -46,7 +46,7 @@ public sealed interface StrongMessage extends Message {
      *
      * @param addsNoData whether the record adds no data, and so may be stored above the disk watermark
      */
-    record Accept(int partition, ReplicaSetVersion setVersion, Key key, byte[] record, boolean addsNoData)
+    record Accept(int partition, ReplicaSetVersion replicaSetVersion, Key key, byte[] record, boolean addsNoData)
             implements OwnerRequest {
         public Accept {
             WireLimits.checkPartition(partition);
@@ -62,7 +62,8 @@ public sealed interface StrongMessage extends Message {
      *
      * @param versionHash {@link #NO_RECORD} asks whether the owner has no record
      */
-    record VoteCheck(int partition, ReplicaSetVersion setVersion, Key key, long versionHash) implements OwnerRequest {
+    record VoteCheck(int partition, ReplicaSetVersion replicaSetVersion, Key key, long versionHash)
+            implements OwnerRequest {
         public static final long NO_RECORD = 0;
 
         public VoteCheck {
@@ -77,7 +78,7 @@ public sealed interface StrongMessage extends Message {
      *
      * @param relayed whether the sender received it from another node, in which case it is not forwarded again
      */
-    record Propose(int partition, ReplicaSetVersion setVersion, Key key, byte[] body, boolean relayed)
+    record Propose(int partition, ReplicaSetVersion replicaSetVersion, Key key, byte[] body, boolean relayed)
             implements OwnerRequest {
         public Propose {
             WireLimits.checkPartition(partition);

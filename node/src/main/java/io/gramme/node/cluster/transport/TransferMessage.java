@@ -9,11 +9,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Messages that move partitions during a ring change: a new owner's requests to current owners, progress reports, and a
- * former owner's offers. An {@code attempt} is the packed epoch that last changed a partition's replica sets.
+ * former owner's offers. A {@code targetEpoch} is the packed epoch that last changed a partition's replica
+ * sets.
  */
 public sealed interface TransferMessage extends Message {
     /** The maximum number of items in a page or offer. */
-    int MAX_ITEMS = 1024;
+    int MAX_ENTRIES = 1024;
 
     /** Requests a node's rebalancing progress. The reply is {@link MovesState}. */
     record MovesRequest() implements TransferMessage, Request {}
@@ -22,13 +23,17 @@ public sealed interface TransferMessage extends Message {
      * A node's rebalancing progress.
      *
      * @param epoch the newest epoch that all its shards use
-     * @param settled whether it has nothing left to hand off: no hints and no data of partitions that it lost
+     * @param handoffComplete whether it has nothing left to hand off: no hints and no data of partitions that it lost
      * @param freeBytes its free disk space; negative if unknown
      * @param verified the incoming partitions that it has copied completely
      * @param sources the moving partitions that it currently owns
      */
     record MovesState(
-            Epoch epoch, boolean settled, long freeBytes, List<VerifiedCopy> verified, List<SourceState> sources)
+            Epoch epoch,
+            boolean handoffComplete,
+            long freeBytes,
+            List<VerifiedCopy> verified,
+            List<SourceState> sources)
             implements TransferMessage, Reply {
         public MovesState {
             verified = List.copyOf(verified);
@@ -39,11 +44,11 @@ public sealed interface TransferMessage extends Message {
     }
 
     /** A partition that a new owner has copied completely, as of its check against each of these current owners. */
-    record VerifiedCopy(int partition, long attempt, List<Proof> proofs) {
+    record VerifiedCopy(int partition, long targetEpoch, List<OwnerVerification> verifications) {
         public VerifiedCopy {
             WireLimits.checkPartition(partition);
-            proofs = List.copyOf(proofs);
-            checkLimit(proofs.size(), WireLimits.MAX_HINTED_FOR, "proofs");
+            verifications = List.copyOf(verifications);
+            checkLimit(verifications.size(), WireLimits.MAX_HINTED_FOR, "proofs");
         }
     }
 
@@ -54,8 +59,8 @@ public sealed interface TransferMessage extends Message {
      * @param bootCounter the owner's boot counter when the check began
      * @param missedWrites the owner's count of missed writes for the partition, from that boot until the check
      */
-    record Proof(int source, long bootCounter, long missedWrites) {
-        public Proof {
+    record OwnerVerification(int source, long bootCounter, long missedWrites) {
+        public OwnerVerification {
             node(source);
         }
     }
@@ -65,7 +70,7 @@ public sealed interface TransferMessage extends Message {
      *
      * @param sealed whether the owner rejects writes that miss the target replica set
      */
-    record SourceState(int partition, long attempt, long bootCounter, long missedWrites, boolean sealed) {
+    record SourceState(int partition, long targetEpoch, long bootCounter, long missedWrites, boolean sealed) {
         public SourceState {
             WireLimits.checkPartition(partition);
         }
@@ -176,16 +181,16 @@ public sealed interface TransferMessage extends Message {
     }
 
     /** Keys in order. {@code last} is true if none follow. */
-    record Page(List<Item> items, boolean last) implements TransferMessage, Reply {
+    record Page(List<PageEntry> entries, boolean last) implements TransferMessage, Reply {
         public Page {
-            items = List.copyOf(items);
-            checkLimit(items.size(), MAX_ITEMS, "items");
+            entries = List.copyOf(entries);
+            checkLimit(entries.size(), MAX_ENTRIES, "items");
         }
     }
 
     /** A key, its record's version hash and, if requested, the record. */
-    record Item(Key key, long versionHash, byte[] record) {
-        public Item {
+    record PageEntry(Key key, long versionHash, byte[] record) {
+        public PageEntry {
             WireLimits.checkBody(record);
         }
     }
@@ -194,11 +199,11 @@ public sealed interface TransferMessage extends Message {
      * A former owner's keys and versions, from which the receiver picks those it lacks. The reply is {@link
      * OfferReply}.
      */
-    record Offer(int partition, Epoch epoch, List<Item> items) implements TransferMessage, Request {
+    record Offer(int partition, Epoch epoch, List<PageEntry> entries) implements TransferMessage, Request {
         public Offer {
             WireLimits.checkPartition(partition);
-            items = List.copyOf(items);
-            checkLimit(items.size(), MAX_ITEMS, "items");
+            entries = List.copyOf(entries);
+            checkLimit(entries.size(), MAX_ENTRIES, "items");
         }
     }
 
@@ -206,7 +211,7 @@ public sealed interface TransferMessage extends Message {
     record OfferReply(List<Integer> positions) implements TransferMessage, Reply {
         public OfferReply {
             positions = List.copyOf(positions);
-            checkLimit(positions.size(), MAX_ITEMS, "positions");
+            checkLimit(positions.size(), MAX_ENTRIES, "positions");
         }
     }
 

@@ -44,7 +44,7 @@ public interface Transport {
     /** Receives a request's outcome, once. */
     @FunctionalInterface
     interface OnOutcome {
-        void onOutcome(Outcome outcome);
+        void onOutcome(PeerOutcome outcome);
     }
 
     /** Serves one type of request on the shard's event loop. */

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param copies the readable copies, at most one per key space
  * @param unreadable a short description of each unreadable copy, with the reason
  * @param purged whether the key is in the purge ledger
- * @param vote how this node's responses count towards R
+ * @param readAuthority how this node's responses count towards R
  * @param lastRepairMillis wall-clock time of the partition's last anti-entropy exchange; 0 if there was none since the
  *     process started
  * @param acceptor {@code null} unless the key is a strong key
@@ -26,7 +26,7 @@ public record KeyReplicaState(
         List<String> unreadable,
         boolean purged,
         long lastRepairMillis,
-        ReadAuthority vote,
+        ReadAuthority readAuthority,
         @Nullable Acceptor acceptor) {
     public KeyReplicaState {
         copies = List.copyOf(copies);
@@ -37,19 +37,20 @@ public record KeyReplicaState(
      * A node's part in agreeing on the strong keys of a partition.
      *
      * @param promise the highest ballot that it has promised; {@link StrongBallot#NONE} if there is none or it is lost
-     * @param votes whether it counts towards a majority
+     * @param isVoting whether it counts towards a majority
      */
-    public record Acceptor(StrongBallot promise, boolean votes) {}
+    public record Acceptor(StrongBallot promise, boolean isVoting) {}
 
     /**
      * The part of a record that only a strong key has.
      *
      * @param isVote whether the node accepted the record from its proposer, rather than copied it
-     * @param fence the highest fencing token of an accepted write, or 0
-     * @param receipts the number of receipts
-     * @param horizon the newest version whose receipt was dropped
+     * @param highestFencingToken the highest fencing token of an accepted write, or 0
+     * @param receiptCount the number of receipts
+     * @param receiptHorizon the newest version whose receipt was dropped
      */
-    public record Strong(StrongBallot ballot, boolean isVote, long fence, int receipts, long horizon) {}
+    public record Strong(
+            StrongBallot ballot, boolean isVote, long highestFencingToken, int receiptCount, long receiptHorizon) {}
 
     /** How a node's read responses for a partition count towards R. The codes must not change. */
     public enum ReadAuthority {
@@ -114,7 +115,7 @@ public record KeyReplicaState(
      * @param hlc the hybrid logical clock timestamp
      * @param bytes the size of the value
      * @param expiryMillis the absolute expiry time, 0 for none
-     * @param aliases the number of other dots of the same write
+     * @param duplicateDotCount the number of other dots of the same write
      */
     public record Version(
             Dot dot,
@@ -124,7 +125,7 @@ public record KeyReplicaState(
             String contentType,
             long lastModifiedMillis,
             long expiryMillis,
-            int aliases) {}
+            int duplicateDotCount) {}
 
     /** Returns the copy in the given key space, or {@code null}. */
     public @Nullable Copy copyIn(KeySpace space) {

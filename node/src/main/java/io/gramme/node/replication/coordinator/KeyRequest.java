@@ -1,7 +1,7 @@
 package io.gramme.node.replication.coordinator;
 
 import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.ring.Key;
 
 /**
@@ -18,7 +18,7 @@ public interface KeyRequest<R> {
     String requestId();
 
     /** Records the request's timings. */
-    Phases phases();
+    RequestTimeline timeline();
 
     /** The remaining time. */
     int budgetMillis();

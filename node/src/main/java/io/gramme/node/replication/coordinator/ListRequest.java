@@ -1,6 +1,6 @@
 package io.gramme.node.replication.coordinator;
 
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.ring.ReplicaSet;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param r owners that must respond for each partition, {@link #MAJORITY}, or {@code null} for the default
  * @param budgetMillis the remaining time; the page is cut short well before it runs out
  * @param requestId identifies the request in logs
- * @param phases records the timings of a collection's page
+ * @param timeline records the timings of a collection's page
  * @param clearOptions the quorum of a clear's deletes, or {@code null} for any other list. The page then covers the
  *     owners and regions of that quorum, and includes {@linkplain ListResult.ListedKey#isDeleted deleted keys} that
  *     some of them still hold
@@ -24,7 +24,7 @@ public record ListRequest(
         @Nullable Integer r,
         int budgetMillis,
         String requestId,
-        Phases phases,
+        RequestTimeline timeline,
         WriteRequest.@Nullable Options clearOptions) {
     /** The R that denotes a majority of each replica set, whatever its size and the PR of the bucket or node. */
     public static final int MAJORITY = -1;
@@ -38,8 +38,8 @@ public record ListRequest(
             @Nullable Integer r,
             int budgetMillis,
             String requestId,
-            Phases phases) {
-        this(selection, from, limit, detail, r, budgetMillis, requestId, phases, null);
+            RequestTimeline timeline) {
+        this(selection, from, limit, detail, r, budgetMillis, requestId, timeline, null);
     }
 
     /** What a page holds for each key. */
@@ -54,7 +54,15 @@ public record ListRequest(
     /** Returns a request for another page of the same selection, whose timings are discarded. */
     public ListRequest forPage(ListPosition position, int newLimit, int newBudgetMillis) {
         return new ListRequest(
-                selection, position, newLimit, detail, r, newBudgetMillis, requestId, new Phases(), clearOptions);
+                selection,
+                position,
+                newLimit,
+                detail,
+                r,
+                newBudgetMillis,
+                requestId,
+                new RequestTimeline(),
+                clearOptions);
     }
 
     public boolean needsMajority() {
@@ -67,10 +75,10 @@ public record ListRequest(
     }
 
     public ListRequest withBudget(int millis) {
-        return new ListRequest(selection, from, limit, detail, r, millis, requestId, phases, clearOptions);
+        return new ListRequest(selection, from, limit, detail, r, millis, requestId, timeline, clearOptions);
     }
 
     public ListRequest forClear(WriteRequest.Options deleteOptions) {
-        return new ListRequest(selection, from, limit, detail, r, budgetMillis, requestId, phases, deleteOptions);
+        return new ListRequest(selection, from, limit, detail, r, budgetMillis, requestId, timeline, deleteOptions);
     }
 }

@@ -17,8 +17,8 @@ public sealed interface Mutation {
     Content content();
 
     /** Returns the put or delete that writes the given content. Only a delete can be forced. */
-    static Mutation of(Content content, boolean force) {
-        return content.tombstone() ? new Delete(content.lastModifiedMillis(), force) : new Put(content);
+    static Mutation of(Content content, boolean deleteWithoutContext) {
+        return content.tombstone() ? new Delete(content.lastModifiedMillis(), deleteWithoutContext) : new Put(content);
     }
 
     /**
@@ -43,9 +43,10 @@ public sealed interface Mutation {
      * Stores a tombstone in place of the versions that the request's context covers.
      *
      * @param wallMillis the time at which the delete was received
-     * @param force whether a delete without a context obtains one from a quorum read, instead of being rejected
+     * @param deleteWithoutContext whether a delete without a context obtains one from a quorum read, instead of being
+     *     rejected
      */
-    record Delete(long wallMillis, boolean force) implements Mutation {
+    record Delete(long wallMillis, boolean deleteWithoutContext) implements Mutation {
         @Override
         public Operation operation() {
             return Operation.DELETE;

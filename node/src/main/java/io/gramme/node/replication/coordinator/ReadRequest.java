@@ -1,7 +1,7 @@
 package io.gramme.node.replication.coordinator;
 
 import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.ring.Key;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param consistent whether R owners must store the merged record before the coordinator responds
  * @param readAfter a context that the result must cover, or {@code null}
  * @param requestId identifies the request in logs; at most 64 characters
- * @param phases records the request's timings
+ * @param timeline records the request's timings
  * @param regions how many regions must reach R, or {@code null} for the bucket's default
  */
 public record ReadRequest(
@@ -28,7 +28,7 @@ public record ReadRequest(
         boolean consistent,
         @Nullable CausalContext readAfter,
         String requestId,
-        Phases phases,
+        RequestTimeline timeline,
         @Nullable RegionQuorum regions)
         implements KeyRequest<ReadResult> {
     /** Creates a request with the bucket's default for the regions. */
@@ -40,8 +40,8 @@ public record ReadRequest(
             boolean consistent,
             @Nullable CausalContext readAfter,
             String requestId,
-            Phases phases) {
-        this(key, r, pr, budgetMillis, consistent, readAfter, requestId, phases, null);
+            RequestTimeline timeline) {
+        this(key, r, pr, budgetMillis, consistent, readAfter, requestId, timeline, null);
     }
 
     /** Creates a request whose timings are discarded. */
@@ -53,7 +53,7 @@ public record ReadRequest(
             boolean consistent,
             @Nullable CausalContext readAfter,
             String requestId) {
-        this(key, r, pr, budgetMillis, consistent, readAfter, requestId, new Phases());
+        this(key, r, pr, budgetMillis, consistent, readAfter, requestId, new RequestTimeline());
     }
 
     @Override
@@ -63,15 +63,15 @@ public record ReadRequest(
 
     @Override
     public ReadRequest withBudget(int millis) {
-        return new ReadRequest(key, r, pr, millis, consistent, readAfter, requestId, phases, regions);
+        return new ReadRequest(key, r, pr, millis, consistent, readAfter, requestId, timeline, regions);
     }
 
     public ReadRequest withReadAfter(CausalContext context) {
-        return new ReadRequest(key, r, pr, budgetMillis, consistent, context, requestId, phases, regions);
+        return new ReadRequest(key, r, pr, budgetMillis, consistent, context, requestId, timeline, regions);
     }
 
     public ReadRequest withRegions(@Nullable RegionQuorum quorum) {
-        return new ReadRequest(key, r, pr, budgetMillis, consistent, readAfter, requestId, phases, quorum);
+        return new ReadRequest(key, r, pr, budgetMillis, consistent, readAfter, requestId, timeline, quorum);
     }
 
     @Override
@@ -80,7 +80,7 @@ public record ReadRequest(
     }
 
     /** Returns a copy of this read that records its timings separately. */
-    public ReadRequest withPhases(Phases newPhases) {
-        return new ReadRequest(key, r, pr, budgetMillis, consistent, readAfter, requestId, newPhases, regions);
+    public ReadRequest withTimeline(RequestTimeline newTimeline) {
+        return new ReadRequest(key, r, pr, budgetMillis, consistent, readAfter, requestId, newTimeline, regions);
     }
 }

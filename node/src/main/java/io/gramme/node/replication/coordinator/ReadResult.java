@@ -11,12 +11,12 @@ public sealed interface ReadResult permits ReadResult.Found, ReadResult.NotFound
      *
      * @param view the siblings in ascending dot order, and the context of the merged record
      */
-    record Found(LiveView view, AchievedQuorum achieved) implements ReadResult {}
+    record Found(LiveView view, AchievedQuorum achievedQuorum) implements ReadResult {}
 
     /**
      * The key has no live version.
      *
      * @param context the context that covers a tombstone or expired version, or {@code null} if the key is unknown
      */
-    record NotFound(@Nullable CausalContext context, AchievedQuorum achieved) implements ReadResult {}
+    record NotFound(@Nullable CausalContext context, AchievedQuorum achievedQuorum) implements ReadResult {}
 }

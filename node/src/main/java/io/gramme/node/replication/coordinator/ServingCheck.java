@@ -18,7 +18,7 @@ public final class ServingCheck {
      * Like {@link #refusal(Ring)}, but also refuses requests once another region reports that this node was removed.
      */
     public static @Nullable RequestFailure refusal(ClusterView view, Ring ring) {
-        String reporter = view.otherClusters().removedBy(ring);
+        String reporter = view.otherClusterEvidence().removedBy(ring);
         return reporter == null
                 ? refusal(ring)
                 : failure(

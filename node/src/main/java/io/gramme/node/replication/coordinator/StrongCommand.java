@@ -9,12 +9,12 @@ import io.gramme.node.store.causality.ValueBytes;
  *
  * @param content the value of a put, or the owner of a lock; its times are ignored, because the proposer sets them
  * @param ttlMillis the lifetime of the value or lease, or 0 for none
- * @param number the amount of an add, or the token of a renewal or release
+ * @param amountOrToken the amount of an add, or the token of a renewal or release
  * @param conditions the conditions of a put, delete or add
- * @param fence the fencing token of a put, delete or add, or 0 for none
+ * @param fencingToken the fencing token of a put, delete or add, or 0 for none
  */
 public record StrongCommand(
-        Kind kind, Content content, long ttlMillis, long number, Preconditions conditions, long fence) {
+        Kind kind, Content content, long ttlMillis, long amountOrToken, Preconditions conditions, long fencingToken) {
     private static final Content EMPTY = Content.value(ValueBytes.EMPTY, "", 0);
 
     /** Reads the key. */
@@ -52,8 +52,8 @@ public record StrongCommand(
         }
     }
 
-    private static StrongCommand of(Kind kind, long ttlMillis, long number) {
-        return new StrongCommand(kind, EMPTY, ttlMillis, number, Preconditions.NONE, 0);
+    private static StrongCommand of(Kind kind, long ttlMillis, long amountOrToken) {
+        return new StrongCommand(kind, EMPTY, ttlMillis, amountOrToken, Preconditions.NONE, 0);
     }
 
     /** @param ttlMillis 0 for the bucket's TTL */
@@ -81,7 +81,7 @@ public record StrongCommand(
 
     /** Returns this put, delete or add with conditions and a fencing token, which may be 0 for none. */
     public StrongCommand withConditions(Preconditions required, long token) {
-        return new StrongCommand(kind, content, ttlMillis, number, required, token);
+        return new StrongCommand(kind, content, ttlMillis, amountOrToken, required, token);
     }
 
     /** Whether the command may change the key's value, and so must be applied at most once. */

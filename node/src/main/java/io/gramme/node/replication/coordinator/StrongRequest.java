@@ -1,7 +1,7 @@
 package io.gramme.node.replication.coordinator;
 
 import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.store.causality.RequestId;
 import io.gramme.ring.Key;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param requestId identifies the request in logs
  */
 public record StrongRequest(
-        Key key, StrongCommand command, Attempt attempt, int budgetMillis, String requestId, Phases phases)
+        Key key, StrongCommand command, Attempt attempt, int budgetMillis, String requestId, RequestTimeline timeline)
         implements KeyRequest<StrongResult> {
     public StrongRequest {
         if (!key.isStrong()) {
@@ -41,7 +41,7 @@ public record StrongRequest(
 
     @Override
     public StrongRequest withBudget(int millis) {
-        return new StrongRequest(key, command, attempt, millis, requestId, phases);
+        return new StrongRequest(key, command, attempt, millis, requestId, timeline);
     }
 
     @Override

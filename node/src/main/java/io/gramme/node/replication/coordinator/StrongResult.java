@@ -9,7 +9,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The result of a {@link StrongRequest}. */
 public sealed interface StrongResult
-        permits StrongResult.Read, StrongResult.Applied, StrongResult.Refused, StrongResult.TooLate, RequestFailure {
+        permits StrongResult.Read,
+                StrongResult.Applied,
+                StrongResult.Refused,
+                StrongResult.OutsideReceiptWindow,
+                RequestFailure {
     /** @param value the key's value, whose timestamp is its version; {@code null} if the key is absent */
     record Read(@Nullable Sibling value) implements StrongResult {
         /** The value as a view, whose context is empty. */
@@ -21,12 +25,12 @@ public sealed interface StrongResult
     /**
      * A change was applied, by this attempt or an earlier one.
      *
-     * @param number the sum of an add or the token of a lease; otherwise 0
+     * @param sumOrToken the sum of an add or the token of a lease; otherwise 0
      * @param owner the owner of a renewed lease, if it still holds the lock; otherwise empty
      */
-    record Applied(Dot dot, long number, String owner) implements StrongResult {
-        public Applied(Dot dot, long number) {
-            this(dot, number, "");
+    record Applied(Dot dot, long sumOrToken, String owner) implements StrongResult {
+        public Applied(Dot dot, long sumOrToken) {
+            this(dot, sumOrToken, "");
         }
 
         /** The version that the change created. */
@@ -52,7 +56,7 @@ public sealed interface StrongResult
      * @param since the version to use in a new request
      * @param outcome unknown if an earlier attempt may have been applied
      */
-    record TooLate(long since, Outcome outcome) implements StrongResult {}
+    record OutsideReceiptWindow(long since, Outcome outcome) implements StrongResult {}
 
     /** The reasons to refuse a change. Their codes and texts must not change. */
     enum Refusal {

@@ -1,7 +1,7 @@
 package io.gramme.node.replication.coordinator;
 
 import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.store.causality.CausalContext;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param options the quorum, the preconditions and the form of the response
  * @param budgetMillis the remaining time
  * @param requestId identifies the request in logs; at most 64 characters
- * @param phases records the request's timings
+ * @param timeline records the request's timings
  */
 public record WriteRequest(
         Key key,
@@ -30,7 +30,7 @@ public record WriteRequest(
         Options options,
         int budgetMillis,
         String requestId,
-        Phases phases)
+        RequestTimeline timeline)
         implements KeyRequest<WriteResult> {
     /** Creates a request whose timings are discarded. */
     public WriteRequest(
@@ -41,7 +41,7 @@ public record WriteRequest(
             Options options,
             int budgetMillis,
             String requestId) {
-        this(key, mutation, context, id, options, budgetMillis, requestId, new Phases());
+        this(key, mutation, context, id, options, budgetMillis, requestId, new RequestTimeline());
     }
 
     /** Whether this write changes a document, as far as the bucket's settings show. */
@@ -56,11 +56,11 @@ public record WriteRequest(
 
     @Override
     public WriteRequest withBudget(int millis) {
-        return new WriteRequest(key, mutation, context, id, options, millis, requestId, phases);
+        return new WriteRequest(key, mutation, context, id, options, millis, requestId, timeline);
     }
 
     public WriteRequest withOptions(Options newOptions) {
-        return new WriteRequest(key, mutation, context, id, newOptions, budgetMillis, requestId, phases);
+        return new WriteRequest(key, mutation, context, id, newOptions, budgetMillis, requestId, timeline);
     }
 
     @Override
@@ -73,7 +73,7 @@ public record WriteRequest(
      * @param pw how many of W must be owners, or {@code null} for the default
      * @param returnBody respond with the merged record
      * @param regions how many regions must reach W, or {@code null} for the bucket's default
-     * @param attempt whether an earlier attempt may have been applied
+     * @param retryStatus whether an earlier attempt may have been applied
      */
     public record Options(
             @Nullable Integer w,
@@ -81,7 +81,7 @@ public record WriteRequest(
             Preconditions preconditions,
             boolean returnBody,
             @Nullable RegionQuorum regions,
-            Attempt attempt) {
+            RetryStatus retryStatus) {
         public static final Options DEFAULT = new Options(null, null, Preconditions.NONE, false);
 
         /** Creates options with the bucket's default for the regions. */
@@ -96,25 +96,25 @@ public record WriteRequest(
                 Preconditions preconditions,
                 boolean returnBody,
                 @Nullable RegionQuorum regions) {
-            this(w, pw, preconditions, returnBody, regions, Attempt.FIRST);
+            this(w, pw, preconditions, returnBody, regions, RetryStatus.FIRST);
         }
 
-        public Options withAttempt(Attempt newAttempt) {
-            return new Options(w, pw, preconditions, returnBody, regions, newAttempt);
+        public Options withRetryStatus(RetryStatus newStatus) {
+            return new Options(w, pw, preconditions, returnBody, regions, newStatus);
         }
 
         public Options withRegions(@Nullable RegionQuorum quorum) {
-            return new Options(w, pw, preconditions, returnBody, quorum, attempt);
+            return new Options(w, pw, preconditions, returnBody, quorum, retryStatus);
         }
 
         /** Returns these options with a request for the merged record. */
         public Options returningBody() {
-            return new Options(w, pw, preconditions, true, regions, attempt);
+            return new Options(w, pw, preconditions, true, regions, retryStatus);
         }
     }
 
     /** Determines what a document does with an identified write whose receipt it does not hold. */
-    public enum Attempt {
+    public enum RetryStatus {
         /** No other attempt can have been applied, so the write is new. */
         FIRST,
         /** An earlier attempt may have been applied. The write is new unless receipts were evicted recently. */

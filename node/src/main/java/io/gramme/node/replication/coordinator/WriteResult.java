@@ -20,9 +20,9 @@ public sealed interface WriteResult permits WriteResult.Written, RequestFailure 
             CausalContext context,
             String etag,
             @Nullable LiveView view,
-            AchievedQuorum achieved) implements WriteResult {
+            AchievedQuorum achievedQuorum) implements WriteResult {
         public Written withRegions(AchievedRegions regions) {
-            return new Written(dot, context, etag, view, achieved.withRegions(regions));
+            return new Written(dot, context, etag, view, achievedQuorum.withRegions(regions));
         }
     }
 }

@@ -2,8 +2,8 @@ package io.gramme.node.replication.expiry;
 
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
 import io.gramme.node.base.runtime.Invariants;
-import io.gramme.node.store.storage.Names;
 import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.ShardNameIndex;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
 import java.util.Arrays;
@@ -57,7 +57,7 @@ public final class ExpiryEvents {
             schedule(PERIOD_MILLIS, this::beginRound);
         }
         records = openedRecords;
-        openedRecords.onExpiring(this::onExpiring);
+        openedRecords.onRecordWithTtl(this::onExpiring);
     }
 
     /** Stops the service before the store closes. */
@@ -84,16 +84,16 @@ public final class ExpiryEvents {
     private void onExpiring(Key key, Storage.Entry entry) {
         ExpiryWindow window = entry.header().expiryMillis() <= latestLimitMillis ? windows.get(key.bucket()) : null;
         if (window != null
-                && window.hasReached(entry.header())
+                && window.hasExpiredByLimit(entry.header())
                 && RecordStore.decode(entry) instanceof RecordStore.Present present) {
             window.trackHiddenExpiries(present.stored().record());
         }
     }
 
     private void beginRound() {
-        Names names = records().storage().names();
+        ShardNameIndex names = records().storage().names();
         // Shortly after an upgrade, older keys may have no names yet.
-        if (!Arrays.stream(shardPartitions).allMatch(names::hasPlainKeys)) {
+        if (!Arrays.stream(shardPartitions).allMatch(names::hasIndexedPlainKeys)) {
             schedule(PERIOD_MILLIS, this::beginRound);
             return;
         }
@@ -130,8 +130,8 @@ public final class ExpiryEvents {
     private void step(ExpirySweep sweep) {
         Runnable nextStep = () -> step(sweep);
         switch (sweep.step(records(), ports.background().stepBytes())) {
-            case BUDGET -> chargeBudget(sweep.takeCostBytes(), nextStep);
-            case DISK -> sweep.afterPrefetch(records().storage(), unlessStopped(nextStep));
+            case BUDGET_SPENT -> chargeBudget(sweep.takeCostBytes(), nextStep);
+            case NEEDS_PREFETCH -> sweep.afterPrefetch(records().storage(), unlessStopped(nextStep));
             case NO_ROOM -> schedule(RETRY_MILLIS, () -> chargeBudget(sweep.takeCostBytes(), nextStep));
             case DONE -> chargeBudget(sweep.takeCostBytes(), this::sweepNextBucket);
         }

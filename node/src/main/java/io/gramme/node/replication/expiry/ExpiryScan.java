@@ -34,11 +34,11 @@ final class ExpiryScan {
     /**
      * The result of one step.
      *
-     * @param headers the number of index entries visited
+     * @param entriesVisited the number of index entries visited
      * @param dueKeys the keys to pass to {@link #empty}
      * @param last whether the scan is complete
      */
-    record Step(int headers, List<Key> dueKeys, boolean last) {}
+    record Step(int entriesVisited, List<Key> dueKeys, boolean last) {}
 
     ExpiryScan(int partition, SteadyTime time, ExpiryForecast forecast) {
         this.partition = partition;

@@ -73,7 +73,7 @@ public final class ExpiryService {
     public void open(RecordStore openedRecords, Runnable reclaim) {
         boolean first = records == null;
         records = openedRecords;
-        openedRecords.onExpiring(this::onExpiring);
+        openedRecords.onRecordWithTtl(this::onExpiring);
         if (first) {
             schedule(PASS_INTERVAL_MILLIS, () -> scanFrom(0));
             schedule(RECLAIM_INTERVAL_MILLIS, () -> reclaimIfQuiet(reclaim));
@@ -147,7 +147,8 @@ public final class ExpiryService {
             ports.metrics().expiredValuesEmptied(freedBytes);
         }
         Runnable next = () -> schedule(YIELD_MILLIS, step.last() ? () -> scanFrom(index + 1) : () -> step(scan, index));
-        long costBytes = step.headers() * HEADER_COST_BYTES + step.dueKeys().size() * RECORD_COST_BYTES;
+        long costBytes =
+                step.entriesVisited() * HEADER_COST_BYTES + step.dueKeys().size() * RECORD_COST_BYTES;
         if (costBytes == 0) {
             next.run();
         } else if (!ports.background().request(Task.COMPACTION, costBytes, next)) {

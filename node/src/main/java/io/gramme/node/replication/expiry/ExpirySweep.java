@@ -42,9 +42,9 @@ final class ExpirySweep {
     /** The reason why a step ended. */
     enum StopReason {
         /** The step has done its share of work. */
-        BUDGET,
+        BUDGET_SPENT,
         /** The next key is not cached; continue with {@link #afterPrefetch}. */
-        DISK,
+        NEEDS_PREFETCH,
         /** The store rejected a write; the next step tries it again. */
         NO_ROOM,
         DONE
@@ -71,12 +71,12 @@ final class ExpirySweep {
             } else if (key == null) {
                 listKeys(storage);
             } else if (!prefetched && storage.prefetcher().mustWait(key, nextPart)) {
-                return StopReason.DISK;
+                return StopReason.NEEDS_PREFETCH;
             } else if (!visit(records, key)) {
                 return StopReason.NO_ROOM;
             }
         }
-        return StopReason.BUDGET;
+        return StopReason.BUDGET_SPENT;
     }
 
     /** Runs a task once the key for which the last step paused is cached. */

@@ -48,13 +48,13 @@ final class ExpiryWindow {
 
     /** Whether the sweep must read a record, and pass it to {@link #trackHiddenExpiries} and {@link #isDue}. */
     boolean mustRead(Header header) {
-        return hasReached(header) && (readsExpired || header.expiryMillis() > fromMillis);
+        return hasExpiredByLimit(header) && (readsExpired || header.expiryMillis() > fromMillis);
     }
 
     /**
      * Whether a record's earliest expiry is at or before the limit. Such a record must be tracked when it is written.
      */
-    boolean hasReached(Header header) {
+    boolean hasExpiredByLimit(Header header) {
         return header.expiryMillis() != 0 && header.expiryMillis() <= limitMillis;
     }
 

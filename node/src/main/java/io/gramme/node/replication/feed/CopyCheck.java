@@ -100,7 +100,7 @@ final class CopyCheck {
             List<ListedKey> omitted = result.agreed().stream()
                     .filter(listedKey -> !listedKeys.contains(listedKey.key()))
                     .toList();
-            ScatterGather.<Map.Entry<Integer, List<Notice>>, Boolean>each(
+            ScatterGather.<Map.Entry<Integer, List<Notice>>, Boolean>queryEach(
                     result.versions().entrySet(),
                     (ownerNotices, onEnd) -> new Delivery(ownerNotices.getKey(), () -> onEnd.accept(true))
                             .start(ownerNotices.getValue()),

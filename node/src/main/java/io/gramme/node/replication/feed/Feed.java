@@ -100,7 +100,7 @@ public final class Feed {
         if (request.start() instanceof FeedCursor cursor) {
             run(cursor);
         } else {
-            new FreshStart(ports, this, (FeedStart.Fresh) request.start(), this::run).start();
+            new InitialCursorLookup(ports, this, (FeedStart.Initial) request.start(), this::run).start();
         }
     }
 
@@ -113,7 +113,7 @@ public final class Feed {
         running = new Running(
                 new FeedProgress(cursor, asOfNanos, ports.wallMillis()),
                 new InitialCopy(ports, this, request.selection(), cursor.copyPosition()));
-        running.progress.onLedger(0, ports.logs().keepMillis(), ports.nowNanos(), ports.wallMillis());
+        running.progress.onLedger(0, ports.logs().ledgerKeepMillis(), ports.nowNanos(), ports.wallMillis());
         copying = cursor.isCopying();
         follow(cursor.positions());
         flush();
@@ -168,7 +168,7 @@ public final class Feed {
 
     private void follow(Member member, FeedPosition position) {
         LogFollower follower = new LogFollower(
-                ports, this, member, position, running().progress.completeNanos());
+                ports, this, member, position, running().progress.completeUntilNanos());
         LogFollower replaced = followers.put(member.index(), follower);
         if (replaced != null) {
             replaced.stop();
@@ -252,7 +252,7 @@ public final class Feed {
     boolean checkReply(Notices reply) {
         running()
                 .progress
-                .onLedger(reply.horizonMillis(), reply.retentionMillis(), ports.nowNanos(), ports.wallMillis());
+                .onLedger(reply.purgeHorizonMillis(), reply.retentionMillis(), ports.nowNanos(), ports.wallMillis());
         return !failIfChangesLost();
     }
 
@@ -261,7 +261,7 @@ public final class Feed {
      */
     void checkRestores(Member restored, FeedPosition restoredPosition, Runnable onChecked) {
         List<Member> members = ring().localMembers();
-        ScatterGather.<Member, FeedPosition>each(
+        ScatterGather.<Member, FeedPosition>queryEach(
                 members,
                 (member, onPosition) ->
                         ports.logs().fetchEnd(member.id(), noticeRequest(FeedPosition.END, false), onPosition),
@@ -321,10 +321,11 @@ public final class Feed {
         progress.advance(replicaSets, member -> {
             // A former owner may have left the ring.
             LogFollower follower = followers.get(member);
-            return follower == null ? progress.completeNanos() : follower.processedNanos();
+            return follower == null ? progress.completeUntilNanos() : follower.processedUntilNanos();
         });
-        running().copy.onComplete(progress.completeNanos());
-        return progress.completeNanos() - openedNanos >= 0 && running().copy.position() == null;
+        running().copy.onCompleteUntil(progress.completeUntilNanos());
+        return progress.completeUntilNanos() - openedNanos >= 0
+                && running().copy.position() == null;
     }
 
     private void flushWithin(long delayMillis) {
@@ -369,7 +370,7 @@ public final class Feed {
                 ring().epoch(),
                 ring().region().id(),
                 completeMillis,
-                progress.horizonMillis(),
+                progress.purgeHorizonMillis(),
                 positions,
                 running().copy.position());
         FeedPage page = new FeedPage(
@@ -377,7 +378,7 @@ public final class Feed {
                 copying && !cursor.isCopying(),
                 cursor,
                 behindMillis,
-                slowestBehindMillis(behindMillis),
+                maxMemberLagMillis(behindMillis),
                 caughtUp,
                 unresponsive);
         ports.metrics().delivered(changes.size(), behindMillis);
@@ -387,14 +388,14 @@ public final class Feed {
         return page;
     }
 
-    private long slowestBehindMillis(long behindMillis) {
+    private long maxMemberLagMillis(long behindMillis) {
         long nowNanos = ports.nowNanos();
         long slowestMillis = behindMillis;
         for (LogFollower follower : followers.values()) {
             if (!follower.hasReachedEnd()) {
                 return FeedPage.UNKNOWN;
             }
-            slowestMillis = Math.max(slowestMillis, (nowNanos - follower.processedNanos() + 999_999) / 1_000_000);
+            slowestMillis = Math.max(slowestMillis, (nowNanos - follower.processedUntilNanos() + 999_999) / 1_000_000);
         }
         return slowestMillis;
     }

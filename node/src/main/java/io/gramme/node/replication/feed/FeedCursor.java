@@ -11,16 +11,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param epoch the ring version whose members {@code positions} lists
  * @param region the id of the region whose logs the feed reads
- * @param completeMillis the wall-clock time up to which all changes have been delivered
- * @param horizonMillis the newest purge horizon that is known to be harmless; see {@link FeedProgress}
+ * @param completeUntilMillis the wall-clock time up to which all changes have been delivered
+ * @param purgeHorizonMillis the newest purge horizon that is known to be harmless; see {@link FeedProgress}
  * @param positions the position in each member's log, by node index; a missing member is read from its beginning
  * @param copyPosition the position of the initial copy, or {@code null} if there is nothing left to copy
  */
 public record FeedCursor(
         Epoch epoch,
         int region,
-        long completeMillis,
-        long horizonMillis,
+        long completeUntilMillis,
+        long purgeHorizonMillis,
         SortedMap<Integer, FeedPosition> positions,
         @Nullable ListPosition copyPosition)
         implements FeedStart {

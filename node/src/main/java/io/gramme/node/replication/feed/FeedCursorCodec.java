@@ -37,7 +37,7 @@ public final class FeedCursorCodec {
             sink.fixed8(REGION_VERSION).varint(cursor.region());
         }
         sink.fixed64(cursor.epoch().packed());
-        sink.varint(cursor.completeMillis()).varint(cursor.horizonMillis());
+        sink.varint(cursor.completeUntilMillis()).varint(cursor.purgeHorizonMillis());
         sink.varint(cursor.positions().size());
         cursor.positions().forEach((member, feedPosition) -> {
             sink.varint(member).varint(feedPosition.generation());
@@ -73,7 +73,7 @@ public final class FeedCursorCodec {
         long completeMillis = in.varint();
         long horizonMillis = in.varint();
         SortedMap<Integer, FeedPosition> places = new TreeMap<>();
-        for (int remaining = in.count(Member.MAX_INDICES, MIN_POSITION_BYTES); remaining > 0; remaining--) {
+        for (int remaining = in.readCount(Member.MAX_INDICES, MIN_POSITION_BYTES); remaining > 0; remaining--) {
             int member = in.boundedInt(Member.MAX_INDICES - 1);
             int generation = in.boundedInt(Integer.MAX_VALUE);
             long position = LogPosition.of(in.boundedInt(Integer.MAX_VALUE), in.boundedInt(Integer.MAX_VALUE));

@@ -5,9 +5,9 @@ import java.util.List;
 /**
  * Changes, and the cursor from which a consumer that has applied them continues.
  *
- * @param synced whether the initial copy ends with this page
+ * @param endsInitialCopy whether the initial copy ends with this page
  * @param behindMillis every change that a majority of its owners had stored this long ago has been delivered
- * @param slowestBehindMillis the lag of the slowest member's log, or {@link #UNKNOWN}. Unlike {@code behindMillis}, it
+ * @param maxMemberLagMillis the lag of the slowest member's log, or {@link #UNKNOWN}. Unlike {@code behindMillis}, it
  *     also covers a change that some owner had stored before a feed without an initial copy began
  * @param caughtUp whether the feed is complete for the time at which the feed was opened, and the initial copy is
  *     complete
@@ -15,10 +15,10 @@ import java.util.List;
  */
 public record FeedPage(
         List<Change> changes,
-        boolean synced,
+        boolean endsInitialCopy,
         FeedCursor cursor,
         long behindMillis,
-        long slowestBehindMillis,
+        long maxMemberLagMillis,
         boolean caughtUp,
         List<String> unresponsive) {
     public static final long UNKNOWN = -1;

@@ -27,8 +27,8 @@ final class FeedProgress {
     /** By partition, the switches that the feed has not processed on the new owners. */
     private final Map<Integer, Switch> switches = new HashMap<>();
 
-    private long completeNanos;
-    private long horizonMillis;
+    private long completeUntilNanos;
+    private long purgeHorizonMillis;
     private long minLedgerKeepMillis = Long.MAX_VALUE;
     private @Nullable String lossReason;
 
@@ -41,10 +41,10 @@ final class FeedProgress {
     private record Switch(ReplicaSet former, long untilNanos, ReplicaSet current, long sinceNanos) {}
 
     FeedProgress(FeedCursor cursor, long nowNanos, long wallMillis) {
-        long ageMillis = wallMillis - cursor.completeMillis();
+        long ageMillis = wallMillis - cursor.completeUntilMillis();
         this.term = cursor.epoch().term();
-        this.completeNanos = nowNanos - Math.min(Long.MAX_VALUE / 4_000_000, Math.max(1, ageMillis)) * 1_000_000;
-        this.horizonMillis = cursor.horizonMillis();
+        this.completeUntilNanos = nowNanos - Math.min(Long.MAX_VALUE / 4_000_000, Math.max(1, ageMillis)) * 1_000_000;
+        this.purgeHorizonMillis = cursor.purgeHorizonMillis();
         if (ageMillis < -MAX_SKEW_MILLIS) {
             lossReason = "the cluster's clock has been set back since the cursor was made";
         }
@@ -57,11 +57,11 @@ final class FeedProgress {
         if (behindMillis >= minLedgerKeepMillis) {
             lossReason = "the cursor is " + behindMillis / 1_000 + " s behind, and deletes are remembered for "
                     + minLedgerKeepMillis / 1_000 + " s (repair.ledgerKeep)";
-        } else if (ledgerHorizonMillis > Math.max(horizonMillis, wallMillis - behindMillis)) {
+        } else if (ledgerHorizonMillis > Math.max(purgeHorizonMillis, wallMillis - behindMillis)) {
             lossReason =
                     "the cluster has forgotten deletes that are newer than the cursor, because its clock has jumped";
         }
-        horizonMillis = Math.max(horizonMillis, ledgerHorizonMillis);
+        purgeHorizonMillis = Math.max(purgeHorizonMillis, ledgerHorizonMillis);
     }
 
     void onRing(Ring ring) {
@@ -105,34 +105,34 @@ final class FeedProgress {
             progressNanos = Math.min(progressNanos, progressNanosOf(owners, processedNanos));
         }
         switches.values()
-                .removeIf(
-                        change -> progressNanosOf(change.current, processedNanos) >= change.sinceNanos - completeNanos);
+                .removeIf(change ->
+                        progressNanosOf(change.current, processedNanos) >= change.sinceNanos - completeUntilNanos);
         for (Switch change : switches.values()) {
             progressNanos = Math.min(
                     progressNanos,
-                    Math.min(change.untilNanos - completeNanos, progressNanosOf(change.former, processedNanos)));
+                    Math.min(change.untilNanos - completeUntilNanos, progressNanosOf(change.former, processedNanos)));
         }
-        completeNanos += Math.max(0, progressNanos);
+        completeUntilNanos += Math.max(0, progressNanos);
     }
 
     /** How far beyond the complete time the feed has processed the logs of a majority of these owners. */
     private long progressNanosOf(ReplicaSet owners, IntToLongFunction processedNanos) {
         long[] progress = new long[owners.size()];
-        Arrays.setAll(progress, slot -> processedNanos.applyAsLong(owners.owner(slot)) - completeNanos);
+        Arrays.setAll(progress, slot -> processedNanos.applyAsLong(owners.owner(slot)) - completeUntilNanos);
         Arrays.sort(progress);
         return progress[(progress.length - 1) / 2];
     }
 
-    long completeNanos() {
-        return completeNanos;
+    long completeUntilNanos() {
+        return completeUntilNanos;
     }
 
     /** Rounded up. */
     long behindMillis(long nowNanos) {
-        return (nowNanos - completeNanos + 999_999) / 1_000_000;
+        return (nowNanos - completeUntilNanos + 999_999) / 1_000_000;
     }
 
-    long horizonMillis() {
-        return horizonMillis;
+    long purgeHorizonMillis() {
+        return purgeHorizonMillis;
     }
 }

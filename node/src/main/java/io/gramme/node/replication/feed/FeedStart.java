@@ -1,9 +1,9 @@
 package io.gramme.node.replication.feed;
 
 /** The point from which a feed delivers changes. */
-public sealed interface FeedStart permits FeedStart.Fresh, FeedCursor {
+public sealed interface FeedStart permits FeedStart.Initial, FeedCursor {
     /** The start of a consumer without a cursor. */
-    enum Fresh implements FeedStart {
+    enum Initial implements FeedStart {
         /** Only later changes. */
         NOW,
         /** Later changes and an initial copy of all selected keys. */

@@ -1,6 +1,6 @@
 package io.gramme.node.replication.feed;
 
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.replication.coordinator.ListPosition;
 import io.gramme.node.replication.coordinator.ListRequest;
@@ -52,7 +52,7 @@ final class InitialCopy {
                 ListRequest.MAJORITY,
                 BUDGET_MILLIS,
                 "feed",
-                new Phases());
+                new RequestTimeline());
         ports.coordinator().list(request, result -> onListed(result, partitions));
     }
 
@@ -86,8 +86,8 @@ final class InitialCopy {
     /**
      * Ends the copy once the logs are processed up to its last check. Earlier complete times rest on unchecked logs.
      */
-    void onComplete(long completeNanos) {
-        if (checkedNanos != null && completeNanos - checkedNanos >= 0) {
+    void onCompleteUntil(long completeUntilNanos) {
+        if (checkedNanos != null && completeUntilNanos - checkedNanos >= 0) {
             position = null;
         }
     }

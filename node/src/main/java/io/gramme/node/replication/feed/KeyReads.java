@@ -1,6 +1,6 @@
 package io.gramme.node.replication.feed;
 
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.cluster.transport.FeedMessage.Notice;
 import io.gramme.node.replication.coordinator.ListResult;
 import io.gramme.ring.Key;
@@ -150,7 +150,7 @@ final class KeyReads {
         long bytes = entry.bytes;
         readsInFlight++;
         readBytes += bytes;
-        ports.coordinator().execute(new StateRead(entry.key, BUDGET_MILLIS, new Phases()), result -> {
+        ports.coordinator().execute(new StateRead(entry.key, BUDGET_MILLIS, new RequestTimeline()), result -> {
             readsInFlight--;
             readBytes -= bytes;
             if (result instanceof StateRead.Read read) {

@@ -20,7 +20,7 @@ final class LogFollower {
     private final Feed feed;
     private final Member member;
     private FeedPosition position;
-    private long processedNanos;
+    private long processedUntilNanos;
 
     /** An end of the log that has not been reached yet. A feed that never catches up still reaches these. */
     private @Nullable Goal goal;
@@ -36,12 +36,12 @@ final class LogFollower {
     /** A key's live record or its entry in the purge ledger. Only the newest notice of each matters. */
     private record Subject(Key key, boolean ledger) {}
 
-    LogFollower(FeedPorts ports, Feed feed, Member member, FeedPosition position, long processedNanos) {
+    LogFollower(FeedPorts ports, Feed feed, Member member, FeedPosition position, long processedUntilNanos) {
         this.ports = ports;
         this.feed = feed;
         this.member = member;
         this.position = position;
-        this.processedNanos = processedNanos;
+        this.processedUntilNanos = processedUntilNanos;
     }
 
     FeedPosition position() {
@@ -54,11 +54,11 @@ final class LogFollower {
     }
 
     /** A time at which the log had nothing that the feed has not processed. */
-    long processedNanos() {
-        return processedNanos;
+    long processedUntilNanos() {
+        return processedUntilNanos;
     }
 
-    /** Whether {@link #processedNanos} comes from this log, and not from the feed's cursor. */
+    /** Whether {@link #processedUntilNanos} comes from this log, and not from the feed's cursor. */
     boolean hasReachedEnd() {
         return reachedEnd;
     }
@@ -85,7 +85,7 @@ final class LogFollower {
     }
 
     private void onReply(@Nullable Notices reply, long sentNanos) {
-        if (reply == null || (isReplacedBy(reply.next()) && reply.end() == Notices.NO_END)) {
+        if (reply == null || (isReplacedBy(reply.next()) && reply.logEnd() == Notices.NO_END)) {
             // The position keeps its generation until the member is repaired, when the extent of a restore is known.
             ports.retry(failures++, this::poll);
         } else if (isReplacedBy(reply.next())) {
@@ -120,12 +120,12 @@ final class LogFollower {
         if (goal == null
                 || goal.end == Notices.NO_END
                 || goal.generation != position.generation()
-                || position.position() >= reply.end()) {
-            goal = new Goal(position.generation(), reply.end(), endNanos);
+                || position.position() >= reply.logEnd()) {
+            goal = new Goal(position.generation(), reply.logEnd(), endNanos);
         }
         // After a gap, compaction may have moved an older change beyond the goal.
         if (position.position() >= goal.end && !position.hasGap()) {
-            processedNanos = goal.observedNanos;
+            processedUntilNanos = goal.observedNanos;
             reachedEnd = true;
             goal = null;
         }

@@ -60,7 +60,7 @@ final class LogTrust {
             callback.accept(untrusted);
             return;
         }
-        ScatterGather.<BitSet>onLoops(node.loops(), node.loops().get(0), this::untrustedOn, byShard -> {
+        ScatterGather.<BitSet>queryLoops(node.loops(), node.loops().get(0), this::untrustedOn, byShard -> {
             BitSet union = new BitSet();
             byShard.forEach(union::or);
             untrusted = union;

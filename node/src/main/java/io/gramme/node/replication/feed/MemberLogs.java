@@ -75,8 +75,8 @@ final class MemberLogs {
     }
 
     /** How long this node keeps the entries of its purge ledger. */
-    long keepMillis() {
-        return node.notices().keepMillis();
+    long ledgerKeepMillis() {
+        return node.notices().ledgerKeepMillis();
     }
 
     private boolean isSelf(NodeId member) {

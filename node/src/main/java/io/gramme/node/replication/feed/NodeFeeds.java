@@ -1,6 +1,6 @@
 package io.gramme.node.replication.feed;
 
-import io.gramme.gossip.Marks;
+import io.gramme.gossip.DiskWatermarks;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.replication.coordinator.Coordinator;
 import io.gramme.node.replication.coordinator.service.ShardCoordinator;
@@ -29,7 +29,7 @@ public final class NodeFeeds {
             List<Coordinator> coordinators,
             NoticeService notices,
             Partitions partitions,
-            Function<NodeId, Optional<Marks>> announcedMarks,
+            Function<NodeId, Optional<DiskWatermarks>> announcedMarks,
             BooleanSupplier restoreUndecided) {}
 
     /**

@@ -126,7 +126,7 @@ public final class NoticeService {
     }
 
     /** Callable from any thread. */
-    long keepMillis() {
+    long ledgerKeepMillis() {
         return keepMillis;
     }
 
@@ -260,10 +260,10 @@ public final class NoticeService {
             if (notices.isEmpty() && !poll.waitExpired) {
                 enqueue(poll);
             } else {
-                poll.finish(poll.replyWith(notices, step.end(), startNanos));
+                poll.finish(poll.replyWith(notices, step.syncedEnd(), startNanos));
             }
         }
-        boolean idle = step != null && step.changes().isEmpty() && step.next().position() == step.end();
+        boolean idle = step != null && step.changes().isEmpty() && step.next().position() == step.syncedEnd();
         if (!idle || waiting.size() > 1) {
             advance();
         } else if (!pausing) {

@@ -1,7 +1,7 @@
 package io.gramme.node.replication.feed;
 
 import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.replication.coordinator.KeyRequest;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  * A feed's read of one key. Its result is on the disks of a majority of the owners, whatever the bucket's settings, so
  * no crash can take back an event and no later read can return an older state.
  */
-record StateRead(Key key, int budgetMillis, Phases phases) implements KeyRequest<StateRead.Result> {
+record StateRead(Key key, int budgetMillis, RequestTimeline timeline) implements KeyRequest<StateRead.Result> {
     /** A state or a failure. */
     sealed interface Result {}
 
@@ -42,7 +42,7 @@ record StateRead(Key key, int budgetMillis, Phases phases) implements KeyRequest
 
     @Override
     public StateRead withBudget(int millis) {
-        return new StateRead(key, millis, phases);
+        return new StateRead(key, millis, timeline);
     }
 
     @Override
@@ -59,7 +59,8 @@ record StateRead(Key key, int budgetMillis, Phases phases) implements KeyRequest
         }
         int majority = route.preferences().current().size() / 2 + 1;
         ConsistencyLevel level = new ConsistencyLevel(majority, majority, false, true);
-        ReadOperation.Query query = new ReadOperation.Query(key, level, ReadCore.Options.DURABLE, budgetMillis, phases);
+        ReadOperation.Query query =
+                new ReadOperation.Query(key, level, ReadCore.Options.DURABLE, budgetMillis, timeline);
         new ReadOperation(shard, route, query, outcome -> onResult.accept(resultOf(outcome, shard, store))).start();
     }
 
@@ -72,7 +73,7 @@ record StateRead(Key key, int budgetMillis, Phases phases) implements KeyRequest
             return new Read(new Change(key, null, Change.Kind.PURGED), KeyState.ABSENT);
         }
         long nowMillis = shard.ports.clock().wallMillis();
-        LiveView view = shard.view(record, shard.ports.buckets().settings(key.bucket()));
+        LiveView view = shard.liveView(record, shard.ports.buckets().settings(key.bucket()));
         Change change = view.isNotFound()
                 ? new Change(key, null, removalKind(record))
                 : new Change(key, view, Change.Kind.VALUE);

@@ -86,7 +86,7 @@ final class HintCounts {
      * Returns the wall-clock creation time of a node's oldest hint, accurate to a minute, or {@code Long.MAX_VALUE} if
      * it has none.
      */
-    long oldestMillis(int node) {
+    long oldestCreatedMillis(int node) {
         Target target = targets.get(node);
         if (target == null) {
             return Long.MAX_VALUE;
@@ -161,12 +161,12 @@ final class HintCounts {
     }
 
     /** Every target, by ascending node index. */
-    List<HintTarget> view(long nowMillis) {
-        List<HintTarget> view = new ArrayList<>();
+    List<HintTarget> totalsByTarget(long nowMillis) {
+        List<HintTarget> totalsByTarget = new ArrayList<>();
         targets.forEach((node, target) -> {
-            long ageMillis = Math.max(0, nowMillis - oldestMillis(node));
-            view.add(new HintTarget(node, target.pending, target.bytes, ageMillis / 1000));
+            long ageMillis = Math.max(0, nowMillis - oldestCreatedMillis(node));
+            totalsByTarget.add(new HintTarget(node, target.pending, target.bytes, ageMillis / 1000));
         });
-        return view;
+        return totalsByTarget;
     }
 }

@@ -9,7 +9,7 @@ import io.gramme.node.cluster.membership.ClusterView.PeerView;
 import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.cluster.transport.Failure;
-import io.gramme.node.cluster.transport.Outcome;
+import io.gramme.node.cluster.transport.PeerOutcome;
 import io.gramme.node.cluster.transport.Refusal;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteAck;
@@ -98,7 +98,7 @@ public final class HintDelivery {
 
     /** Starts delivery, which runs until the node stops. */
     public void start() {
-        hints.onWork(this::scheduleTick);
+        hints.setNewHintListener(this::scheduleTick);
         scheduleTick();
     }
 
@@ -268,7 +268,7 @@ public final class HintDelivery {
             Ring ring, DeliveryTarget target, Key key, Hints.StoredHint hint, HintDeliveryState state) {
         int partition = ring.partition(key);
         DropReason dropReason = hints.dropReasonFor(state);
-        if (dropReason == null || !HintRecipients.isCovered(ring, partition, state)) {
+        if (dropReason == null || !HintRecipients.isAckedByQuorum(ring, partition, state)) {
             return false;
         }
         hints.drop(dropReason, key, partition, hint);
@@ -279,7 +279,7 @@ public final class HintDelivery {
     private void offerToOtherOwners(Ring ring, DeliveryTarget target, Key key, Hints.StoredHint hint) {
         int partition = target.partition();
         ClusterView view = ports.views().current();
-        NodeSet owners = HintRecipients.ownersToCover(
+        NodeSet owners = HintRecipients.ownersToReachQuorum(
                 ring, partition, hint.hint().state(), node -> node != target.node && isHealthy(view, node));
         for (int owner : owners.toArray()) {
             send(ring, target, new HintTransfer(owner, partition, key, encode(hint)));
@@ -363,19 +363,19 @@ public final class HintDelivery {
         onAck(target, transfer, new WriteAck(WriteStatus.STORED, durability.isDurable()));
     }
 
-    private void onOutcome(DeliveryTarget target, Member member, HintTransfer transfer, Outcome outcome) {
+    private void onOutcome(DeliveryTarget target, Member member, HintTransfer transfer, PeerOutcome outcome) {
         if (outcome instanceof WriteAck ack) {
-            ports.views().reportPeerOutcome(member.id(), true);
+            ports.views().reportPeerDelivery(member.id(), true);
             onAck(target, transfer, ack);
             return;
         }
         if (outcome instanceof Failure.Refused refused) {
-            ports.views().reportPeerOutcome(member.id(), true);
+            ports.views().reportPeerDelivery(member.id(), true);
             if (refused.refusal() instanceof Refusal.StaleRing stale) {
                 ports.views().requestRing(stale.epoch(), member.id());
             }
         } else if (!(outcome instanceof Failure.Overloaded)) {
-            ports.views().reportPeerOutcome(member.id(), false);
+            ports.views().reportPeerDelivery(member.id(), false);
         }
         target.backOff(nowNanos() + BACKOFF_NANOS);
     }
@@ -390,7 +390,7 @@ public final class HintDelivery {
             return;
         }
         switch (ack.status()) {
-            case UNREADABLE, TOO_LARGE, MARK_REFUSED -> {
+            case UNREADABLE, TOO_LARGE, SEALED -> {
                 // The failure affects only this record; the next pass retries it.
             }
             default -> target.backOff(nowNanos() + BACKOFF_NANOS);

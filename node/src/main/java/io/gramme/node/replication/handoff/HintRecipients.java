@@ -27,18 +27,18 @@ final class HintRecipients {
     }
 
     /** Whether the owners that acknowledged satisfy the hint's W and form a majority of the replica set. */
-    static boolean isCovered(Ring ring, int partition, HintDeliveryState state) {
-        return isQuorum(ring.current(partition), state.acknowledged(), state.needed());
+    static boolean isAckedByQuorum(Ring ring, int partition, HintDeliveryState state) {
+        return isQuorum(ring.current(partition), state.acknowledged(), state.writeQuorum());
     }
 
     /**
-     * Returns the reachable owners whose acknowledgements would make a hint {@linkplain #isCovered covered}, or none if
-     * there are too few.
+     * Returns the reachable owners whose acknowledgements would make a hint {@linkplain #isAckedByQuorum covered}, or
+     * none if there are too few.
      */
-    static NodeSet ownersToCover(Ring ring, int partition, HintDeliveryState state, IntPredicate reachable) {
+    static NodeSet ownersToReachQuorum(Ring ring, int partition, HintDeliveryState state, IntPredicate reachable) {
         ReplicaSet current = ring.current(partition);
         NodeSet added = NodeSet.of(current.toArray()).filter(reachable).without(state.acknowledged());
-        return isQuorum(current, state.acknowledged().with(added), state.needed()) ? added : NodeSet.EMPTY;
+        return isQuorum(current, state.acknowledged().with(added), state.writeQuorum()) ? added : NodeSet.EMPTY;
     }
 
     private static boolean isQuorum(ReplicaSet current, NodeSet holders, int needed) {

@@ -6,12 +6,12 @@ package io.gramme.node.replication.handoff;
  * @param node the target's node index
  * @param pending the number of hints
  * @param bytes their size; a hint with several targets counts in full for each
- * @param oldestSeconds the age of the oldest hint by this node's wall clock, accurate to a minute
+ * @param oldestAgeSeconds the age of the oldest hint by this node's wall clock, accurate to a minute
  */
-public record HintTarget(int node, long pending, long bytes, long oldestSeconds) {
+public record HintTarget(int node, long pending, long bytes, long oldestAgeSeconds) {
     /** Returns the combined totals. */
     HintTarget plus(HintTarget other) {
         return new HintTarget(
-                node, pending + other.pending, bytes + other.bytes, Math.max(oldestSeconds, other.oldestSeconds));
+                node, pending + other.pending, bytes + other.bytes, Math.max(oldestAgeSeconds, other.oldestAgeSeconds));
     }
 }

@@ -27,7 +27,7 @@ public final class HintTotals {
      * Returns the totals per target node. Only the control loop's shard is current; the counts of the other shards date
      * from the previous call.
      */
-    public List<HintTarget> view() {
+    public List<HintTarget> totalsByTarget() {
         lastCounts.set(0, countsOfShard.apply(0));
         for (int shard = 1; shard < loops.size(); shard++) {
             int shardIndex = shard;

@@ -75,8 +75,8 @@ public final class Hints implements HintStore {
     }
 
     /** Returns the hint counts by ascending node index. Incomplete until the initial count has finished. */
-    public List<HintTarget> view() {
-        return counts.view(ports.clock().wallMillis());
+    public List<HintTarget> totalsByTarget() {
+        return counts.totalsByTarget(ports.clock().wallMillis());
     }
 
     /** Whether a partition has a hint for one of the selected nodes. */
@@ -129,7 +129,7 @@ public final class Hints implements HintStore {
                     complete &= count(partition, outcome);
                 }
             }
-            complete &= cursor.interruption() == null;
+            complete &= cursor.readFailure() == null;
         }
         int dropped = removeUncounted(corrupt);
         ports.metrics().stored(counts.pending() - pendingBefore + dropped, counts.bytes() - bytesBefore);
@@ -249,7 +249,7 @@ public final class Hints implements HintStore {
                     HintDeliveryState.of(recipients, ports.clock().wallMillis());
             return put(key, recipients, new MergedHint(null, state, StoredRecord.unmarked(incoming)), onDurable);
         }
-        if (records.mustAwaitCheck(key, before.stored.record(), incoming)) {
+        if (records.mustAwaitRestoreCheck(key, before.stored.record(), incoming)) {
             return new MergeFailed("the restored hint has not been checked yet");
         }
         HintDeliveryState state = before.hint.state();
@@ -354,7 +354,7 @@ public final class Hints implements HintStore {
     }
 
     /** Sets the listener that is called whenever there are new hints to deliver. Call once. */
-    void onWork(Runnable listener) {
+    void setNewHintListener(Runnable listener) {
         onWork = listener;
     }
 
@@ -428,7 +428,7 @@ public final class Hints implements HintStore {
 
     /** Whether a node's oldest hint has exceeded the maximum age. */
     boolean hasHintPastMaxAge(int node) {
-        return isPastMaxAge(counts.oldestMillis(node));
+        return isPastMaxAge(counts.oldestCreatedMillis(node));
     }
 
     private boolean isPastMaxAge(long createdMillis) {

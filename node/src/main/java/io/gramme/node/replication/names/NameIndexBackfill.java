@@ -4,7 +4,7 @@ import io.gramme.node.base.background.Background;
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.ClusterViews;
-import io.gramme.node.store.storage.Names;
+import io.gramme.node.store.storage.ShardNameIndex;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Ring;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +23,7 @@ public final class NameIndexBackfill {
     private final ClusterViews views;
     private final Background background;
     private final Timers timers;
-    private @Nullable Names names;
+    private @Nullable ShardNameIndex names;
     private boolean started;
     private boolean stopped;
 
@@ -34,7 +34,7 @@ public final class NameIndexBackfill {
     }
 
     /** Sets the shard's name index, once the store is open. */
-    public void open(Names openedNames) {
+    public void open(ShardNameIndex openedNames) {
         names = openedNames;
         onView();
     }
@@ -53,11 +53,11 @@ public final class NameIndexBackfill {
         stopped = true;
     }
 
-    private void step(Names index) {
+    private void step(ShardNameIndex index) {
         if (stopped) {
             return;
         }
-        Names.Fill fill = index.fill(background.stepBytes() / ENTRY_COST_BYTES);
+        ShardNameIndex.BackfillStep fill = index.backfill(background.stepBytes() / ENTRY_COST_BYTES);
         if (fill.finished()) {
             return;
         }

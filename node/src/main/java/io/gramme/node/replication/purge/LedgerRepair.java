@@ -27,15 +27,16 @@ final class LedgerRepair {
 
     private final ShardPurge.Ports ports;
     private final PurgeLedger ledger;
-    private final Supplier<LedgerCopy> ledgerCopy;
+    private final Supplier<LedgerCopier> ledgerCopier;
     private final BooleanSupplier stopped;
     /** By partition, at most one page of keys. Any others are reported again by their next lookup. */
     private final Map<Integer, Set<Key>> damaged = new HashMap<>();
 
-    LedgerRepair(ShardPurge.Ports ports, PurgeLedger ledger, Supplier<LedgerCopy> ledgerCopy, BooleanSupplier stopped) {
+    LedgerRepair(
+            ShardPurge.Ports ports, PurgeLedger ledger, Supplier<LedgerCopier> ledgerCopier, BooleanSupplier stopped) {
         this.ports = ports;
         this.ledger = ledger;
-        this.ledgerCopy = ledgerCopy;
+        this.ledgerCopier = ledgerCopier;
         this.stopped = stopped;
     }
 
@@ -58,12 +59,12 @@ final class LedgerRepair {
         }
         int self = ports.views().current().selfIndex();
         List<Key> requested = List.copyOf(keys);
-        ScatterGather.<Integer, Boolean>each(
+        ScatterGather.<Integer, Boolean>queryEach(
                 Arrays.stream(ring.ownersInAllRegions(partition))
                         .filter(owner -> owner != self && !ring.isLost(owner))
                         .boxed()
                         .toList(),
-                (owner, onEnd) -> ledgerCopy.get().start(partition, owner, onEnd),
+                (owner, onEnd) -> ledgerCopier.get().start(partition, owner, onEnd),
                 copied -> {
                     if (!copied.contains(false)) {
                         requested.forEach(key -> dropIfUnreadable(partition, key));
@@ -77,7 +78,7 @@ final class LedgerRepair {
         if (ledger.read(key).unreadable() && ledger.header(key) instanceof Storage.HeaderFound found) {
             Header header = found.header();
             List<PurgeLedger.Expired> entry = List.of(new PurgeLedger.Expired(key, header.hlc()));
-            ledgerCopy
+            ledgerCopier
                     .get()
                     .adoptHorizon(
                             partition,

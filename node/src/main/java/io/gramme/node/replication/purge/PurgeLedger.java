@@ -60,7 +60,7 @@ public final class PurgeLedger implements LedgerLookup {
     }
 
     /** Sets the listener for the key and partition of each lookup that fails. */
-    void onUnreadable(ObjIntConsumer<Key> listener) {
+    void setUnreadableListener(ObjIntConsumer<Key> listener) {
         onUnreadable = listener;
     }
 
@@ -122,7 +122,7 @@ public final class PurgeLedger implements LedgerLookup {
             }
             emptinessKnown.set(partition);
             try (Cursor cursor = storage.scan(KeySpace.LEDGER, partition, null)) {
-                nonEmpty.set(partition, cursor.next() || cursor.interruption() != null);
+                nonEmpty.set(partition, cursor.next() || cursor.readFailure() != null);
             }
         }
         return !nonEmpty.get(partition);

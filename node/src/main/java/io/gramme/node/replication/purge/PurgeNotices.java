@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Sends purge ledger entries to the other owners, which remove any copies of the purged versions. Confined to the
  * shard's event loop.
  *
- * <p>An owner that has lost an entry, or that has not yet completed a {@link LedgerCopy}, may accept an old copy
+ * <p>An owner that has lost an entry, or that has not yet completed a {@link LedgerCopier}, may accept an old copy
  * from a member that missed the purge. Any owner that still has the entry undoes this. It sends the entry when the
  * copy reaches it, and again before it drops the entry.
  */
@@ -89,7 +89,7 @@ final class PurgeNotices {
             return;
         }
         PurgeNotice notice = new PurgeNotice(partition, ring.epoch(), entries);
-        ScatterGather.<Integer, List<PurgeItemState>>each(
+        ScatterGather.<Integer, List<PurgeItemState>>queryEach(
                 PurgeScope.otherOwners(ring, partition, ports.views().current().selfIndex()),
                 (owner, onStates) -> ports.peers().send(ring, owner, notice, reply -> onStates.accept(statesOf(reply))),
                 replies -> onEnd.accept(unconfirmedKeys(entries, replies)));
@@ -103,7 +103,7 @@ final class PurgeNotices {
         Set<Key> keys = new HashSet<>();
         for (List<PurgeItemState> reply : replies) {
             for (int i = 0; i < entries.size(); i++) {
-                if (reply.size() != entries.size() || reply.get(i) != PurgeItemState.LISTED) {
+                if (reply.size() != entries.size() || reply.get(i) != PurgeItemState.PURGED) {
                     keys.add(entries.get(i).key());
                 }
             }

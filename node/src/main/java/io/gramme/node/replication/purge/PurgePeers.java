@@ -84,7 +84,7 @@ public final class PurgePeers {
 
     private void listenForChecks() {
         transport.handle(PurgeCheckRequest.class, (message, responder) -> {
-            if (!views.current().isDiskConfirmed()) {
+            if (!views.current().isRestoreRuledOut()) {
                 // Just after startup, this node cannot distinguish a purged record from one that its own disk has lost.
                 responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
                 return;
@@ -110,7 +110,7 @@ public final class PurgePeers {
         Ring ring = view.ring();
         Member sender =
                 ring == null ? null : ring.members().byId(responder.from()).orElse(null);
-        if (witness == null || sender == null || !view.isDiskConfirmed() || !isOwner(request.partition())) {
+        if (witness == null || sender == null || !view.isRestoreRuledOut() || !isOwner(request.partition())) {
             responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
         } else {
             responder.reply(witness.report(request, sender.region(), readyReplica.horizon(request.partition())));
@@ -131,7 +131,7 @@ public final class PurgePeers {
     /** Returns the replica that serves a request, or {@code null} if the request was rejected. */
     private @Nullable PurgeReplica admit(int partition, Epoch epoch, boolean ownersOnly, Responder responder) {
         Predicate<Ring> ownership =
-                ring -> !ownersOnly || (PurgeScope.isSettled(ring, partition) && isOwner(partition));
+                ring -> !ownersOnly || (PurgeScope.hasStableOwners(ring, partition) && isOwner(partition));
         return guard.admit(replica, partition, epoch, responder, ownership);
     }
 

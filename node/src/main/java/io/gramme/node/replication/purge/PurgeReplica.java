@@ -78,7 +78,7 @@ final class PurgeReplica {
         records = newRecords;
     }
 
-    void onFolded(Runnable listener) {
+    void setFoldListener(Runnable listener) {
         onFolded = listener;
     }
 
@@ -109,7 +109,7 @@ final class PurgeReplica {
         }
         if (!(outcome instanceof HeaderFound found) || found.header().versionHash() != item.versionHash()) {
             return ledger.isPurgedVersion(item.key(), item.versionHash())
-                    ? PurgeItemState.LISTED
+                    ? PurgeItemState.PURGED
                     : PurgeItemState.OTHER;
         }
         if (storage.checkDurability(KeySpace.LIVE, item.key(), durability -> {}) == null) {
@@ -141,7 +141,7 @@ final class PurgeReplica {
             if (state == PurgeItemState.SAME) {
                 reply.pending++;
                 state = purgeItem(item, durability -> reply.countDown())
-                        ? PurgeItemState.LISTED
+                        ? PurgeItemState.PURGED
                         : PurgeItemState.NOT_NOW;
                 reply.pending -= state == PurgeItemState.NOT_NOW ? 1 : 0;
             }
@@ -235,7 +235,7 @@ final class PurgeReplica {
     /**
      * Removes the versions that another owner has purged, and adopts the ledger entries of the keys concerned.
      *
-     * @return for each key, {@code LISTED} if this node held no such version
+     * @return for each key, {@code PURGED} if this node held no such version
      */
     List<PurgeItemState> onNotice(List<PurgedKey> keys) {
         return keys.stream().map(this::onNotice).toList();
@@ -245,14 +245,14 @@ final class PurgeReplica {
         RecordStore.Lookup lookup = records.lookup(KeySpace.LIVE, purged.key());
         if (lookup instanceof RecordStore.Missing) {
             boolean synced = records.storage().checkDurability(KeySpace.LIVE, purged.key(), durability -> {}) != null;
-            return synced ? PurgeItemState.LISTED : PurgeItemState.NOT_NOW;
+            return synced ? PurgeItemState.PURGED : PurgeItemState.NOT_NOW;
         }
         if (!(lookup instanceof RecordStore.Present present)) {
             return PurgeItemState.NOT_NOW;
         }
         try {
             if (!hasPurgedVersion(present.stored().record(), PurgeLedgerCodec.decode(purged.entry()))) {
-                return PurgeItemState.LISTED;
+                return PurgeItemState.PURGED;
             }
         } catch (MalformedRecordException e) {
             return PurgeItemState.NOT_NOW;
@@ -349,7 +349,7 @@ final class PurgeReplica {
 
     private boolean hasEntries(KeySpace space, int partition) {
         try (Cursor cursor = records.storage().scan(space, partition, null)) {
-            return cursor.next() || cursor.interruption() != null;
+            return cursor.next() || cursor.readFailure() != null;
         }
     }
 }

@@ -92,7 +92,7 @@ final class PurgeRound {
         boolean applied = phase != Phase.PREPARING;
         for (int i = 0; i < states.size(); i++) {
             PurgeItemState state = states.get(i);
-            if (applied ? state != PurgeItemState.LISTED : !state.agrees()) {
+            if (applied ? state != PurgeItemState.PURGED : !state.agrees()) {
                 open.clear(requestedIndices.get(i));
                 recordObstacle(new Blocked(
                         state == PurgeItemState.NOT_NOW ? BlockReason.OWNER_NOT_NOW : BlockReason.OWNER_DIFFERS, node));

@@ -16,7 +16,7 @@ final class PurgeScope {
      * Whether the partition's owners are settled everywhere. While it moves, or a region is filling or leaving, records
      * are copied in bulk, and a copy could outlast the ledger entry of its key.
      */
-    static boolean isSettled(Ring ring, int partition) {
+    static boolean hasStableOwners(Ring ring, int partition) {
         return !ring.isMovingAnywhere(partition)
                 && ring.regions().all().stream().allMatch(Region::isServing);
     }
@@ -25,10 +25,10 @@ final class PurgeScope {
      * Returns a node's place in the order in which owners take over a purge: first the owners of the home region, then
      * those of the other regions.
      *
-     * @return -1 if the node is not an owner, or if the partition is not {@linkplain #isSettled settled}
+     * @return -1 if the node is not an owner, or if the partition is not {@linkplain #hasStableOwners settled}
      */
     static int rank(Ring ring, int partition, int node) {
-        if (!isSettled(ring, partition)) {
+        if (!hasStableOwners(ring, partition)) {
             return -1;
         }
         int[] home = ring.regions().home().current(partition).toArray();

@@ -103,7 +103,7 @@ public final class PurgeService {
         this.records = records;
         this.partitions = partitions.clone();
         this.replica = new PurgeReplica(ports.clock(), ledger, records, ports.hasUnpushedData(), ports.horizon());
-        replica.onFolded(ports.metrics()::folded);
+        replica.setFoldListener(ports.metrics()::folded);
         replica.useFoldClock(this::foldMillis);
         this.peers = ports.peers();
         this.notices = new PurgeNotices(ports, ledger, () -> stopped);
@@ -184,7 +184,7 @@ public final class PurgeService {
             expireLedgerEntries(index);
             return;
         }
-        long ageMillis = settings.afterMillis() + settings.takeoverDelayMillis(rank);
+        long ageMillis = settings.delayMillis() + settings.takeoverDelayMillis(rank);
         LastScan atStart = new LastScan(rank, ports.fingerprint().applyAsLong(partition), PurgeRules.NEVER);
         Set<Integer> absent = PurgeOperation.absentMembers(view, ring);
         PurgeScan scan =

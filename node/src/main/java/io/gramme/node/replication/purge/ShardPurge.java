@@ -28,7 +28,7 @@ public final class ShardPurge {
     private final PurgePeers peers;
     private @Nullable PurgeLedger ledger;
     private @Nullable PurgeService service;
-    private @Nullable LedgerCopy ledgerCopy;
+    private @Nullable LedgerCopier ledgerCopier;
     private boolean stopped;
 
     /** The dependencies. All are confined to the shard's event loop. */
@@ -84,8 +84,8 @@ public final class ShardPurge {
     }
 
     /** Returns the operation that completes this shard's ledger from the ledgers of other owners. */
-    public LedgerCopy ledgerCopy(RecordStore records) {
-        return new LedgerCopy(ports, peers, ledger(records.storage()), records, () -> stopped);
+    public LedgerCopier ledgerCopier(RecordStore records) {
+        return new LedgerCopier(ports, peers, ledger(records.storage()), records, () -> stopped);
     }
 
     /**
@@ -95,7 +95,7 @@ public final class ShardPurge {
      * @param partitions this shard's partitions, ascending
      */
     public void open(Store store, IntPredicate hasUnpushedData, int[] partitions) {
-        ledgerCopy = ledgerCopy(store.records());
+        ledgerCopier = ledgerCopier(store.records());
         if (service != null) {
             service.switchIdentity(store.records());
             return;
@@ -113,8 +113,8 @@ public final class ShardPurge {
                 ports.metrics());
         PurgeLedger purgeLedger = ledger(store.records().storage());
         LedgerRepair repair = new LedgerRepair(
-                ports, purgeLedger, () -> Invariants.checkNotNull(ledgerCopy, "the store is open"), () -> stopped);
-        purgeLedger.onUnreadable(repair::onUnreadable);
+                ports, purgeLedger, () -> Invariants.checkNotNull(ledgerCopier, "the store is open"), () -> stopped);
+        purgeLedger.setUnreadableListener(repair::onUnreadable);
         service = new PurgeService(servicePorts, settings.rounds(), purgeLedger, store.records(), partitions);
         service.setStrongPurgeRule(store.mayPurgeStrong());
         service.start();

@@ -1,7 +1,7 @@
 package io.gramme.node.replication.rebalance;
 
 import io.gramme.node.cluster.membership.OwnerLiveness;
-import io.gramme.node.replication.rebalance.PartitionRole.State;
+import io.gramme.node.replication.rebalance.PartitionOwnership.State;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.ReplicaUse;
 import io.gramme.node.store.storage.Storage.Cursor;
@@ -28,7 +28,7 @@ final class FormerOwnerCleanup {
     private static final long PAUSE_MILLIS = 1_000;
 
     private final ShardRebalancePorts ports;
-    private final PartitionRoles roles;
+    private final PartitionOwnerships ownerships;
     private final LiveMembers members;
     private final Runnable onDone;
     private final Runnable onUrgent;
@@ -49,9 +49,13 @@ final class FormerOwnerCleanup {
      * @param onUrgent called when the next step should start at once, because requests fail until a move has ended
      */
     FormerOwnerCleanup(
-            ShardRebalancePorts ports, PartitionRoles roles, LiveMembers members, Runnable onDone, Runnable onUrgent) {
+            ShardRebalancePorts ports,
+            PartitionOwnerships ownerships,
+            LiveMembers members,
+            Runnable onDone,
+            Runnable onUrgent) {
         this.ports = ports;
-        this.roles = roles;
+        this.ownerships = ownerships;
         this.members = members;
         this.onDone = onDone;
         this.onUrgent = onUrgent;
@@ -64,8 +68,8 @@ final class FormerOwnerCleanup {
             return true;
         }
         List<Integer> due = new ArrayList<>();
-        roles.forEach((partition, role) -> {
-            if (isDue(partition, role)) {
+        ownerships.forEach((partition, ownership) -> {
+            if (isDue(partition, ownership)) {
                 due.add(partition);
             }
         });
@@ -73,7 +77,7 @@ final class FormerOwnerCleanup {
         for (int partition : due) {
             if (activePartition < 0) {
                 lastPartition = partition;
-                startStep(store, partition, roles.of(partition).state());
+                startStep(store, partition, ownerships.of(partition).state());
             }
         }
         return !due.isEmpty();
@@ -81,15 +85,15 @@ final class FormerOwnerCleanup {
 
     /** Retires a partition again if a damaged log has lost the removal of its records from the live key space. */
     void retireStrays(TransferStore store) {
-        Ring ring = roles.ring();
+        Ring ring = ownerships.ring();
         if (ring == null || store.records().identity().generation() == 0) {
             return;
         }
         Map<Integer, State> strays = new HashMap<>();
-        roles.forEach((partition, role) -> {
-            if (role.state() == State.NONE
-                    || role.state() == State.HANDOFF_PENDING
-                    || role.state() == State.HANDED_OFF) {
+        ownerships.forEach((partition, ownership) -> {
+            if (ownership.state() == State.NONE
+                    || ownership.state() == State.HANDOFF_PENDING
+                    || ownership.state() == State.HANDED_OFF) {
                 try (Cursor cursor = store.records().storage().scan(KeySpace.LIVE, partition, null)) {
                     if (cursor.next()) {
                         strays.put(partition, State.RETIRING);
@@ -97,22 +101,22 @@ final class FormerOwnerCleanup {
                 }
             }
         });
-        roles.redirect(strays);
+        ownerships.overrideStates(strays);
     }
 
     /** Stops the deletion of copies that the owners may no longer have. */
     private void retainAtRiskCopies() {
         Map<Integer, State> newStates = new HashMap<>();
-        roles.forEach((partition, role) -> {
-            if (role.state() == State.DROPPING && !members.ownerLiveness().hasMajority(partition)) {
+        ownerships.forEach((partition, ownership) -> {
+            if (ownership.state() == State.DROPPING && !members.ownerLiveness().hasMajority(partition)) {
                 newStates.put(partition, State.RETIRING);
-            } else if (role.state() == State.HANDED_OFF
-                    && members.ownerLiveness().movesFromMinority(partition)) {
+            } else if (ownership.state() == State.HANDED_OFF
+                    && members.ownerLiveness().movesWithoutMajority(partition)) {
                 newStates.put(partition, State.REINSTATING);
             }
         });
         newStates.remove(activePartition);
-        roles.redirect(newStates);
+        ownerships.overrideStates(newStates);
     }
 
     /**
@@ -126,23 +130,23 @@ final class FormerOwnerCleanup {
                 .hasDeparted(ports.views().current().self());
     }
 
-    private boolean isDue(int partition, PartitionRole role) {
-        if (role.state() == State.HANDOFF_PENDING) {
+    private boolean isDue(int partition, PartitionOwnership ownership) {
+        if (ownership.state() == State.HANDOFF_PENDING) {
             return !hasDeparted();
         }
-        return role.hasUnpushedData()
-                || role.state() == State.DROPPING
-                || (role.state() == State.HANDED_OFF && mayDeleteRetired(partition, role));
+        return ownership.hasUnpushedData()
+                || ownership.state() == State.DROPPING
+                || (ownership.state() == State.HANDED_OFF && mayDeleteRetired(partition, ownership));
     }
 
     /**
      * Handed-off data is deleted after the retention period, or immediately if the partition moves back, so that it is
      * not mistaken for current data.
      */
-    private boolean mayDeleteRetired(int partition, PartitionRole role) {
-        long ageMillis = ports.clock().wallMillis() - role.sinceMillis();
+    private boolean mayDeleteRetired(int partition, PartitionOwnership ownership) {
+        long ageMillis = ports.clock().wallMillis() - ownership.handedOffMillis();
         boolean due = ageMillis >= ports.retentionMillis()
-                || roles.position(partition).target();
+                || ownerships.position(partition).target();
         return due && members.ownerLiveness().hasUnsuspectedMajority(partition);
     }
 
@@ -183,7 +187,7 @@ final class FormerOwnerCleanup {
     }
 
     private void onSweepEnded(int partition, State state, boolean succeeded) {
-        if (endStep(partition, succeeded) && roles.of(partition).state() == state) {
+        if (endStep(partition, succeeded) && ownerships.of(partition).state() == state) {
             purgeChecked.remove(partition);
             completeRole(partition);
         }
@@ -220,7 +224,7 @@ final class FormerOwnerCleanup {
             completeRole(partition);
         } else if (blocksLocalMove(partition, pushedTo)) {
             pushed.remove(partition);
-            roles.redirect(Map.of(partition, State.REINSTATING));
+            ownerships.overrideStates(Map.of(partition, State.REINSTATING));
         }
     }
 
@@ -230,13 +234,13 @@ final class FormerOwnerCleanup {
      */
     private boolean blocksLocalMove(int partition, Set<Integer> pushedTo) {
         OwnerLiveness owners = members.ownerLiveness();
-        return roles.position(partition).target()
+        return ownerships.position(partition).target()
                 && owners.cannotRegainMajority(partition)
                 && (!pushedTo.isEmpty() || owners.ring().hasOnlyLostOwners(partition));
     }
 
     private void completeRole(int partition) {
-        roles.onWorkDone(partition);
+        ownerships.onWorkDone(partition);
         onDone.run();
     }
 

@@ -4,9 +4,9 @@ import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteAck;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
 import io.gramme.node.cluster.transport.ReplicaSetVersion;
-import io.gramme.node.cluster.transport.TransferMessage.Item;
 import io.gramme.node.cluster.transport.TransferMessage.Offer;
 import io.gramme.node.cluster.transport.TransferMessage.OfferReply;
+import io.gramme.node.cluster.transport.TransferMessage.PageEntry;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.storage.KeySpace;
@@ -50,13 +50,13 @@ final class FormerOwnerPush {
     }
 
     private void offerNextBatch() {
-        List<Item> items = new ArrayList<>();
+        List<PageEntry> items = new ArrayList<>();
         boolean scanComplete;
         try (Cursor cursor = records.storage().scan(KeySpace.RETIRED, owner.partition(), lastKey)) {
             while (items.size() < MAX_KEYS_PER_OFFER && cursor.next()) {
-                items.add(new Item(cursor.key(), cursor.header().versionHash(), EMPTY_PAYLOAD));
+                items.add(new PageEntry(cursor.key(), cursor.header().versionHash(), EMPTY_PAYLOAD));
             }
-            scanComplete = cursor.interruption() == null;
+            scanComplete = cursor.readFailure() == null;
         }
         if (items.isEmpty()) {
             onEnd.accept(scanComplete);

@@ -17,7 +17,7 @@ import java.util.Set;
 final class LiveMembers {
     private final ShardRebalancePorts ports;
     private Set<Integer> live = Set.of();
-    private long barrierEpoch;
+    private long oldestLiveEpoch;
 
     LiveMembers(ShardRebalancePorts ports) {
         this.ports = ports;
@@ -25,13 +25,13 @@ final class LiveMembers {
 
     /** Records the live members, all of which use the given ring version or a newer one. */
     void onBarrier(long packedEpoch, Set<Integer> members) {
-        barrierEpoch = packedEpoch;
+        oldestLiveEpoch = packedEpoch;
         live = members;
     }
 
     /** Returns the epoch barrier: the packed epoch of the oldest ring that a live member uses. */
-    long barrierEpoch() {
-        return barrierEpoch;
+    long oldestLiveEpoch() {
+        return oldestLiveEpoch;
     }
 
     /** Returns how many of a partition's current owners are known to have passed the epoch barrier. */

@@ -69,7 +69,7 @@ final class LocalShards {
 
     /** Collects a fresh report from every shard and combines them into this node's state. */
     void collectState(Consumer<MovesState> onState) {
-        ScatterGather.onLoops(
+        ScatterGather.queryLoops(
                 ports.loops(),
                 ports.control(),
                 shard -> shards.get(shard).report(),
@@ -93,7 +93,7 @@ final class LocalShards {
      * partitions that were sealed.
      */
     void seal(List<SourceState> requested, Consumer<List<Integer>> onSealed) {
-        ScatterGather.<Integer, List<Integer>>each(
+        ScatterGather.<Integer, List<Integer>>queryEach(
                 IntStream.range(0, shards.size()).boxed().toList(),
                 (index, onShardSealed) -> {
                     ShardRebalancer shard = shards.get(index);
@@ -102,7 +102,7 @@ final class LocalShards {
                             .toList();
                     Consumer<List<Integer>> replyOnControlLoop =
                             confirmed -> ports.control().execute(() -> onShardSealed.accept(confirmed));
-                    ports.loops().get(index).execute(() -> shard.roles().seal(shardSources, replyOnControlLoop));
+                    ports.loops().get(index).execute(() -> shard.ownerships().seal(shardSources, replyOnControlLoop));
                 },
                 confirmed ->
                         onSealed.accept(confirmed.stream().flatMap(List::stream).toList()));
@@ -110,7 +110,7 @@ final class LocalShards {
 
     /** Estimates the size in bytes of each partition that this node owns. */
     void estimateSizes(Consumer<Map<Integer, Long>> onSizes) {
-        ScatterGather.onLoops(
+        ScatterGather.queryLoops(
                 ports.loops(), ports.control(), shard -> shards.get(shard).estimateSizes(), sizes -> {
                     Map<Integer, Long> all = new TreeMap<>();
                     sizes.forEach(all::putAll);

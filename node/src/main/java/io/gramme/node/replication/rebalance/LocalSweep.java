@@ -97,7 +97,7 @@ final class LocalSweep {
                 bytes += cursor.payloadBytes();
                 keysToPrefetch.add(cursor.key());
             }
-            if (!hasRecords && cursor.interruption() != null) {
+            if (!hasRecords && cursor.readFailure() != null) {
                 return UNREADABLE;
             }
         }

@@ -97,7 +97,7 @@ final class MemberPoll {
             updateBarrier();
             onReports.accept(new MemberReports(ring, live, freshStates()));
         });
-        ScatterGather.<Integer, Boolean>each(
+        ScatterGather.<Integer, Boolean>queryEach(
                 polled,
                 (node, onDone) -> poll(view, ring, node, state -> {
                     onState(node, state);

@@ -20,12 +20,12 @@ final class PartitionSizes {
      * the keys and not among the hashes, because a collection fills only a small part of the hash range.
      */
     static long estimateBytes(Storage storage, PartitionTree tree, Partitions partitions, int partition) {
-        int points = tree.count() <= SAMPLE_SIZE ? 1 : SAMPLE_POINTS;
+        int points = tree.keyCount() <= SAMPLE_SIZE ? 1 : SAMPLE_POINTS;
         int leafShift = Long.SIZE - partitions.bits() - partitions.leafBits();
         long keys = 0;
         long bytes = 0;
         for (int point = 0; point < points; point++) {
-            long rank = points == 1 ? 0 : (2L * point + 1) * tree.count() / (2L * points);
+            long rank = points == 1 ? 0 : (2L * point + 1) * tree.keyCount() / (2L * points);
             long hash = partitions.firstHash(partition) + ((long) leafAt(tree, rank) << leafShift);
             try (Storage.Cursor cursor = storage.scanFrom(KeySpace.LIVE, partition, hash)) {
                 for (int sampled = 0; sampled < SAMPLE_SIZE / points && cursor.next(); sampled++) {
@@ -34,7 +34,7 @@ final class PartitionSizes {
                 }
             }
         }
-        return keys == 0 ? 0 : bytes * tree.count() / keys;
+        return keys == 0 ? 0 : bytes * tree.keyCount() / keys;
     }
 
     /** The leaf that holds the key with the given rank in hash order. */

@@ -1,13 +1,13 @@
 package io.gramme.node.replication.rebalance;
 
-import io.gramme.node.cluster.transport.TransferMessage.Item;
+import io.gramme.node.cluster.transport.TransferMessage.OwnerVerification;
 import io.gramme.node.cluster.transport.TransferMessage.Page;
+import io.gramme.node.cluster.transport.TransferMessage.PageEntry;
 import io.gramme.node.cluster.transport.TransferMessage.PageKind;
-import io.gramme.node.cluster.transport.TransferMessage.Proof;
 import io.gramme.node.cluster.transport.TransferMessage.SourceState;
 import io.gramme.node.cluster.transport.TransferMessage.TransferPageRequest;
 import io.gramme.node.cluster.transport.TransferMessage.VerifiedCopy;
-import io.gramme.node.replication.rebalance.PartitionRole.Cursor;
+import io.gramme.node.replication.rebalance.PartitionOwnership.Cursor;
 import io.gramme.node.replication.restore.Refill;
 import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
@@ -38,9 +38,9 @@ final class PartitionTransfer {
     private final Dependencies dependencies;
     private final ShardRebalancePorts ports;
     private final int partition;
-    private final long attemptEpoch;
+    private final long targetEpoch;
     private final boolean streamsFirst;
-    private final Map<Integer, Proof> proofs = new TreeMap<>();
+    private final Map<Integer, OwnerVerification> proofs = new TreeMap<>();
     /** The owners whose last proof was taken while they voted for strong keys. */
     private final Set<Integer> votingOwners = new HashSet<>();
 
@@ -80,19 +80,19 @@ final class PartitionTransfer {
     record Dependencies(
             ShardRebalancePorts ports,
             TransferStore store,
-            PartitionRoles roles,
+            PartitionOwnerships ownerships,
             LiveMembers members,
             LongConsumer onBytes) {}
 
     /**
-     * @param attemptEpoch the packed epoch of the replica sets
+     * @param targetEpoch the packed epoch of the replica sets
      * @param streamsFirst whether to stream the data first; a remaining owner already has most of it and only compares
      */
-    PartitionTransfer(Dependencies dependencies, int partition, long attemptEpoch, boolean streamsFirst) {
+    PartitionTransfer(Dependencies dependencies, int partition, long targetEpoch, boolean streamsFirst) {
         this.dependencies = dependencies;
         this.ports = dependencies.ports();
         this.partition = partition;
-        this.attemptEpoch = attemptEpoch;
+        this.targetEpoch = targetEpoch;
         this.streamsFirst = streamsFirst;
         this.refill = new RemoteRefill(
                 ports, dependencies.store(), partition, proofs::containsKey, () -> state == State.OVER);
@@ -102,8 +102,8 @@ final class PartitionTransfer {
         return partition;
     }
 
-    long attemptEpoch() {
-        return attemptEpoch;
+    long targetEpoch() {
+        return targetEpoch;
     }
 
     State state() {
@@ -117,7 +117,7 @@ final class PartitionTransfer {
     /** The fraction that has been copied, 0..1. Keys arrive in hash order, so the cursor's hash measures it. */
     double copiedFraction(Partitions partitions) {
         double fraction = state == State.CHECKED ? 1 : 0;
-        for (Cursor cursor : role().cursors().values()) {
+        for (Cursor cursor : ownership().cursors().values()) {
             Key after = cursor.after();
             double position = after == null ? 0 : (double) partitions.leaf(after.hash()) / partitions.leaves();
             fraction = Math.max(fraction, cursor.complete() ? 1 : position);
@@ -136,8 +136,8 @@ final class PartitionTransfer {
         }
     }
 
-    private PartitionRole role() {
-        return dependencies.roles().of(partition);
+    private PartitionOwnership ownership() {
+        return dependencies.ownerships().of(partition);
     }
 
     /** Starts the next step if none is in progress. Called periodically. */
@@ -150,7 +150,7 @@ final class PartitionTransfer {
         proofs.keySet().retainAll(sources.stream().map(RemoteOwner::node).toList());
         boolean mustCopy =
                 streamsFirst && !dependencies.members().ownerLiveness().ring().hasOnlyLostOwners(partition);
-        if ((mustCopy && sources.isEmpty()) || dependencies.members().barrierEpoch() < attemptEpoch) {
+        if ((mustCopy && sources.isEmpty()) || dependencies.members().oldestLiveEpoch() < targetEpoch) {
             state = State.WAITING;
             return;
         }
@@ -184,7 +184,7 @@ final class PartitionTransfer {
             return;
         }
         state = State.CHECKING;
-        refill.attempt(complete -> {
+        refill.startOrResume(complete -> {
             refilled = complete;
             if (state == State.CHECKING && complete) {
                 onStreamed();
@@ -215,7 +215,7 @@ final class PartitionTransfer {
                                 + proofs.keySet().stream()
                                         .filter(votingOwners::contains)
                                         .count()
-                        >= ring.survivingOverlapSize(partition);
+                        >= ring.survivorsToIntersectMajority(partition);
     }
 
     /**
@@ -225,17 +225,17 @@ final class PartitionTransfer {
     private boolean isRingKnownToWitnesses() {
         Ring ring = dependencies.members().ownerLiveness().ring();
         return !ring.hasAcceptors()
-                || dependencies.members().ownersPastBarrier(partition) >= ring.survivingOverlapSize(partition);
+                || dependencies.members().ownersPastBarrier(partition) >= ring.survivorsToIntersectMajority(partition);
     }
 
     private boolean isStreamed() {
-        return role().cursors().values().stream().anyMatch(Cursor::complete);
+        return ownership().cursors().values().stream().anyMatch(Cursor::complete);
     }
 
     /** Prefers an owner with a partial copy to resume; otherwise spreads the partitions over the owners. */
     private RemoteOwner sourceToStream(List<RemoteOwner> sources) {
         return sources.stream()
-                .filter(source -> role().cursor(source.node()).after() != null)
+                .filter(source -> ownership().cursor(source.node()).after() != null)
                 .findFirst()
                 .orElse(sources.get(partition % sources.size()));
     }
@@ -286,29 +286,30 @@ final class PartitionTransfer {
 
     /** The purge ledger is copied first, so that the records cannot resurrect purged keys. */
     private void onLedger(RemoteOwner source, Page page) {
-        for (Item item : page.items()) {
+        for (PageEntry item : page.entries()) {
             if (!dependencies.store().ledger().importEntry(item.key(), item.versionHash(), item.record())) {
                 pause(State.WAITING);
                 return;
             }
         }
-        if (page.last() || page.items().isEmpty()) {
-            fetchPage(source, PageKind.RECORDS, role().cursor(source.node()).after());
+        if (page.last() || page.entries().isEmpty()) {
+            fetchPage(
+                    source, PageKind.RECORDS, ownership().cursor(source.node()).after());
         } else {
             fetchPage(source, PageKind.LEDGER, lastKeyOf(page));
         }
     }
 
     private static Key lastKeyOf(Page page) {
-        return page.items().get(page.items().size() - 1).key();
+        return page.entries().get(page.entries().size() - 1).key();
     }
 
     private void onRecords(RemoteOwner source, Page page, @Nullable Key previousKey) {
         long bytes =
-                page.items().stream().mapToLong(item -> item.record().length).sum();
+                page.entries().stream().mapToLong(item -> item.record().length).sum();
         receivedBytes += bytes;
         dependencies.onBytes().accept(bytes);
-        TransferBatch.ingest(dependencies.store().records(), page.items(), result -> {
+        TransferBatch.ingest(dependencies.store().records(), page.entries(), result -> {
             if (state != State.STREAMING) {
                 return;
             }
@@ -316,9 +317,11 @@ final class PartitionTransfer {
                 pause(State.WAITING);
                 return;
             }
-            Key after = page.items().isEmpty() ? previousKey : lastKeyOf(page);
+            Key after = page.entries().isEmpty() ? previousKey : lastKeyOf(page);
             boolean last = page.last() || after == null;
-            dependencies.roles().recordProgress(partition, source.node(), new Cursor(after, last), result.durable());
+            dependencies
+                    .ownerships()
+                    .recordProgress(partition, source.node(), new Cursor(after, last), result.durable());
             if (!last) {
                 afterBudgetGrant(bytes, () -> fetchPage(source, PageKind.RECORDS, after));
             } else if (bytes > 0) {
@@ -360,7 +363,7 @@ final class PartitionTransfer {
                 if (restoresTrust && restoresTrust(source)) {
                     dependencies.store().trust().onExchangeComplete(partition, source.node());
                 }
-                if (clean.ownerVotes()) {
+                if (clean.ownerCanVote()) {
                     votingOwners.add(source.node());
                 } else {
                     votingOwners.remove(source.node());
@@ -378,9 +381,9 @@ final class PartitionTransfer {
 
     /** Handles an owner's report. A restart or a missed write since the verification invalidates its proof. */
     void onSourceState(int source, SourceState reported) {
-        Proof proof = proofs.get(source);
+        OwnerVerification proof = proofs.get(source);
         boolean isStale = proof != null
-                && reported.attempt() == attemptEpoch
+                && reported.targetEpoch() == targetEpoch
                 && (proof.bootCounter() != reported.bootCounter() || proof.missedWrites() != reported.missedWrites());
         if (isStale) {
             proofs.remove(source);
@@ -397,6 +400,6 @@ final class PartitionTransfer {
         boolean ready = state == State.CHECKED
                 && (!dependencies.members().ownerLiveness().ring().hasAcceptors()
                         || dependencies.store().canVote().test(partition));
-        return ready ? new VerifiedCopy(partition, attemptEpoch, new ArrayList<>(proofs.values())) : null;
+        return ready ? new VerifiedCopy(partition, targetEpoch, new ArrayList<>(proofs.values())) : null;
     }
 }

@@ -12,7 +12,7 @@ import io.gramme.node.cluster.topology.RingProposer;
 import io.gramme.node.cluster.topology.RingService;
 import io.gramme.node.cluster.topology.StagedPlan;
 import io.gramme.node.cluster.transport.Shards;
-import io.gramme.node.replication.rebalance.PartitionRoleCodec.Stored;
+import io.gramme.node.replication.rebalance.OwnershipCodec.Stored;
 import io.gramme.ring.Addresses;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.FeatureLevel;
@@ -27,20 +27,20 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Rebalancer {
     private final RebalancePorts ports;
-    private final PartitionRoleStore roles;
+    private final OwnershipStore ownerships;
     private final LocalShards shards;
     private final MemberPoll poll;
     private final TransferMeter meter;
     private final RebalancePoller poller;
     private final PlanService plans;
     private final AddressUpdater addresses;
-    private final FeatureLevelService levels;
+    private final FeatureLevelService featureLevels;
 
     /** The opaque partition roles read from this node's disk. */
-    public static final class SavedRoles {
+    public static final class SavedOwnerships {
         private final @Nullable Stored stored;
 
-        private SavedRoles(@Nullable Stored stored) {
+        private SavedOwnerships(@Nullable Stored stored) {
             this.stored = stored;
         }
 
@@ -49,15 +49,15 @@ public final class Rebalancer {
          *
          * @throws IOException if the disk fails or the cell is malformed
          */
-        public static SavedRoles read(DurableCell cell) throws IOException {
-            return new SavedRoles(PartitionRoleStore.read(cell).orElse(null));
+        public static SavedOwnerships read(DurableCell cell) throws IOException {
+            return new SavedOwnerships(OwnershipStore.read(cell).orElse(null));
         }
     }
 
     /**
      * The collaborators and settings.
      *
-     * @param roles writes the cell that {@code saved} was read from
+     * @param ownerships writes the cell that {@code saved} was read from
      * @param bytesPerSecond the transfer rate assumed in estimates
      * @param supportedLevel the highest feature level that this release supports
      * @param autoRaise whether the cluster's feature level may rise automatically
@@ -66,8 +66,8 @@ public final class Rebalancer {
     public record Dependencies(
             RingService rings,
             LocalIdentity identity,
-            CellWriter roles,
-            SavedRoles saved,
+            CellWriter ownerships,
+            SavedOwnerships saved,
             LongSupplier bytesPerSecond,
             FeatureLevel supportedLevel,
             boolean autoRaise,
@@ -75,8 +75,8 @@ public final class Rebalancer {
 
     public Rebalancer(RebalancePorts ports, Dependencies dependencies) {
         this.ports = ports;
-        this.roles = new PartitionRoleStore(
-                dependencies.roles(),
+        this.ownerships = new OwnershipStore(
+                dependencies.ownerships(),
                 dependencies.identity(),
                 ports.control(),
                 Optional.ofNullable(dependencies.saved().stored));
@@ -102,7 +102,7 @@ public final class Rebalancer {
                         dependencies.bytesPerSecond()));
         this.addresses = new AddressUpdater(
                 ports.timers(), proposer, dependencies.identity().current().node());
-        this.levels = new FeatureLevelService(
+        this.featureLevels = new FeatureLevelService(
                 new FeatureLevelService.Ports(ports.clock(), ports.timers()),
                 proposer,
                 dependencies.supportedLevel(),
@@ -114,7 +114,7 @@ public final class Rebalancer {
         Shards sharding = new Shards(ports.loops().size());
         ShardRebalancer shard = new ShardRebalancer(
                 shardPorts,
-                new PartitionRoles(shardIndex, shardPorts, sharding, roles),
+                new PartitionOwnerships(shardIndex, shardPorts, sharding, ownerships),
                 new ShardRebalancer.Listener(
                         epoch -> ports.control().execute(() -> onRing(shardIndex, epoch)),
                         report -> ports.control().execute(() -> meter.onReport(shardIndex, report))));
@@ -136,18 +136,18 @@ public final class Rebalancer {
     public void start() {
         poller.start();
         addresses.start();
-        levels.start();
+        featureLevels.start();
     }
 
     public void stop() {
         poller.stop();
         addresses.stop();
-        levels.stop();
+        featureLevels.stop();
     }
 
     /** Discards transfer progress, because the data directory counts as restored and may have lost copied data. */
-    public void onGenerationRaised() {
-        roles.discardCursors();
+    public void onNewGeneration() {
+        ownerships.discardCursors();
     }
 
     /** Returns the current transfers to and from this node. */
@@ -161,7 +161,7 @@ public final class Rebalancer {
     }
 
     /** Returns the service that reports and raises the cluster's feature level. */
-    public FeatureLevelService levels() {
-        return levels;
+    public FeatureLevelService featureLevels() {
+        return featureLevels;
     }
 }

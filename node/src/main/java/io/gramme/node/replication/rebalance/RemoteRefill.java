@@ -8,8 +8,8 @@ import io.gramme.node.cluster.membership.OwnerLoss;
 import io.gramme.node.cluster.transport.PurgeMessage.CopyState;
 import io.gramme.node.cluster.transport.PurgeMessage.WitnessReport;
 import io.gramme.node.cluster.transport.PurgeMessage.WitnessRequest;
-import io.gramme.node.cluster.transport.TransferMessage.Item;
 import io.gramme.node.cluster.transport.TransferMessage.Page;
+import io.gramme.node.cluster.transport.TransferMessage.PageEntry;
 import io.gramme.node.cluster.transport.TransferMessage.PageKind;
 import io.gramme.node.cluster.transport.TransferMessage.TransferPageRequest;
 import io.gramme.node.replication.restore.Refill;
@@ -54,7 +54,7 @@ final class RemoteRefill implements Refill {
     private final BooleanSupplier abandoned;
 
     /** The position in each source whose purge ledger has been copied. */
-    private final Map<Integer, PartitionRole.Cursor> cursors = new HashMap<>();
+    private final Map<Integer, PartitionOwnership.Cursor> cursors = new HashMap<>();
 
     private int pageBytes = Background.SMALL_STEP_BYTES;
     private Consumer<Boolean> onEnd = complete -> {};
@@ -79,11 +79,11 @@ final class RemoteRefill implements Refill {
     }
 
     @Override
-    public void attempt(Consumer<Boolean> listener) {
+    public void startOrResume(Consumer<Boolean> listener) {
         onEnd = listener;
         ReplicaSet owners = ring().current(partition);
         Set<Integer> trusted = new HashSet<>();
-        ScatterGather.<Integer, Boolean>each(
+        ScatterGather.<Integer, Boolean>queryEach(
                 Arrays.stream(owners.toArray()).boxed().toList(),
                 (owner, done) -> queryTrust(owner, isTrusted -> done.accept(isTrusted && trusted.add(owner))),
                 results -> {
@@ -137,7 +137,7 @@ final class RemoteRefill implements Refill {
         if (!cursors.containsKey(node)) {
             store.trust().copyLedger(partition, node, copied -> {
                 if (copied) {
-                    advance(node, PartitionRole.Cursor.START, 0, PageKind.DIGESTS);
+                    advance(node, PartitionOwnership.Cursor.START, 0, PageKind.DIGESTS);
                 } else {
                     onEnd.accept(false);
                 }
@@ -166,26 +166,28 @@ final class RemoteRefill implements Refill {
     }
 
     private void onDigests(int source, Page page) {
-        int storedCount = (int) page.items().stream().takeWhile(this::isStored).count();
-        long bytes =
-                page.items().stream().mapToLong(item -> item.key().fieldBytes()).sum();
+        int storedCount =
+                (int) page.entries().stream().takeWhile(this::isStored).count();
+        long bytes = page.entries().stream()
+                .mapToLong(item -> item.key().fieldBytes())
+                .sum();
         advance(
                 source,
                 cursorAfter(source, page, storedCount),
                 bytes,
-                storedCount < page.items().size() ? PageKind.RECORDS : PageKind.DIGESTS);
+                storedCount < page.entries().size() ? PageKind.RECORDS : PageKind.DIGESTS);
     }
 
-    private boolean isStored(Item item) {
+    private boolean isStored(PageEntry item) {
         return store.records().storage().header(KeySpace.LIVE, item.key()) instanceof Storage.HeaderFound found
                 && found.header().versionHash() == item.versionHash();
     }
 
     private void onRecords(int source, Page page) {
-        int count = page.items().size();
+        int count = page.entries().size();
         long bytes =
-                page.items().stream().mapToLong(item -> item.record().length).sum();
-        TransferBatch.ingest(store.records(), page.items(), result -> {
+                page.entries().stream().mapToLong(item -> item.record().length).sum();
+        TransferBatch.ingest(store.records(), page.entries(), result -> {
             if (result.failed()) {
                 onEnd.accept(false);
             } else {
@@ -199,23 +201,23 @@ final class RemoteRefill implements Refill {
     }
 
     /** Returns the position after the first {@code count} items of a page. */
-    private PartitionRole.Cursor cursorAfter(int source, Page page, int count) {
+    private PartitionOwnership.Cursor cursorAfter(int source, Page page, int count) {
         Key lastKey = count == 0
                 ? cursorOf(source).after()
-                : page.items().get(count - 1).key();
-        return new PartitionRole.Cursor(
-                lastKey, page.last() && count == page.items().size());
+                : page.entries().get(count - 1).key();
+        return new PartitionOwnership.Cursor(
+                lastKey, page.last() && count == page.entries().size());
     }
 
-    private void advance(int source, PartitionRole.Cursor cursor, long bytes, PageKind nextKind) {
+    private void advance(int source, PartitionOwnership.Cursor cursor, long bytes, PageKind nextKind) {
         cursors.put(source, cursor);
         if (!ports.pacing().request(bytes, () -> fetchNext(nextKind))) {
             onEnd.accept(false);
         }
     }
 
-    private PartitionRole.Cursor cursorOf(int source) {
-        return cursors.getOrDefault(source, PartitionRole.Cursor.START);
+    private PartitionOwnership.Cursor cursorOf(int source) {
+        return cursors.getOrDefault(source, PartitionOwnership.Cursor.START);
     }
 
     private RemoteOwner peer(int node) {

@@ -4,7 +4,7 @@ import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.transport.TransferMessage.SourceState;
 import io.gramme.node.cluster.transport.TransferMessage.VerifiedCopy;
-import io.gramme.node.replication.rebalance.PartitionRole.State;
+import io.gramme.node.replication.rebalance.PartitionOwnership.State;
 import io.gramme.node.replication.rebalance.ShardReport.TransferActivity;
 import io.gramme.node.replication.rebalance.TransferStatus.Progress;
 import io.gramme.node.store.storage.Storage;
@@ -36,7 +36,7 @@ public final class ShardRebalancer {
     private static final int MAX_ACTIVE_TRANSFERS = 4;
 
     private final ShardRebalancePorts ports;
-    private final PartitionRoles roles;
+    private final PartitionOwnerships ownerships;
     private final Listener listener;
     private final LiveMembers members;
     private final FormerOwnerCleanup cleanup;
@@ -55,13 +55,13 @@ public final class ShardRebalancer {
     /** Receives the shard's ring changes and reports, on the shard's event loop. */
     record Listener(Consumer<Epoch> onRing, Consumer<ShardReport> onReport) {}
 
-    ShardRebalancer(ShardRebalancePorts ports, PartitionRoles roles, Listener listener) {
+    ShardRebalancer(ShardRebalancePorts ports, PartitionOwnerships ownerships, Listener listener) {
         this.ports = ports;
-        this.roles = roles;
+        this.ownerships = ownerships;
         this.listener = listener;
         this.members = new LiveMembers(ports);
-        this.cleanup = new FormerOwnerCleanup(ports, roles, members, this::onCleanupDone, () -> tickIn(0));
-        new TransferServer(ports, roles, this::store).listen();
+        this.cleanup = new FormerOwnerCleanup(ports, ownerships, members, this::onCleanupDone, () -> tickIn(0));
+        new TransferServer(ports, ownerships, this::store).listen();
     }
 
     /**
@@ -81,7 +81,7 @@ public final class ShardRebalancer {
         if (!firstOpen) {
             transfers.values().forEach(PartitionTransfer::abandon);
             transfers.clear();
-            roles.discardCursors();
+            ownerships.discardCursors();
         }
         Ring ring = ports.views().current().ring();
         if (ring != null) {
@@ -99,17 +99,17 @@ public final class ShardRebalancer {
 
     /** Counts a write that missed the target replica set. Returns {@code false} if it must be rejected. */
     public boolean admitMissedWrite(int partition) {
-        return roles.admitMissedWrite(partition);
+        return ownerships.admitMissedWrite(partition);
     }
 
     /** Whether a partition accepts records, which it does not while data from an earlier ownership remains. */
     public boolean acceptsRecords(int partition) {
-        return roles.of(partition).acceptsRecords();
+        return ownerships.of(partition).acceptsRecords();
     }
 
     /** Whether the owners may lack data that this node holds as a former owner of the partition. */
     public boolean hasUnpushedData(int partition) {
-        return roles.of(partition).hasUnpushedData();
+        return ownerships.of(partition).hasUnpushedData();
     }
 
     /** Whether this node, as a new owner, has copied and verified the partition. */
@@ -151,17 +151,17 @@ public final class ShardRebalancer {
         fetches.removeIf(TransferVerification::isFinished);
         fetches.add(TransferVerification.start(source, ports, openStore, filter, result -> {
             if (result instanceof TransferVerification.Repaired repaired) {
-                onEnd.accept(repaired.complete(), repaired.ownerVotes());
+                onEnd.accept(repaired.complete(), repaired.ownerCanVote());
             } else if (result instanceof TransferVerification.Clean clean) {
-                onEnd.accept(true, clean.ownerVotes());
+                onEnd.accept(true, clean.ownerCanVote());
             } else {
                 onEnd.accept(false, false);
             }
         }));
     }
 
-    PartitionRoles roles() {
-        return roles;
+    PartitionOwnerships ownerships() {
+        return ownerships;
     }
 
     /** Returns the store, or {@code null} before it is open and after {@link #stop}. */
@@ -173,16 +173,16 @@ public final class ShardRebalancer {
     @SuppressWarnings("ReferenceEquality") // rings are shared snapshots
     public void onView(ClusterView before, ClusterView after) {
         Ring ring = after.ring();
-        if (ring != null && ring != roles.ring()) {
+        if (ring != null && ring != ownerships.ring()) {
             applyRing(ring);
-        } else if (roles.anyMatch(role -> role.state() == State.HANDED_OFF)) {
+        } else if (ownerships.anyMatch(ownership -> ownership.state() == State.HANDED_OFF)) {
             // The owners' liveness decides whether retired data is still needed.
             tickSoon();
         }
     }
 
     private void applyRing(Ring ring) {
-        roles.applyRing(ring, store != null);
+        ownerships.applyRing(ring, store != null);
         updateTransfers(ring);
         listener.onRing().accept(ring.epoch());
         tickSoon();
@@ -190,7 +190,7 @@ public final class ShardRebalancer {
 
     /** Called when a former owner's cleanup step for a partition is complete. */
     private void onCleanupDone() {
-        Ring ring = roles.ring();
+        Ring ring = ownerships.ring();
         if (ring != null) {
             updateTransfers(ring);
         }
@@ -204,20 +204,20 @@ public final class ShardRebalancer {
         }
         transfers.values().removeIf(transfer -> {
             int partition = transfer.partition();
-            boolean switched = roles.of(partition).state() == State.OWNER
+            boolean switched = ownerships.of(partition).state() == State.OWNER
                     && ring.target(partition).isEmpty();
-            boolean obsolete = switched || ring.changedAt(partition) != transfer.attemptEpoch();
+            boolean obsolete = switched || ring.changedAt(partition) != transfer.targetEpoch();
             if (obsolete) {
                 transfer.abandon();
             }
             return obsolete;
         });
-        PartitionTransfer.Dependencies dependencies =
-                new PartitionTransfer.Dependencies(ports, openStore, roles, members, bytes -> receivedBytes += bytes);
+        PartitionTransfer.Dependencies dependencies = new PartitionTransfer.Dependencies(
+                ports, openStore, ownerships, members, bytes -> receivedBytes += bytes);
         int self = ports.views().current().selfIndex();
-        roles.forEach((partition, role) -> {
-            boolean incoming = role.state() == State.INCOMING;
-            boolean mustCompare = role.state() == State.OWNER
+        ownerships.forEach((partition, ownership) -> {
+            boolean incoming = ownership.state() == State.INCOMING;
+            boolean mustCompare = ownership.state() == State.OWNER
                     && SwitchRules.survivorsMustVerify(ring, partition)
                     && ring.target(partition).contains(self);
             if ((incoming || mustCompare) && !transfers.containsKey(partition)) {
@@ -264,7 +264,7 @@ public final class ShardRebalancer {
         nextTick = null;
         TransferStore openStore = store();
         // At startup, the store may open before this shard has received the ring.
-        if (openStore == null || roles.ring() == null) {
+        if (openStore == null || ownerships.ring() == null) {
             return;
         }
         int activeCount = 0;
@@ -281,7 +281,7 @@ public final class ShardRebalancer {
             lastReportMillis = nowMillis;
             listener.onReport().accept(report());
         }
-        if (hasWork || roles.anyMatch(role -> role.state() == State.HANDED_OFF)) {
+        if (hasWork || ownerships.anyMatch(ownership -> ownership.state() == State.HANDED_OFF)) {
             tickIn(hasWork ? TICK_MILLIS : IDLE_MILLIS);
         }
     }
@@ -295,23 +295,25 @@ public final class ShardRebalancer {
             if (copy != null) {
                 verified.add(copy);
             }
-            if (roles.of(transfer.partition()).state() == State.INCOMING) {
+            if (ownerships.of(transfer.partition()).state() == State.INCOMING) {
                 double fraction = transfer.copiedFraction(
                         members.ownerLiveness().ring().shape().partitions());
                 incoming.add(new Progress(
                         transfer.partition(), transfer.state().text(), transfer.receivedBytes(), fraction));
             }
         }
-        boolean settled = !ports.hasHints().getAsBoolean() && !roles.anyMatch(PartitionRole::hasUnpushedData);
+        boolean settled = !ports.hasHints().getAsBoolean() && !ownerships.anyMatch(PartitionOwnership::hasUnpushedData);
         List<Progress> retired = new ArrayList<>();
-        roles.forEach((partition, role) -> {
-            if (role.hasUnpushedData() || role.state() == State.HANDED_OFF || role.state() == State.DROPPING) {
-                retired.add(new Progress(partition, role.state().text(), 0, 0));
+        ownerships.forEach((partition, ownership) -> {
+            if (ownership.hasUnpushedData()
+                    || ownership.state() == State.HANDED_OFF
+                    || ownership.state() == State.DROPPING) {
+                retired.add(new Progress(partition, ownership.state().text(), 0, 0));
             }
         });
         TransferActivity activity =
                 new TransferActivity(receivedBytes, transfers.size() - incoming.size(), incoming, retired);
-        return new ShardReport(settled, verified, roles.sourceStates(), activity);
+        return new ShardReport(settled, verified, ownerships.sourceStates(), activity);
     }
 
     /** Estimates the size in bytes of each partition that this node owns. */
@@ -319,8 +321,8 @@ public final class ShardRebalancer {
         Map<Integer, Long> sizes = new TreeMap<>();
         TransferStore openStore = store();
         Ring ring = ports.views().current().ring();
-        roles.forEach((partition, role) -> {
-            if (openStore != null && ring != null && role.state() == State.OWNER) {
+        ownerships.forEach((partition, ownership) -> {
+            if (openStore != null && ring != null && ownership.state() == State.OWNER) {
                 PartitionTree tree = openStore.trees().tree(partition);
                 Storage storage = openStore.records().storage();
                 sizes.put(

@@ -45,7 +45,7 @@ final class SizeCollector {
         Set<Integer> others =
                 new TreeSet<>(poll.liveMembers(view, ring.members().all()));
         others.remove(view.selfIndex());
-        ScatterGather.<Integer, Boolean>each(
+        ScatterGather.<Integer, Boolean>queryEach(
                 others,
                 (node, done) -> poll.pollPeer(ring, node, state -> {
                     if (state != null) {

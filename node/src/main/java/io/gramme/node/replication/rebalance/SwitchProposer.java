@@ -52,7 +52,7 @@ final class SwitchProposer {
 
     /** Whether the ring has pending moves or members to retire. */
     boolean hasWork(Ring ring) {
-        return ring.ownership().pendingCount() > 0
+        return ring.ownership().movingCount() > 0
                 || !RingChanges.retirable(ring).isEmpty();
     }
 
@@ -91,7 +91,7 @@ final class SwitchProposer {
     private static boolean shouldWaitForMore(Ring ring, SwitchRules.NextSteps next) {
         Set<Integer> ready = new TreeSet<>();
         next.toSeal().values().forEach(states -> states.forEach(state -> ready.add(state.partition())));
-        return next.sealed().isEmpty() && ready.size() < ring.ownership().pendingCount();
+        return next.sealed().isEmpty() && ready.size() < ring.ownership().movingCount();
     }
 
     /** Requests the seals. A partition is confirmed once each of its owners has sealed it. */
@@ -104,7 +104,7 @@ final class SwitchProposer {
             confirmed.removeIf(partition -> missingSeals.getOrDefault(partition, 0) > 0);
             onConfirmed.accept(confirmed);
         });
-        ScatterGather.<Map.Entry<Integer, List<SourceState>>, Boolean>each(
+        ScatterGather.<Map.Entry<Integer, List<SourceState>>, Boolean>queryEach(
                 toSeal.entrySet(),
                 (owner, done) -> requestSeal(ring, owner.getKey(), owner.getValue(), partitions -> {
                     partitions.forEach(partition -> missingSeals.computeIfPresent(partition, (p, count) -> count - 1));
@@ -144,7 +144,8 @@ final class SwitchProposer {
         downSinceMillis.keySet().retainAll(retirable);
         for (int node : retirable) {
             MovesState state = reports.states().get(node);
-            boolean settled = state != null && state.settled() && !ring.epoch().isAfter(state.epoch());
+            boolean settled =
+                    state != null && state.handoffComplete() && !ring.epoch().isAfter(state.epoch());
             boolean down = !reports.live().contains(node);
             if (!down) {
                 downSinceMillis.remove(node);

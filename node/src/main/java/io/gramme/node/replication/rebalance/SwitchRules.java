@@ -1,7 +1,7 @@
 package io.gramme.node.replication.rebalance;
 
 import io.gramme.node.cluster.transport.TransferMessage.MovesState;
-import io.gramme.node.cluster.transport.TransferMessage.Proof;
+import io.gramme.node.cluster.transport.TransferMessage.OwnerVerification;
 import io.gramme.node.cluster.transport.TransferMessage.SourceState;
 import io.gramme.node.cluster.transport.TransferMessage.VerifiedCopy;
 import io.gramme.ring.ReplicaSet;
@@ -106,7 +106,7 @@ final class SwitchRules {
                     ? null
                     : state.sources().stream()
                             .filter(candidate -> candidate.partition() == partition
-                                    && candidate.attempt() == ring.changedAt(partition))
+                                    && candidate.targetEpoch() == ring.changedAt(partition))
                             .findFirst()
                             .orElse(null);
             if (sourceState == null) {
@@ -147,7 +147,8 @@ final class SwitchRules {
         return state == null
                 ? null
                 : state.verified().stream()
-                        .filter(candidate -> candidate.partition() == partition && candidate.attempt() == attemptEpoch)
+                        .filter(candidate ->
+                                candidate.partition() == partition && candidate.targetEpoch() == attemptEpoch)
                         .findFirst()
                         .orElse(null);
     }
@@ -155,13 +156,13 @@ final class SwitchRules {
     private static boolean hasVerified(
             @Nullable MovesState state, int verifier, int partition, List<OwnerReport> owners) {
         VerifiedCopy copy =
-                findVerifiedCopy(state, partition, owners.get(0).sourceState.attempt());
+                findVerifiedCopy(state, partition, owners.get(0).sourceState.targetEpoch());
         return copy != null
                 && owners.stream().filter(owner -> owner.node != verifier).allMatch(owner -> isProven(copy, owner));
     }
 
     private static boolean isProven(VerifiedCopy checked, OwnerReport owner) {
-        for (Proof proof : checked.proofs()) {
+        for (OwnerVerification proof : checked.verifications()) {
             if (proof.source() == owner.node) {
                 return proof.bootCounter() == owner.sourceState.bootCounter()
                         && proof.missedWrites() == owner.sourceState.missedWrites();

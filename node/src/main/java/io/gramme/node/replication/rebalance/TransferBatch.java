@@ -1,6 +1,6 @@
 package io.gramme.node.replication.rebalance;
 
-import io.gramme.node.cluster.transport.TransferMessage.Item;
+import io.gramme.node.cluster.transport.TransferMessage.PageEntry;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
@@ -40,11 +40,11 @@ final class TransferBatch {
     }
 
     /** @param onDone called once on this event loop, possibly within this call */
-    static void ingest(RecordStore records, List<Item> items, Consumer<Result> onDone) {
+    static void ingest(RecordStore records, List<PageEntry> items, Consumer<Result> onDone) {
         TransferBatch batch = new TransferBatch(records, onDone);
         records.storage()
                 .prefetcher()
-                .whenAllCached(() -> items.stream().map(Item::key).toList(), () -> {
+                .whenAllCached(() -> items.stream().map(PageEntry::key).toList(), () -> {
                     items.forEach(batch::ingest);
                     batch.countDown();
                 });
@@ -60,7 +60,7 @@ final class TransferBatch {
         batch.countDown();
     }
 
-    private void ingest(Item item) {
+    private void ingest(PageEntry item) {
         KeyRecord record = decode(item.record());
         if (record == null) {
             return;

@@ -58,8 +58,9 @@ final class TransferMeter {
     }
 
     private Sample sample(List<Progress> incoming) {
-        double remaining =
-                incoming.stream().mapToDouble(progress -> 1 - progress.copied()).sum();
+        double remaining = incoming.stream()
+                .mapToDouble(progress -> 1 - progress.copiedFraction())
+                .sum();
         return new Sample(clock.monotonicMillis(), receivedBytes(), remaining);
     }
 
@@ -74,7 +75,7 @@ final class TransferMeter {
         for (ShardReport report : reports) {
             retired.addAll(report.activity().retired());
         }
-        int pending = ring == null ? 0 : ring.ownership().pendingCount();
+        int pending = ring == null ? 0 : ring.ownership().movingCount();
         int completed = Math.max(0, peakIncoming - incoming.size());
         Sample current = sample(incoming);
         Sample oldest = samples.isEmpty() ? current : samples.getFirst();

@@ -6,16 +6,16 @@ import io.gramme.node.cluster.transport.PurgeHorizonReply;
 import io.gramme.node.cluster.transport.Refusal.NotServed;
 import io.gramme.node.cluster.transport.Refusal.Reason;
 import io.gramme.node.cluster.transport.TransferMessage;
-import io.gramme.node.cluster.transport.TransferMessage.Item;
 import io.gramme.node.cluster.transport.TransferMessage.Offer;
 import io.gramme.node.cluster.transport.TransferMessage.OfferReply;
 import io.gramme.node.cluster.transport.TransferMessage.Page;
+import io.gramme.node.cluster.transport.TransferMessage.PageEntry;
 import io.gramme.node.cluster.transport.TransferMessage.PageKind;
 import io.gramme.node.cluster.transport.TransferMessage.TransferPageRequest;
 import io.gramme.node.cluster.transport.TransferMessage.TreeSums;
 import io.gramme.node.cluster.transport.TransferMessage.TreeSumsRequest;
 import io.gramme.node.cluster.transport.Transport.Responder;
-import io.gramme.node.replication.rebalance.PartitionRole.State;
+import io.gramme.node.replication.rebalance.PartitionOwnership.State;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.storage.KeySpace;
@@ -47,14 +47,14 @@ final class TransferServer {
     private static final long SMALL_RECORD_BYTES = 512;
 
     private final ShardRebalancePorts ports;
-    private final PartitionRoles roles;
+    private final PartitionOwnerships ownerships;
     private final Supplier<@Nullable TransferStore> store;
     private final EpochGuard guard;
 
     /** @param store supplies the current store, or {@code null} if none is open */
-    TransferServer(ShardRebalancePorts ports, PartitionRoles roles, Supplier<@Nullable TransferStore> store) {
+    TransferServer(ShardRebalancePorts ports, PartitionOwnerships ownerships, Supplier<@Nullable TransferStore> store) {
         this.ports = ports;
-        this.roles = roles;
+        this.ownerships = ownerships;
         this.store = store;
         this.guard = new EpochGuard(ports.views(), Reason.NOT_READY, Reason.NOT_READY);
     }
@@ -69,7 +69,7 @@ final class TransferServer {
     private @Nullable TransferStore admit(int partition, Epoch epoch, Responder responder) {
         TransferStore openStore = guard.admit(store.get(), partition, epoch, responder, ring -> true);
         if (openStore != null
-                && (roles.of(partition).state() != State.OWNER
+                && (ownerships.of(partition).state() != State.OWNER
                         || !openStore.trust().allows(partition, ReplicaUse.SEND_RECORDS))) {
             responder.refuse(new NotServed(Reason.NOT_READY));
             return null;
@@ -92,7 +92,7 @@ final class TransferServer {
             sums = (request.branch() == TreeSumsRequest.ALL_BRANCHES ? tree.branches() : tree.leaves(request.branch()))
                     .encode();
         }
-        responder.reply(new TreeSums(ports.bootCounter(), roles.missedWriteCount(request.partition()), sums));
+        responder.reply(new TreeSums(ports.bootCounter(), ownerships.missedWriteCount(request.partition()), sums));
     }
 
     private void onPageRequest(TransferPageRequest request, Responder responder) {
@@ -154,7 +154,7 @@ final class TransferServer {
         long bytes = 0;
         try (Cursor cursor = storage.scan(KeySpace.LIVE, request.partition(), request.after())) {
             // The stored form is slightly larger than the one that is sent.
-            while (keys.size() < TransferMessage.MAX_ITEMS && bytes < request.maxBytes() && cursor.next()) {
+            while (keys.size() < TransferMessage.MAX_ENTRIES && bytes < request.maxBytes() && cursor.next()) {
                 keys.add(cursor.key());
                 bytes += Math.max(0, cursor.payloadBytes() - RecordStore.MARKER_BYTES);
             }
@@ -167,7 +167,7 @@ final class TransferServer {
         PartitionTree tree = openStore.trees().tree(request.partition());
         return tree == null
                 ? request.maxBytes()
-                : Math.min(request.maxBytes(), SMALL_RECORD_BYTES * (1 + tree.count()));
+                : Math.min(request.maxBytes(), SMALL_RECORD_BYTES * (1 + tree.keyCount()));
     }
 
     /** Responds with a page and returns the size of its records. */
@@ -181,13 +181,13 @@ final class TransferServer {
             return 0;
         }
         responder.reply(page);
-        return page.items().stream().mapToLong(item -> item.record().length).sum();
+        return page.entries().stream().mapToLong(item -> item.record().length).sum();
     }
 
     /** Reads a page. Returns {@code null} if a disk error interrupts the scan. */
     private static @Nullable Page readPage(Storage storage, Partitions partitions, TransferPageRequest request) {
         KeySpace space = request.kind() == PageKind.LEDGER ? KeySpace.LEDGER : KeySpace.LIVE;
-        List<Item> items = new ArrayList<>();
+        List<PageEntry> items = new ArrayList<>();
         long bytes = 0;
         boolean oneLeaf = request.leaf() != TransferPageRequest.ALL_LEAVES;
         try (Cursor cursor = oneLeaf && request.after() == null
@@ -197,24 +197,24 @@ final class TransferServer {
                 if (oneLeaf && partitions.leaf(cursor.key().hash()) != request.leaf()) {
                     return new Page(items, true);
                 }
-                if (items.size() >= TransferMessage.MAX_ITEMS || (!items.isEmpty() && bytes >= request.maxBytes())) {
+                if (items.size() >= TransferMessage.MAX_ENTRIES || (!items.isEmpty() && bytes >= request.maxBytes())) {
                     return new Page(items, false);
                 }
-                Item item = readItem(cursor, request.kind());
+                PageEntry item = readItem(cursor, request.kind());
                 if (item != null) {
                     items.add(item);
                     bytes += item.record().length + cursor.key().nameField().length;
                 }
             }
-            return cursor.interruption() == null ? new Page(items, true) : null;
+            return cursor.readFailure() == null ? new Page(items, true) : null;
         }
     }
 
     /** Skips an unreadable record, so that it blocks no other owner; the Merkle tree comparison finds it again. */
-    private static @Nullable Item readItem(Cursor cursor, PageKind kind) {
+    private static @Nullable PageEntry readItem(Cursor cursor, PageKind kind) {
         long hash = cursor.header().versionHash();
         if (kind == PageKind.DIGESTS) {
-            return new Item(cursor.key(), hash, EMPTY_PAYLOAD);
+            return new PageEntry(cursor.key(), hash, EMPTY_PAYLOAD);
         }
         if (!(cursor.read() instanceof Storage.Found found)) {
             return null;
@@ -224,7 +224,7 @@ final class TransferServer {
             byte[] bytes = kind == PageKind.LEDGER
                     ? payload
                     : RecordCodec.wireFormOf(payload).toByteArray();
-            return new Item(cursor.key(), found.entry().header().versionHash(), bytes);
+            return new PageEntry(cursor.key(), found.entry().header().versionHash(), bytes);
         } catch (MalformedRecordException e) {
             return null;
         }
@@ -237,8 +237,8 @@ final class TransferServer {
             return;
         }
         List<Integer> missing = new ArrayList<>();
-        for (int i = 0; i < offer.items().size(); i++) {
-            Item item = offer.items().get(i);
+        for (int i = 0; i < offer.entries().size(); i++) {
+            PageEntry item = offer.entries().get(i);
             boolean same = openStore.records().storage().header(KeySpace.LIVE, item.key()) instanceof HeaderFound found
                     && found.header().versionHash() == item.versionHash();
             if (!same) {

@@ -6,10 +6,10 @@ import io.gramme.node.cluster.transport.ReplicaMessage.ReadRecord;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaRead;
 import io.gramme.node.cluster.transport.ReplicaSetVersion;
 import io.gramme.node.cluster.transport.Reply;
-import io.gramme.node.cluster.transport.TransferMessage.Item;
+import io.gramme.node.cluster.transport.TransferMessage.OwnerVerification;
 import io.gramme.node.cluster.transport.TransferMessage.Page;
+import io.gramme.node.cluster.transport.TransferMessage.PageEntry;
 import io.gramme.node.cluster.transport.TransferMessage.PageKind;
-import io.gramme.node.cluster.transport.TransferMessage.Proof;
 import io.gramme.node.cluster.transport.TransferMessage.TransferPageRequest;
 import io.gramme.node.cluster.transport.TransferMessage.TreeSums;
 import io.gramme.node.cluster.transport.TransferMessage.TreeSumsRequest;
@@ -50,10 +50,10 @@ final class TransferVerification {
     private final Consumer<Result> onEnd;
     private final Deque<Integer> branches = new ArrayDeque<>();
     private final Deque<Integer> leaves = new ArrayDeque<>();
-    private final Deque<Item> differingKeys = new ArrayDeque<>();
-    private @Nullable Proof proof;
+    private final Deque<PageEntry> differingKeys = new ArrayDeque<>();
+    private @Nullable OwnerVerification proof;
     private int newVersions;
-    private boolean ownerVotes;
+    private boolean ownerCanVote;
     private long horizonBootCounter;
     private boolean truncated;
     private boolean finished;
@@ -64,16 +64,16 @@ final class TransferVerification {
     /**
      * Nothing is missing on this node.
      *
-     * @param ownerVotes whether the owner voted for strong keys at the start, and so had all that it ever voted for
+     * @param ownerCanVote whether the owner voted for strong keys at the start, and so had all that it ever voted for
      */
-    record Clean(Proof proof, boolean ownerVotes) implements Result {}
+    record Clean(OwnerVerification proof, boolean ownerCanVote) implements Result {}
 
     /**
      * Missing records were fetched; another comparison must confirm that nothing else is missing.
      *
      * @param complete whether this node has everything that the owner had at the start
      */
-    record Repaired(boolean complete, boolean ownerVotes) implements Result {}
+    record Repaired(boolean complete, boolean ownerCanVote) implements Result {}
 
     /** The owner did not respond to a request, or a record could not be stored. */
     record Failed(String reason) implements Result {}
@@ -142,7 +142,7 @@ final class TransferVerification {
         TreeSumsRequest request = TreeSumsRequest.ofPurgeHorizon(peer.partition(), peer.epoch());
         peer.send(request, TreeSums.class, this.<TreeSums>onReplyIfActive(reply -> {
             PurgeHorizonReply horizonReply = PurgeHorizonReply.decode(reply);
-            ownerVotes = horizonReply.votes();
+            ownerCanVote = horizonReply.isVoting();
             horizonBootCounter = reply.bootCounter();
             store.horizons()
                     .adopt(peer.partition(), horizonReply.horizon(), () -> requestSums(TreeSumsRequest.ALL_BRANCHES));
@@ -161,8 +161,8 @@ final class TransferVerification {
     }
 
     private void onBranches(TreeSums reply) {
-        proof = new Proof(peer.node(), reply.bootCounter(), reply.missedWrites());
-        ownerVotes &= reply.bootCounter() == horizonBootCounter;
+        proof = new OwnerVerification(peer.node(), reply.bootCounter(), reply.missedWrites());
+        ownerCanVote &= reply.bootCounter() == horizonBootCounter;
         PartitionTree local = store.trees().tree(peer.partition());
         MerkleSums remote = MerkleSums.decode(reply.sums());
         if (remote.size() > 0) {
@@ -222,20 +222,20 @@ final class TransferVerification {
         TransferPageRequest request =
                 new TransferPageRequest(peer.partition(), peer.epoch(), PageKind.DIGESTS, leaf, after, PAGE_BYTES);
         peer.send(request, Page.class, this.<Page>onReplyIfActive(page -> {
-            for (Item item : page.items()) {
+            for (PageEntry item : page.entries()) {
                 if (filter.test(item.key()) && !isStored(item)) {
                     addDiffering(item);
                 }
             }
-            if (page.last() || page.items().isEmpty()) {
+            if (page.last() || page.entries().isEmpty()) {
                 nextLeaf();
             } else {
-                requestKeys(leaf, page.items().get(page.items().size() - 1).key());
+                requestKeys(leaf, page.entries().get(page.entries().size() - 1).key());
             }
         }));
     }
 
-    private void addDiffering(Item item) {
+    private void addDiffering(PageEntry item) {
         if (differingKeys.size() < MAX_DIFFERING_KEYS) {
             differingKeys.add(item);
         } else {
@@ -243,7 +243,7 @@ final class TransferVerification {
         }
     }
 
-    private boolean isStored(Item item) {
+    private boolean isStored(PageEntry item) {
         Storage storage = store.records().storage();
         return storage.header(KeySpace.LIVE, item.key()) instanceof HeaderFound found
                 && found.header().versionHash() == item.versionHash();
@@ -261,7 +261,7 @@ final class TransferVerification {
         if (finished) {
             return;
         }
-        Item item = differingKeys.poll();
+        PageEntry item = differingKeys.poll();
         while (item != null && isStored(item)) {
             item = differingKeys.poll();
         }
@@ -291,10 +291,10 @@ final class TransferVerification {
     }
 
     private void finish() {
-        Proof currentProof = proof;
+        OwnerVerification currentProof = proof;
         Result result = newVersions > 0 || truncated || currentProof == null
-                ? new Repaired(!truncated, ownerVotes)
-                : new Clean(currentProof, ownerVotes);
+                ? new Repaired(!truncated, ownerCanVote)
+                : new Clean(currentProof, ownerCanVote);
         Ring ring = ports.views().current().ring();
         if (ring == null || !ring.hasStrongKeys()) {
             end(result);

@@ -173,7 +173,7 @@ final class Backlog {
     }
 
     /** Ends all backoffs, because the cause of the failures may be gone. */
-    void retryAt(long millis) {
+    void endBackoffsAt(long millis) {
         for (Entry entry : entries.values()) {
             entry.failures = 0;
             entry.notBeforeMillis = millis;

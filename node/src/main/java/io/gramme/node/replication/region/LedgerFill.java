@@ -2,7 +2,7 @@ package io.gramme.node.replication.region;
 
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.OwnerLiveness;
-import io.gramme.node.cluster.transport.Outcome;
+import io.gramme.node.cluster.transport.PeerOutcome;
 import io.gramme.node.cluster.transport.PurgeHorizonReply;
 import io.gramme.node.cluster.transport.TransferMessage.TreeSums;
 import io.gramme.node.cluster.transport.TransferMessage.TreeSumsRequest;
@@ -72,7 +72,7 @@ final class LedgerFill {
         });
     }
 
-    private void onHorizon(int partition, Outcome outcome) {
+    private void onHorizon(int partition, PeerOutcome outcome) {
         PurgeHorizonReply reply = outcome instanceof TreeSums sums ? PurgeHorizonReply.decode(sums) : null;
         if (reply != null && reply.supported()) {
             services.horizon().raise(partition, reply.horizon(), () -> {

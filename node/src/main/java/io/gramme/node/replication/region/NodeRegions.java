@@ -94,7 +94,7 @@ public final class NodeRegions {
         Map<Integer, NodeReport> savedReports = saved.load(ports.shard().clock());
         reports.putAll(savedReports);
         shards.forEach(shard -> shard.resumeFrom(savedReports));
-        shards.get(0).onStop(() -> stopped = true);
+        shards.get(0).setStopListener(() -> stopped = true);
         ports.shard().transport().handle(LagRequest.class, (request, responder) -> respond(responder));
         ports.shard().views().onChange(this::onView);
     }
@@ -139,7 +139,7 @@ public final class NodeRegions {
                         ? "the writes that it accepted since " + Instant.ofEpochMilli(sinceMillis.getAsLong())
                         : "any writes that it accepted";
                 ports.events()
-                        .alarm("region " + region.name() + " was removed; if it was declared lost, " + writes
+                        .reportAlarm("region " + region.name() + " was removed; if it was declared lost, " + writes
                                 + " with regions=local may be missing");
             }
         }
@@ -239,7 +239,7 @@ public final class NodeRegions {
                     .filter(snapshot(ring)::isGone)
                     .forEach(down::set);
         }
-        ScatterGather.onLoops(
+        ScatterGather.queryLoops(
                 ports.loops(),
                 ports.loops().get(0),
                 shard -> shards.get(shard).report(),
@@ -259,7 +259,8 @@ public final class NodeRegions {
             long millis = shardLags.stream().mapToLong(Lag::millis).max().orElse(0);
             lags.add(new Lag(first.region(), millis, shardLags.stream().allMatch(Lag::bounded), due));
         }
-        return new LagReport(oldest.epoch(), processId, shardReports.stream().allMatch(LagReport::settled), lags, down);
+        return new LagReport(
+                oldest.epoch(), processId, shardReports.stream().allMatch(LagReport::readyForTransition), lags, down);
     }
 
     private void sample() {
@@ -284,7 +285,7 @@ public final class NodeRegions {
             if (++sampleCount % SAVE_EVERY_TICKS == 0) {
                 // This node's own report already includes the lag of the members that are down.
                 Map<Integer, NodeReport> toSave = new TreeMap<>(reports);
-                toSave.keySet().removeIf(localReport.down()::get);
+                toSave.keySet().removeIf(localReport.downMembers()::get);
                 saved.save(toSave);
             }
         });

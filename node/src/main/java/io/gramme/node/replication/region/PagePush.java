@@ -164,7 +164,7 @@ final class PagePush {
             RoundRecords request =
                     new RoundRecords(round.parameters.partition(), round.parameters.epoch(), outgoing.records);
             round.send(request, RoundAck.class, ack -> {
-                if (ack.refused() > 0) {
+                if (ack.refusedCount() > 0) {
                     round.markIncomplete();
                 }
                 processNextBatch();

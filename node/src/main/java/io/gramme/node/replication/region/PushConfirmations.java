@@ -25,7 +25,7 @@ import java.util.Set;
  */
 final class PushConfirmations {
     /** Leaves half of the exchanges that can be requested to operators. */
-    private static final int MAX_CONCURRENT = AntiEntropy.MAX_REQUESTED / 2;
+    private static final int MAX_CONCURRENT = AntiEntropy.MAX_REQUESTED_EXCHANGES / 2;
 
     static final int MAX_WAITING = 64;
     private static final long RETRY_MILLIS = 500;

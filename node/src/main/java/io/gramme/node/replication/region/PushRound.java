@@ -9,7 +9,7 @@ import io.gramme.node.cluster.transport.AntiEntropyMessage.LeafKeysRequest;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.LeavesRequest;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.TreeNodes;
 import io.gramme.node.cluster.transport.Failure;
-import io.gramme.node.cluster.transport.Outcome;
+import io.gramme.node.cluster.transport.PeerOutcome;
 import io.gramme.node.cluster.transport.Refusal;
 import io.gramme.node.cluster.transport.Refusal.NotServed;
 import io.gramme.node.cluster.transport.Reply;
@@ -240,7 +240,7 @@ final class PushRound {
                         .sum();
     }
 
-    private EndReason endReasonOf(Outcome outcome) {
+    private EndReason endReasonOf(PeerOutcome outcome) {
         if (!(outcome instanceof Failure.Refused refused)) {
             if (outcome instanceof Failure.Overloaded) {
                 return EndReason.POSTPONED;

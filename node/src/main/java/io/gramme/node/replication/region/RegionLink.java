@@ -121,7 +121,7 @@ final class RegionLink {
     /** Ends the backoffs when a member of the region has returned. */
     void onMemberReturned() {
         avoidedUntilMillis.clear();
-        backlog.retryAt(ports.nowMillis() + RETURN_DELAY_MILLIS);
+        backlog.endBackoffsAt(ports.nowMillis() + RETURN_DELAY_MILLIS);
     }
 
     /**
@@ -253,7 +253,7 @@ final class RegionLink {
 
     private void handOver(ClusterView view, Ring ring, int partition, long sinceMillis) {
         MarkDue mark = new MarkDue(partition, ring.epoch(), region, Math.max(0, ports.nowMillis() - sinceMillis));
-        ScatterGather.<Member, Boolean>each(
+        ScatterGather.<Member, Boolean>queryEach(
                 liveOwners(view, ring, partition),
                 (owner, onAck) -> PushRequests.send(ports, owner, mark, onAck),
                 acks -> onRoundEnded(partition, acks.contains(false) ? Result.POSTPONED : Result.HANDED_OVER));

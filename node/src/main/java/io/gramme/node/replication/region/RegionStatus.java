@@ -105,7 +105,7 @@ public final class RegionStatus {
     private static boolean isTakenOver(int node, List<NodeReport> otherReports) {
         return !otherReports.isEmpty()
                 && otherReports.stream()
-                        .allMatch(report -> report.report().down().get(node));
+                        .allMatch(report -> report.report().downMembers().get(node));
     }
 
     /** Whether these nodes, not counting lost ones, may be the only owners that hold some acknowledged write. */
@@ -153,7 +153,7 @@ public final class RegionStatus {
         List<Integer> members = memberIndices(lagReports, region.id());
         BitSet down = reportsOf(lagReports, members).stream()
                 .max(Comparator.comparingLong(NodeReport::polledMillis))
-                .map(newest -> newest.report().down())
+                .map(newest -> newest.report().downMembers())
                 .orElseGet(BitSet::new);
         List<Integer> up = members.stream().filter(node -> !down.get(node)).toList();
         boolean covered =

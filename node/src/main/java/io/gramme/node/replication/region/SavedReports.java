@@ -86,11 +86,11 @@ public final class SavedReports {
             throw new IOException("unknown version of the saved lag reports");
         }
         Map<Integer, NodeReport> reports = new TreeMap<>();
-        for (int remaining = reader.count(Member.MAX_INDICES, MIN_ENTRY_BYTES); remaining > 0; remaining--) {
+        for (int remaining = reader.readCount(Member.MAX_INDICES, MIN_ENTRY_BYTES); remaining > 0; remaining--) {
             int node = reader.boundedInt(Member.MAX_INDICES - 1);
             long polledWallMillis = reader.varint(MAX_MILLIS);
             List<Lag> lags = new ArrayList<>();
-            for (int regions = reader.count(Regions.MAX, MIN_ENTRY_BYTES); regions > 0; regions--) {
+            for (int regions = reader.readCount(Regions.MAX, MIN_ENTRY_BYTES); regions > 0; regions--) {
                 lags.add(new Lag(
                         reader.boundedInt(Region.MAX_IDS - 1),
                         reader.varint(MAX_MILLIS),

@@ -109,7 +109,7 @@ public final class ShardRegions implements RelayLog, RegionPushes {
         saved = reports;
     }
 
-    void onStop(Runnable listener) {
+    void setStopListener(Runnable listener) {
         onStop = listener;
     }
 
@@ -124,7 +124,7 @@ public final class ShardRegions implements RelayLog, RegionPushes {
         if (!firstOpen) {
             markOwned(region -> ports.nowMillis());
         }
-        records.onHandedOver(key -> onHandedOver(hashSpace.of(key)));
+        records.onHintOrTransfer(key -> onHandedOver(hashSpace.of(key)));
         if (firstOpen) {
             markUndelivered(records);
         }

@@ -54,7 +54,7 @@ final class TransitionRules {
             if (report == null
                     || !hasSeenTransition
                     || reports.isOverdue(report)
-                    || !report.report().settled()) {
+                    || !report.report().readyForTransition()) {
                 waitingFor.add(member.name());
             }
         }

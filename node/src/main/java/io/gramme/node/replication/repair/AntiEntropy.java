@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AntiEntropy {
     /** Maximum concurrent exchanges started on request, in addition to the scheduled ones. */
-    public static final int MAX_REQUESTED = 16;
+    public static final int MAX_REQUESTED_EXCHANGES = 16;
 
     /** Maximum concurrent scheduled exchanges, including those paused between their two leaf comparisons. */
     static final int MAX_SCHEDULED = 16;
@@ -87,16 +87,17 @@ public final class AntiEntropy {
     /**
      * The state of one partition and peer, as reported to operators.
      *
-     * @param secondsAgo the time since this node last completed an exchange; negative if there was none since startup
-     * @param last the result of the last exchange that this node started, or {@code null}
+     * @param lastExchangeSecondsAgo the time since this node last completed an exchange; negative if there was none
+     *     since startup
+     * @param lastResult the result of the last exchange that this node started, or {@code null}
      */
     public record PairStatus(
             int partition,
             int peer,
             boolean due,
             boolean running,
-            long secondsAgo,
-            @Nullable ExchangeResult last) {}
+            long lastExchangeSecondsAgo,
+            @Nullable ExchangeResult lastResult) {}
 
     /** Registers with the transport. Peers receive "not ready" until {@link #open} is called. */
     public AntiEntropy(ExchangePorts ports, Settings settings) {
@@ -146,7 +147,7 @@ public final class AntiEntropy {
     }
 
     /** Registers a permanent listener for the exchanges that this node starts. */
-    public void onRound(RoundListener listener) {
+    public void addRoundListener(RoundListener listener) {
         listeners.add(listener);
     }
 
@@ -190,9 +191,9 @@ public final class AntiEntropy {
             onEnd.accept(ExchangeResult.failed("the partition is being checked after a restore or restart"));
             return;
         }
-        if (requestedCount >= MAX_REQUESTED || running.containsKey(pair)) {
+        if (requestedCount >= MAX_REQUESTED_EXCHANGES || running.containsKey(pair)) {
             onEnd.accept(ExchangeResult.failed(
-                    requestedCount >= MAX_REQUESTED
+                    requestedCount >= MAX_REQUESTED_EXCHANGES
                             ? "too many exchanges are running"
                             : "an exchange with this peer is running"));
             return;
@@ -231,7 +232,7 @@ public final class AntiEntropy {
                         status.due(),
                         running.containsKey(status.pair()),
                         status.secondsAgo(),
-                        status.last()))
+                        status.lastResult()))
                 .toList();
     }
 
@@ -337,7 +338,7 @@ public final class AntiEntropy {
             running.remove(pair);
             endExchange(pair, result, nowNanos() - startNanos, onEnd);
         });
-        operation.onPause(() -> ports.timers().schedule(0, this::startScheduled));
+        operation.setPauseListener(() -> ports.timers().schedule(0, this::startScheduled));
         running.put(pair, operation);
         operation.start();
     }

@@ -43,7 +43,7 @@ public final class DamagedRecords {
     }
 
     /** Sets the listener for partitions in which a strong key's record was lost. It runs before any other request. */
-    void onVoteLost(IntConsumer onLost) {
+    void setVoteLostListener(IntConsumer onLost) {
         onVoteLost = onLost;
     }
 

@@ -22,14 +22,14 @@ public final class DiskMonitor {
 
     /** Reports that the keys of an index group's partitions are unreadable. */
     void onIndexDamage(int group) {
-        events.alarm("a part of the index cannot be read: keys of partitions " + group + ", "
+        events.reportAlarm("a part of the index cannot be read: keys of partitions " + group + ", "
                 + (group + Shards.INDEX_GROUPS) + " and so on are unreadable until the next start rebuilds it");
     }
 
     void onDiskSpace(DiskSpaceState state) {
-        publisher.setWriteBlock(WriteBlock.STORE, state.isFull());
+        publisher.setWriteBlock(WriteBlock.DISK_FULL, state.isFull());
         if (state.isFull()) {
-            events.alarm("this node's disk is full: " + state.text() + "; "
+            events.reportAlarm("this node's disk is full: " + state.text() + "; "
                     + (state.level() == DiskSpaceState.Level.NONE
                             ? "it serves reads only"
                             : "it still accepts deletes, and other nodes take over its writes if they can")

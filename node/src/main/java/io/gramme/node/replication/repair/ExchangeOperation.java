@@ -9,7 +9,7 @@ import io.gramme.node.cluster.transport.AntiEntropyMessage.RecordList;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.RecordsRequest;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.TreeNodes;
 import io.gramme.node.cluster.transport.Failure;
-import io.gramme.node.cluster.transport.Outcome;
+import io.gramme.node.cluster.transport.PeerOutcome;
 import io.gramme.node.cluster.transport.Refusal;
 import io.gramme.node.cluster.transport.Request;
 import io.gramme.node.replication.repair.ExchangeEffect.End;
@@ -106,7 +106,7 @@ final class ExchangeOperation {
     }
 
     /** Sets the listener for the start of the pause. Call once, before {@link #start}. */
-    void onPause(Runnable listener) {
+    void setPauseListener(Runnable listener) {
         onPause = listener;
     }
 
@@ -153,7 +153,7 @@ final class ExchangeOperation {
         onPause.run();
     }
 
-    private void onBranches(Outcome reply) {
+    private void onBranches(PeerOutcome reply) {
         if (!(reply instanceof TreeNodes nodes)) {
             fail("unexpected response");
             return;
@@ -169,7 +169,7 @@ final class ExchangeOperation {
         }
     }
 
-    private void onLeaves(int[] leaves, Outcome reply) {
+    private void onLeaves(int[] leaves, PeerOutcome reply) {
         if (reply instanceof TreeNodes nodes && MerkleSums.decode(nodes.nodes()).size() == leaves.length) {
             run(core.onLeaves(contents.leaves(parameters.partition, leaves), MerkleSums.decode(nodes.nodes())));
         } else {
@@ -200,13 +200,13 @@ final class ExchangeOperation {
     private void pull(Pull pull) {
         RecordsRequest request = new RecordsRequest(parameters.partition, parameters.epoch, pull.keyHashes());
         send(request, reply -> {
-            if (reply instanceof RecordList list && list.covered() <= pull.keyHashes().length) {
+            if (reply instanceof RecordList list && list.hashesCovered() <= pull.keyHashes().length) {
                 skipped += list.unreadable();
                 new MergeOperation(records, list.records(), (changed, notMerged) -> {
                             if (!finished) {
                                 pulled += changed;
                                 skipped += notMerged;
-                                run(core.onPulled(list.covered()));
+                                run(core.onPulled(list.hashesCovered()));
                             }
                         })
                         .start();
@@ -242,7 +242,7 @@ final class ExchangeOperation {
     }
 
     /** Sends a request to the peer, unless the partition's replica sets have changed since the exchange began. */
-    void send(Request request, Consumer<Outcome> onReply) {
+    void send(Request request, Consumer<PeerOutcome> onReply) {
         Ring ring = ports.views().current().ring();
         if (ring == null || ring.changedAt(parameters.partition) > parameters.epoch.packed()) {
             fail("the partition's owners changed");
@@ -269,7 +269,7 @@ final class ExchangeOperation {
         });
     }
 
-    private static boolean isBusy(Outcome outcome) {
+    private static boolean isBusy(PeerOutcome outcome) {
         return outcome instanceof Failure.Refused refused
                 && refused.refusal() instanceof Refusal.NotServed notServed
                 && notServed.reason() == Refusal.Reason.BUSY;

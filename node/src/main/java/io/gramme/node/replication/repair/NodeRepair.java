@@ -45,7 +45,7 @@ public final class NodeRepair {
     }
 
     /** Sets the listener for repairs that an operator starts, which receives the selected partitions. */
-    public void onStart(Consumer<IntPredicate> listener) {
+    public void setStartListener(Consumer<IntPredicate> listener) {
         onStart = listener;
     }
 
@@ -61,7 +61,7 @@ public final class NodeRepair {
 
     /** Collects the status of all shards. The callback runs on the control loop. */
     public void collectStatus(Consumer<RepairView> onView) {
-        ScatterGather.<ShardRepair.Status>onLoops(
+        ScatterGather.<ShardRepair.Status>queryLoops(
                 ports.loops(),
                 ports.control(),
                 shard -> shards.get(shard).status(),
@@ -86,7 +86,7 @@ public final class NodeRepair {
             done += status.scrub().partitionsDone();
             partitions += status.scrub().partitions();
             records += status.scrub().records();
-            due += status.due();
+            due += status.duePairs();
             damaged += status.damagedRecords();
         }
         pairs.sort(Comparator.comparingInt(PairStatus::partition).thenComparingInt(PairStatus::peer));
@@ -107,7 +107,7 @@ public final class NodeRepair {
         Task task = ports.tasks().start(new Task.Start("repair", subject, run::cancel));
         if (task != null) {
             onStart.accept(candidate -> partition == null || candidate == partition);
-            ScatterGather.<List<PairStatus>>onLoops(
+            ScatterGather.<List<PairStatus>>queryLoops(
                     ports.loops(),
                     ports.control(),
                     shard -> shards.get(shard).antiEntropy().pairStatuses(),

@@ -114,7 +114,7 @@ public final class PartitionContents {
     }
 
     private static void checkNotInterrupted(Cursor cursor) throws Interrupted {
-        Storage.Unreadable unreadable = cursor.interruption();
+        Storage.Unreadable unreadable = cursor.readFailure();
         if (unreadable != null) {
             throw new Interrupted(unreadable);
         }

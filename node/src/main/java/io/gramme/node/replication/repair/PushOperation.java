@@ -1,6 +1,6 @@
 package io.gramme.node.replication.repair;
 
-import io.gramme.node.cluster.transport.Outcome;
+import io.gramme.node.cluster.transport.PeerOutcome;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteAck;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
@@ -102,7 +102,7 @@ final class PushOperation {
         countDown();
     }
 
-    private void onAck(Outcome reply) {
+    private void onAck(PeerOutcome reply) {
         if (!(reply instanceof WriteAck ack)) {
             exchange.fail("unexpected response");
             return;

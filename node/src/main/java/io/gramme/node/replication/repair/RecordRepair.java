@@ -1,6 +1,6 @@
 package io.gramme.node.replication.repair;
 
-import io.gramme.node.cluster.transport.Outcome;
+import io.gramme.node.cluster.transport.PeerOutcome;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadAbsent;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadMode;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadRecord;
@@ -85,7 +85,7 @@ final class RecordRepair {
         countDown();
     }
 
-    private void onReply(Outcome outcome) {
+    private void onReply(PeerOutcome outcome) {
         if (outcome instanceof ReadRecord found && !found.fromHint()) {
             try {
                 KeyRecord record = RecordCodec.decode(found.record());

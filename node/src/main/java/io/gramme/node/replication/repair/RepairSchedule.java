@@ -40,7 +40,7 @@ final class RepairSchedule {
         private boolean dueAgain;
         private int failures;
         private long notBeforeNanos;
-        private @Nullable ExchangeResult last;
+        private @Nullable ExchangeResult lastResult;
 
         State(boolean initiates, long lastRoundNanos) {
             this.initiates = initiates;
@@ -53,14 +53,14 @@ final class RepairSchedule {
      * The state of one pair, as reported to operators.
      *
      * @param secondsAgo the time since its last exchange; negative if there was none since startup
-     * @param last the result of the last exchange that this node started, or {@code null}
+     * @param lastResult the result of the last exchange that this node started, or {@code null}
      */
     record PairStatus(
             Pair pair,
             boolean due,
             boolean running,
             long secondsAgo,
-            @Nullable ExchangeResult last) {}
+            @Nullable ExchangeResult lastResult) {}
 
     /** @param intervalNanos the time within which every pair is compared, if there is no other work */
     RepairSchedule(long intervalNanos, Randomness randomness) {
@@ -148,7 +148,7 @@ final class RepairSchedule {
             return;
         }
         state.running = false;
-        state.last = result;
+        state.lastResult = result;
         if (result.failure() != null) {
             state.notBeforeNanos = nowNanos + BACKOFF_NANOS.delay(state.failures++);
         } else {
@@ -187,7 +187,7 @@ final class RepairSchedule {
         List<PairStatus> statuses = new ArrayList<>(pairs.size());
         pairs.forEach((pair, state) -> {
             long secondsAgo = state.everCompleted ? (nowNanos - state.lastRoundNanos) / 1_000_000_000L : -1;
-            statuses.add(new PairStatus(pair, state.due, state.running, secondsAgo, state.last));
+            statuses.add(new PairStatus(pair, state.due, state.running, secondsAgo, state.lastResult));
         });
         return statuses;
     }

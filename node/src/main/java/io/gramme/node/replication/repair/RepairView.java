@@ -13,8 +13,8 @@ import java.util.List;
 public record RepairView(
         BudgetState budget,
         AntiEntropy.Totals totals,
-        Scrubber.Progress audit,
-        int due,
+        Scrubber.Progress scrub,
+        int duePairs,
         List<AntiEntropy.PairStatus> pairs,
         List<Integer> untrusted,
         int damagedRecords) {

@@ -35,7 +35,7 @@ public final class ShardRepair implements Scrubber.Listener {
     record Status(
             AntiEntropy.Totals totals,
             Scrubber.Progress scrub,
-            int due,
+            int duePairs,
             List<PairStatus> pairs,
             List<Integer> untrusted,
             int damagedRecords) {}
@@ -53,7 +53,7 @@ public final class ShardRepair implements Scrubber.Listener {
         this.antiEntropy = new AntiEntropy(ports, settings.antiEntropy);
         this.scrubber = new Scrubber(ports, settings.scrubInterval, this);
         this.damagedRecords = new DamagedRecords(ports, this::onRepaired);
-        antiEntropy.onRound(this::onRound);
+        antiEntropy.addRoundListener(this::onRound);
         antiEntropy.setPartitionFilter(partition -> trust.allows(partition, ReplicaUse.SEND_RECORDS));
         trust.onDue(antiEntropy::markDue);
     }
@@ -96,7 +96,7 @@ public final class ShardRepair implements Scrubber.Listener {
 
     /** Sets the listener for partitions in which a strong key's record was lost to damage. */
     public void onVoteLost(IntConsumer listener) {
-        damagedRecords.onVoteLost(listener);
+        damagedRecords.setVoteLostListener(listener);
     }
 
     public AntiEntropy antiEntropy() {
@@ -107,10 +107,10 @@ public final class ShardRepair implements Scrubber.Listener {
      * Returns the wall-clock time of a partition's last exchange, accurate to a second; 0 if there was none since
      * startup.
      */
-    public long lastRoundMillis(int partition) {
+    public long lastExchangeMillis(int partition) {
         return antiEntropy.pairStatuses().stream()
-                .filter(pair -> pair.partition() == partition && pair.secondsAgo() >= 0)
-                .mapToLong(pair -> ports.clock().wallMillis() - pair.secondsAgo() * 1_000)
+                .filter(pair -> pair.partition() == partition && pair.lastExchangeSecondsAgo() >= 0)
+                .mapToLong(pair -> ports.clock().wallMillis() - pair.lastExchangeSecondsAgo() * 1_000)
                 .max()
                 .orElse(0);
     }

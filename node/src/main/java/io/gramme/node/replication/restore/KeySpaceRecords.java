@@ -19,7 +19,7 @@ record KeySpaceRecords(RecordStore records, KeySpace space) implements PurgedRec
     static boolean hasNoRecords(RecordStore records, int partition) {
         return Stream.of(KeySpace.LIVE, KeySpace.RETIRED, KeySpace.HINT).noneMatch(space -> {
             try (Storage.Cursor cursor = records.storage().scan(space, partition, null)) {
-                return cursor.next() || cursor.interruption() != null;
+                return cursor.next() || cursor.readFailure() != null;
             }
         });
     }

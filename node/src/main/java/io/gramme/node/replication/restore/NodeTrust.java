@@ -125,7 +125,7 @@ public final class NodeTrust {
      *
      * @param engine {@code null} before the store is open
      */
-    public void onGenerationRaised(@Nullable Engine engine) {
+    public void onNewGeneration(@Nullable Engine engine) {
         if (engine != null && engine.wasRestored()) {
             forEachShard(trust -> trust.markUntrusted(Level.NOTHING));
             whenPersisted(() -> clearRestored(engine));
@@ -137,7 +137,7 @@ public final class NodeTrust {
 
     /** Runs a task on the blocking executor once all partitions marked untrusted so far are persisted. */
     void whenPersisted(Runnable task) {
-        ScatterGather.<Boolean>onLoops(
+        ScatterGather.<Boolean>queryLoops(
                 shards.stream().map(ShardHandle::loop).toList(),
                 ports.control(),
                 shard -> true,
@@ -201,6 +201,6 @@ public final class NodeTrust {
                 absent.add(member.index());
             }
         }
-        return ring.group().hasMajorityWithout(absent);
+        return ring.voters().hasMajorityWithout(absent);
     }
 }

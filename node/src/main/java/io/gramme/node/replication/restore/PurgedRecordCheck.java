@@ -111,7 +111,7 @@ public final class PurgedRecordCheck {
                         cursor.header().hlc(),
                         new byte[0]));
             }
-            if (cursor.interruption() != null) {
+            if (cursor.readFailure() != null) {
                 onEnd.accept(false);
                 return;
             }
@@ -142,7 +142,7 @@ public final class PurgedRecordCheck {
             return;
         }
         PurgeCheckRequest request = new PurgeCheckRequest(partition, ring.epoch(), items);
-        ScatterGather.<Integer, List<PurgeCheckResult>>each(
+        ScatterGather.<Integer, List<PurgeCheckResult>>queryEach(
                 others,
                 (other, done) -> ports.peers().send(ring, other, request, reply -> done.accept(resultsOf(reply))),
                 replies -> unlessStopped(() -> onReplies(items.size(), replies, onResults)));

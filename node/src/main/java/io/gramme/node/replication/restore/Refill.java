@@ -11,5 +11,5 @@ public interface Refill {
      * @param onEnd called once unless the node stops, possibly within this call, with whether the refill is complete or
      *     unnecessary
      */
-    void attempt(Consumer<Boolean> onEnd);
+    void startOrResume(Consumer<Boolean> onEnd);
 }

@@ -34,9 +34,9 @@ final class Refills {
         complete.add(partition);
     }
 
-    void attempt(int partition, Consumer<Boolean> onEnd) {
+    void startOrResume(int partition, Consumer<Boolean> onEnd) {
         Refill refill = started.computeIfAbsent(partition, factory::apply);
-        refill.attempt(done -> {
+        refill.startOrResume(done -> {
             if (done && started.remove(partition, refill)) {
                 complete.add(partition);
             }

@@ -6,7 +6,7 @@ import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.node.cluster.transport.PurgeMessage.CopyState;
 import io.gramme.node.cluster.transport.PurgeMessage.WitnessReport;
 import io.gramme.node.cluster.transport.PurgeMessage.WitnessRequest;
-import io.gramme.node.replication.purge.LedgerCopy;
+import io.gramme.node.replication.purge.LedgerCopier;
 import io.gramme.node.replication.restore.RestoredDiskCheck.Check;
 import io.gramme.node.replication.restore.Witnesses.Responses;
 import io.gramme.ring.Region;
@@ -64,7 +64,7 @@ final class RegionRestore {
      *
      * @param isEmpty whether this node has no records of a partition in any key space
      */
-    Check chooseWitnessesStep(LedgerCopy ledgers, IntPredicate isEmpty) {
+    Check chooseWitnessesStep(LedgerCopier ledgers, IntPredicate isEmpty) {
         return (partition, onEnd) -> {
             witnessesByPartition.remove(partition);
             pushingOwners.remove(partition);
@@ -83,13 +83,13 @@ final class RegionRestore {
     private final class WitnessSelection {
         private final Ring ring;
         private final int partition;
-        private final LedgerCopy ledgers;
+        private final LedgerCopier ledgers;
         private final Consumer<Boolean> onEnd;
         private final int self = ports.views().current().selfIndex();
         private final Responses responses;
         private long horizon;
 
-        WitnessSelection(Ring ring, int partition, LedgerCopy ledgers, Consumer<Boolean> onEnd) {
+        WitnessSelection(Ring ring, int partition, LedgerCopier ledgers, Consumer<Boolean> onEnd) {
             this.ring = ring;
             this.partition = partition;
             this.ledgers = ledgers;
@@ -133,7 +133,7 @@ final class RegionRestore {
     }
 
     /** Returns the step that completes once the other regions have pushed a partition that {@link #awaitsPush}. */
-    Check catchUpStep(LedgerCopy ledgers) {
+    Check catchUpStep(LedgerCopier ledgers) {
         return (partition, onEnd) -> {
             Set<Integer> accepted = pushingOwners.get(partition);
             Ring ring = ports.views().current().ring();
@@ -171,7 +171,7 @@ final class RegionRestore {
     }
 
     /** The horizon comes last, so that it covers the entries that the owner drops during the copy. */
-    private Check copyLedgerAndHorizon(LedgerCopy ledgers, Ring ring, int owner) {
+    private Check copyLedgerAndHorizon(LedgerCopier ledgers, Ring ring, int owner) {
         Check ledger = (partition, onEnd) -> ledgers.start(partition, owner, onEnd);
         Check horizon =
                 (partition, onEnd) -> requestReports(ring, partition, IntStream.of(owner), unused -> false, reports -> {
@@ -185,7 +185,10 @@ final class RegionRestore {
     }
 
     private static long horizonOf(Map<Integer, WitnessReport> reports) {
-        return reports.values().stream().mapToLong(WitnessReport::horizon).max().orElse(0);
+        return reports.values().stream()
+                .mapToLong(WitnessReport::purgeHorizon)
+                .max()
+                .orElse(0);
     }
 
     private static IntStream remoteOwners(Ring ring, int partition) {
@@ -213,7 +216,7 @@ final class RegionRestore {
             IntPredicate push,
             Consumer<Map<Integer, WitnessReport>> onReports) {
         Map<Integer, WitnessReport> reports = new TreeMap<>();
-        ScatterGather.<Integer, Boolean>each(
+        ScatterGather.<Integer, Boolean>queryEach(
                 owners.boxed().toList(),
                 (owner, done) -> ports.peers()
                         .send(ring, owner, new WitnessRequest(partition, ring.epoch(), push.test(owner)), reply -> {

@@ -56,7 +56,7 @@ final class Rehash implements RestoredDiskCheck.Check {
                     oldestTimestamp = cursor.header().hlc();
                 }
             }
-            if (cursor.interruption() != null) {
+            if (cursor.readFailure() != null) {
                 onEnd.accept(false);
                 return;
             }

@@ -34,7 +34,7 @@ final class RingDiscovery {
     boolean isFinished() {
         ClusterView view = views.current();
         Ring ring = view.ring();
-        if (ring == null || !view.isDiskConfirmed()) {
+        if (ring == null || !view.isRestoreRuledOut()) {
             return false;
         }
         boolean isolated = new OwnerLiveness(view, ring).mayMissRunningCluster();

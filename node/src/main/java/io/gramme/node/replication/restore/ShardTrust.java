@@ -12,7 +12,7 @@ import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.node.cluster.transport.PurgeMessage.CopyState;
 import io.gramme.node.cluster.transport.PurgeMessage.WitnessReport;
 import io.gramme.node.replication.handoff.Hints;
-import io.gramme.node.replication.purge.LedgerCopy;
+import io.gramme.node.replication.purge.LedgerCopier;
 import io.gramme.node.replication.purge.PurgePeers;
 import io.gramme.node.replication.restore.PartitionTrust.Level;
 import io.gramme.node.replication.restore.RestoredDiskCheck.Check;
@@ -54,7 +54,7 @@ public final class ShardTrust implements ReplicaTrust {
     /** The ledger copies in progress. A copy counts only if its token is still here when it ends. */
     private final Map<Source, Object> copying = new HashMap<>();
 
-    private @Nullable LedgerCopy ledgerCopy;
+    private @Nullable LedgerCopier ledgerCopy;
     private @Nullable RegionPushes pushes;
     private IntConsumer onDue = partition -> {};
     private IntPredicate hasUnpushedData = partition -> false;
@@ -153,7 +153,7 @@ public final class ShardTrust implements ReplicaTrust {
                     onEnd.accept(done);
                 });
             } else {
-                refills.attempt(partition, onEnd);
+                refills.startOrResume(partition, onEnd);
             }
         };
     }
@@ -169,7 +169,7 @@ public final class ShardTrust implements ReplicaTrust {
     }
 
     /** Sets or replaces the shard's records, and starts checking those that may be outdated. */
-    public void open(RecordStore records, Hints hints, LedgerCopy copy) {
+    public void open(RecordStore records, Hints hints, LedgerCopier copy) {
         ledgerCopy = copy;
         onView(ports.views().current());
         catchUp.with(catchUpStep(regions.catchUpStep(copy)));
@@ -249,10 +249,10 @@ public final class ShardTrust implements ReplicaTrust {
 
     private ReplicaState nodeState() {
         ClusterView view = ports.views().current();
-        if (view.isDiskConfirmed()) {
+        if (view.isRestoreRuledOut()) {
             return ReplicaState.TRUSTED;
         }
-        return view.isDiskSuspect() ? ReplicaState.STARTING : ReplicaState.UNCONFIRMED;
+        return view.isRestoreSuspected() ? ReplicaState.STARTING : ReplicaState.UNCONFIRMED;
     }
 
     private ReplicaState diskState(int partition) {
@@ -278,7 +278,8 @@ public final class ShardTrust implements ReplicaTrust {
         OwnerLiveness owners = new OwnerLiveness(view, ring);
         return awaitedOwners(ring, partition)
                 .filter(owner -> trust.lacksExchange(partition, owner))
-                .anyMatch(owner -> owners.isGivenUp(owner) || owners.movesWithoutIntactOwner(partition, owner));
+                .anyMatch(owner ->
+                        owners.isLostOrDownAndLeaving(owner) || owners.movesWithoutIntactOwner(partition, owner));
     }
 
     /** Sets the test for {@link ReplicaState#UNSETTLED}. Call before use. */
@@ -335,7 +336,7 @@ public final class ShardTrust implements ReplicaTrust {
     }
 
     /** {@link DiskIdentity#votesAfterEpoch} as of the last ring change. */
-    public long setRestoredEpoch() {
+    public long restoredEpoch() {
         return restoredEpoch;
     }
 

@@ -37,7 +37,7 @@ public final class UnjoinedDataDetector {
         if (activeInRing) {
             onChecked(false);
         } else {
-            ScatterGather.onLoops(
+            ScatterGather.queryLoops(
                     loops,
                     loops.get(Shards.CONTROL),
                     shard -> hasRecords(engine.storage(shard), shard, ring),
@@ -64,7 +64,7 @@ public final class UnjoinedDataDetector {
     private void onChecked(boolean hasData) {
         membership.onCondition(Condition.SEATLESS_DATA, hasData);
         if (hasData && !alarmed) {
-            events.alarm("this node holds keys but has not joined the ring: it serves no clients, and keys that"
+            events.reportAlarm("this node holds keys but has not joined the ring: it serves no clients, and keys that"
                     + " only it holds"
                     + " are missing from the cluster. Copy them into the cluster with gramme snapshot create,"
                     + " gramme snapshot export and gramme"

@@ -13,7 +13,7 @@
  *       ({@code Rehash}), and {@code PurgedRecordCheck} queries the other owners about every record. Records that they
  *       may have purged are moved from the store to quarantine ({@code QuarantineFiles}).
  *   <li>Anti-entropy may now compare the partition. It is trusted after one complete exchange with each other owner,
- *       followed by a copy of that owner's purge ledger ({@code LedgerCopy}).
+ *       followed by a copy of that owner's purge ledger ({@code LedgerCopier}).
  * </ol>
  *
  * <p>With several regions, the check needs a trusted owner ({@code Witnesses}). If the local region has none, it

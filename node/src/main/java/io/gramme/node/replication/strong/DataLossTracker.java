@@ -28,7 +28,7 @@ final class DataLossTracker {
      *     Long#MAX_VALUE} until they have reported it
      * @param resumed whether the cluster has begun a new term since a restore of this disk
      */
-    boolean isAccepted(Ring ring, long restoredEpoch, boolean resumed) {
+    boolean isLossAccepted(Ring ring, long restoredEpoch, boolean resumed) {
         boolean recovered = confirmedRing != null
                 && restoredEpoch != Long.MAX_VALUE
                 && ring.level().strongSince()

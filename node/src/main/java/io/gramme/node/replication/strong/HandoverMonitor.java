@@ -30,7 +30,7 @@ public final class HandoverMonitor {
     private static final int POLL_MILLIS = 1_000;
 
     private final Ports ports;
-    private final IntFunction<ShardStrong> shards;
+    private final IntFunction<ShardStrongKeys> shards;
     private boolean polling;
 
     /**
@@ -48,7 +48,7 @@ public final class HandoverMonitor {
     private record Report(int node, BitSet partitions) {}
 
     /** Registers its handler. Call before anything runs. */
-    public HandoverMonitor(Ports ports, IntFunction<ShardStrong> shards) {
+    public HandoverMonitor(Ports ports, IntFunction<ShardStrongKeys> shards) {
         this.ports = ports;
         this.shards = shards;
         ports.views().onChange((before, after) -> schedule());
@@ -82,7 +82,7 @@ public final class HandoverMonitor {
             return;
         }
         Epoch handoverEpoch = Epoch.unpack(ring.regions().homeChange().since());
-        ScatterGather.<Member, Report>each(
+        ScatterGather.<Member, Report>queryEach(
                 live, (member, onResult) -> requestReport(member, handoverEpoch, onResult), reports -> {
                     if (isTakenOver(ring, reports)) {
                         ports.endHandover().accept(ring, this::onPolled);
@@ -109,7 +109,7 @@ public final class HandoverMonitor {
     }
 
     private void collectLocal(Epoch handoverEpoch, Consumer<BitSet> onResult) {
-        ScatterGather.onLoops(
+        ScatterGather.queryLoops(
                 ports.loops(),
                 ports.loops().get(0),
                 shard -> shards.apply(shard).takenOverPartitions(handoverEpoch),

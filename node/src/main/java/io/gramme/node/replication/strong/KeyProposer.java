@@ -56,7 +56,7 @@ final class KeyProposer {
         /** Whether the base proved it new while it was queued. The horizon may pass it before it is batched. */
         boolean isNew;
 
-        boolean open;
+        boolean mayBeApplied;
 
         @Nullable
         StrongResult result;
@@ -96,7 +96,9 @@ final class KeyProposer {
 
     /** Of two queued attempts of one request, only the first can count as new. */
     private void markIfNew(Queued entry) {
-        entry.isNew = base != null && entry.proposal.command().isChange() && ProposalBatch.isNew(entry.proposal, base);
+        entry.isNew = base != null
+                && entry.proposal.command().isChange()
+                && ProposalBatch.isProvenUndecided(entry.proposal, base);
         for (Iterator<Queued> earlier = queue.iterator(); entry.isNew; ) {
             Queued other = earlier.next();
             if (other.equals(entry)) {
@@ -141,7 +143,7 @@ final class KeyProposer {
         new PaxosRound(
                         dependencies,
                         route,
-                        new Prepare(route.partition(), route.setVersion(), ownBallot, key),
+                        new Prepare(route.partition(), route.replicaSetVersion(), ownBallot, key),
                         failure -> {
                             KeyRecord highest = failure == null ? highestRecord(promises) : null;
                             if (highest == null) {
@@ -174,7 +176,7 @@ final class KeyProposer {
         long horizon = 0;
         try {
             for (Promise promise : promises) {
-                horizon = Math.max(horizon, promise.horizon());
+                horizon = Math.max(horizon, promise.purgeHorizon());
                 if (promise.record().length > 0) {
                     highest = KeyRecord.merge(highest, RecordCodec.decode(promise.record()));
                 }
@@ -191,7 +193,7 @@ final class KeyProposer {
     private void proposeBatch(Route route, KeyRecord baseRecord) {
         long nowMillis = dependencies.shard().ports.clock().wallMillis();
         boolean clocksCompared = proposer.hasComparedClocks(route);
-        long remainingMillis = dependencies.acceptor().remainingMillis(key, baseRecord, nowMillis);
+        long remainingMillis = dependencies.acceptor().millisUntilExpiry(key, baseRecord, nowMillis);
         if (!clocksCompared && remainingMillis <= 0) {
             fail(Cause.NOT_READY);
             return;
@@ -226,13 +228,13 @@ final class KeyProposer {
         boolean isChange = entry.proposal.command().isChange();
         if (isChange && !entry.isNew && batch.hasReceipt(entry.proposal)) {
             dependencies.metrics().receiptUsed();
-            entry.open = true;
+            entry.mayBeApplied = true;
         }
         entry.result = batch.apply(entry.proposal, entry.isNew);
     }
 
     private void confirm(Route route, KeyRecord baseRecord, ProposalBatch batch) {
-        if (batched.stream().allMatch(entry -> entry.result instanceof StrongResult.TooLate)) {
+        if (batched.stream().allMatch(entry -> entry.result instanceof StrongResult.OutsideReceiptWindow)) {
             // That result does not depend on the key's value.
             finish();
             return;
@@ -253,8 +255,8 @@ final class KeyProposer {
         KeyRecord record = batch.buildRecord();
         base = record;
         dependencies.metrics().proposed(batched.size());
-        Accept accept =
-                new Accept(route.partition(), route.setVersion(), key, RecordCodec.encode(record), !batch.addsData());
+        Accept accept = new Accept(
+                route.partition(), route.replicaSetVersion(), key, RecordCodec.encode(record), !batch.addsData());
         PaxosRound round = new PaxosRound(dependencies, route, accept, failure -> {
             if (failure == null) {
                 finish();
@@ -263,7 +265,7 @@ final class KeyProposer {
             }
         });
         round.accept(record, () -> {
-            batched.forEach(entry -> entry.open |= entry.hasReceipt());
+            batched.forEach(entry -> entry.mayBeApplied |= entry.hasReceipt());
             // Not only once it is chosen: a round that fails may still have succeeded, and a copy is never a vote.
             if (route.ring().regions().isMultiRegion()) {
                 dependencies.relays().send(route, key, accept.record());
@@ -287,6 +289,6 @@ final class KeyProposer {
         batched = List.of();
         queue.clear();
         proposer.onIdle(key);
-        failed.forEach(entry -> entry.onOutcome.accept(new Undecided(cause, entry.open)));
+        failed.forEach(entry -> entry.onOutcome.accept(new Undecided(cause, entry.mayBeApplied)));
     }
 }

@@ -54,8 +54,8 @@ final class LeaseTimers {
      *
      * @param isStored whether this node's store holds the record's version
      */
-    long remainingMillis(Key key, KeyRecord record, BooleanSupplier isStored, long wallMillis, long nowNanos) {
-        long wallRemainingMillis = untilExpiryMillis(record, wallMillis);
+    long millisUntilExpiry(Key key, KeyRecord record, BooleanSupplier isStored, long wallMillis, long nowNanos) {
+        long wallRemainingMillis = wallMillisUntilExpiry(record, wallMillis);
         Sibling lease = leaseOf(record);
         if (lease == null) {
             return wallRemainingMillis;
@@ -70,8 +70,8 @@ final class LeaseTimers {
         return Math.max(timerRemainingMillis, Math.min(wallRemainingMillis, timerRemainingMillis + durationMillis));
     }
 
-    /** Like {@link #remainingMillis}, by the wall clock alone. */
-    static long untilExpiryMillis(KeyRecord record, long wallMillis) {
+    /** Like {@link #millisUntilExpiry}, by the wall clock alone. */
+    static long wallMillisUntilExpiry(KeyRecord record, long wallMillis) {
         long expiryMillis = record.hasOnlyTombstones()
                 ? 0
                 : record.siblings().get(0).content().expiryMillis();

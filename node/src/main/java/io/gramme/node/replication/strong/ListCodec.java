@@ -1,7 +1,7 @@
 package io.gramme.node.replication.strong;
 
 import io.gramme.common.bytes.ByteSink;
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.replication.coordinator.ListPosition;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.ListRequest.Detail;
@@ -57,7 +57,7 @@ final class ListCodec {
         int limit = Math.max(1, source.boundedInt(MAX_KEYS));
         Detail detail = DETAILS.get(source.boundedInt(DETAILS.size() - 1));
         source.requireEnd();
-        return new ListRequest(selection, from, limit, detail, null, budgetMillis, "forwarded", new Phases());
+        return new ListRequest(selection, from, limit, detail, null, budgetMillis, "forwarded", new RequestTimeline());
     }
 
     static byte[] encode(ListResult result) {

@@ -157,7 +157,7 @@ final class OwnerClient {
     }
 
     /** Whether only this node's link to another one seems to be down. */
-    boolean isCutOff(Route route, int node) {
+    boolean isAliveButUnreachable(Route route, int node) {
         return peer(node).unresponsive && route.view().peer(node).liveness() == Liveness.ALIVE;
     }
 
@@ -196,7 +196,7 @@ final class OwnerClient {
         }
         peer.probing = true;
         peer.nextProbeNanos = nowNanos + PROBE_INTERVAL_NANOS;
-        VoteCheck check = new VoteCheck(route.partition(), route.setVersion(), key, VoteCheck.NO_RECORD);
+        VoteCheck check = new VoteCheck(route.partition(), route.replicaSetVersion(), key, VoteCheck.NO_RECORD);
         send(route, node, check, shard.settings.replicaTimeoutMillis(), new Shard.ReplyCallback() {
             @Override
             public void onReply(Reply reply) {

@@ -119,7 +119,7 @@ final class PaxosRound implements RequestTimer.Timed {
 
     private int load(int node) {
         return dependencies.owners().isUsable(route, node)
-                ? dependencies.shard().outstanding(node)
+                ? dependencies.shard().requestsInFlight(node)
                 : Integer.MAX_VALUE;
     }
 

@@ -37,10 +37,10 @@ public final class PromiseStore {
      * @param generation the generation of the disk in which this node has all its promises and votes, or {@link
      *     #NEVER}. A restore or damage raises the disk's generation, and so ends the right to vote without any write
      *     here
-     * @param home the {@link io.gramme.ring.HomeChange#since} under which this node last gained the right to vote, or
-     *     {@link #UNKNOWN} if the cell was damaged
+     * @param homeRegionId the {@link io.gramme.ring.HomeChange#since} under which this node last gained the right to
+     *     vote, or {@link #UNKNOWN} if the cell was damaged
      */
-    public record Entry(StrongBallot ballot, int generation, long home) {
+    public record Entry(StrongBallot ballot, int generation, long homeRegionId) {
         static final int NEVER = -1;
         static final long UNKNOWN = -1;
     }
@@ -77,7 +77,7 @@ public final class PromiseStore {
             Arrays.setAll(
                     entries,
                     p -> entries[p].generation == oldGeneration
-                            ? new Entry(entries[p].ballot, newGeneration, entries[p].home)
+                            ? new Entry(entries[p].ballot, newGeneration, entries[p].homeRegionId)
                             : entries[p]);
             cell.write(encode(entries));
         }
@@ -99,13 +99,13 @@ public final class PromiseStore {
     }
 
     private static byte[] encode(Entry[] entries) {
-        boolean withHome = Arrays.stream(entries).anyMatch(entry -> entry.home != 0);
+        boolean withHome = Arrays.stream(entries).anyMatch(entry -> entry.homeRegionId != 0);
         ByteSink sink = new ByteSink(16 * entries.length).fixed8(withHome ? HOME_VERSION : VERSION);
         for (Entry entry : entries) {
             entry.ballot.write(sink);
             sink.varint(entry.generation + 1L);
             if (withHome) {
-                sink.varint(entry.home + 1);
+                sink.varint(entry.homeRegionId + 1);
             }
         }
         return sink.toByteArray();

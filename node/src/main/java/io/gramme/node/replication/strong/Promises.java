@@ -37,7 +37,7 @@ public final class Promises {
     /** Adopts a ballot if it is higher than the promise. It binds at once, and becomes durable later. */
     void raise(int partition, StrongBallot ballot) {
         if (ballot.isAbove(of(partition))) {
-            write(partition, new Entry(ballot, entries[partition].generation(), entries[partition].home()));
+            write(partition, new Entry(ballot, entries[partition].generation(), entries[partition].homeRegionId()));
         }
     }
 
@@ -69,20 +69,20 @@ public final class Promises {
     /**
      * Whether this node has all the promises and votes that it ever made in the partition, or has rejoined since.
      *
-     * @param home identifies the time for which a region is the home region; see {@link Entry#home}
+     * @param homeRegionId identifies the time for which a region is the home region; see {@link Entry#homeRegionId}
      */
-    boolean isComplete(int partition, long home) {
-        return entries[partition].generation() == generation && entries[partition].home() == home;
+    boolean hasAllVotes(int partition, long homeRegionId) {
+        return entries[partition].generation() == generation && entries[partition].homeRegionId() == homeRegionId;
     }
 
     /** Whether the disk records that this node has gained the right to vote under this home region. */
-    boolean hasJoined(int partition, long home) {
-        return durable[partition].home() == home;
+    boolean hasGainedVote(int partition, long homeRegionId) {
+        return durable[partition].homeRegionId() == homeRegionId;
     }
 
     /** Whether the disk shows that this node has never had the right to vote under this home region. */
-    boolean isNewTo(int partition, long home) {
-        return entries[partition].home() != home && entries[partition].home() != Entry.UNKNOWN;
+    boolean neverHadVote(int partition, long homeRegionId) {
+        return entries[partition].homeRegionId() != homeRegionId && entries[partition].homeRegionId() != Entry.UNKNOWN;
     }
 
     void onGeneration(int newGeneration) {
@@ -93,11 +93,11 @@ public final class Promises {
     /** Records that a vote of the partition is lost. */
     void onLoss(int partition) {
         lossCount++;
-        write(partition, new Entry(of(partition), Entry.NEVER, entries[partition].home()));
+        write(partition, new Entry(of(partition), Entry.NEVER, entries[partition].homeRegionId()));
     }
 
-    void onRejoined(int partition, long home) {
-        write(partition, new Entry(of(partition), generation, home));
+    void onRejoined(int partition, long homeRegionId) {
+        write(partition, new Entry(of(partition), generation, homeRegionId));
     }
 
     /** Changes whenever data may have been lost, which voids a rejoin in progress. */

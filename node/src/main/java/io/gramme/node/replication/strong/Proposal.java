@@ -24,8 +24,8 @@ record Proposal(StrongCommand command, long fingerprint, long since, boolean rep
         ByteSink sink = new ByteSink(64).fixed64(id.high()).fixed64(id.low());
         sink.fixed64(RequestTag.of(id, command.content()).valueHash())
                 .fixed8(command.kind().code());
-        sink.fixed64(command.number())
-                .varint(command.fence())
+        sink.fixed64(command.amountOrToken())
+                .varint(command.fencingToken())
                 .fixed8(command.conditions().ifNoneMatchAny() ? 1 : 0);
         command.conditions().ifMatch().forEach(sink::text);
         byte[] bytes = sink.toByteArray();

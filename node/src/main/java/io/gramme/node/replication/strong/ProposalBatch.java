@@ -69,7 +69,7 @@ final class ProposalBatch {
     }
 
     /** Whether a record proves that no attempt of a change has been decided in its history. */
-    static boolean isNew(Proposal proposal, KeyRecord record) {
+    static boolean isProvenUndecided(Proposal proposal, KeyRecord record) {
         Receipts baseReceipts = StrongState.of(record).receipts();
         return proposal.since() >= baseReceipts.horizon()
                 && Receipts.find(baseReceipts.list(), proposal.fingerprint()) == null;
@@ -99,7 +99,8 @@ final class ProposalBatch {
         long maxTimestamp = Math.max(timestamp, HybridClock.of(nowMillis + HybridClock.FAR_AHEAD_MILLIS));
         if ((!isNew && proposal.since() < baseState.receipts().horizon()) || proposal.since() > maxTimestamp) {
             // Not from the clock of versions, which another key may have moved beyond what this one accepts.
-            return new StrongResult.TooLate(Math.max(timestamp, HybridClock.of(nowMillis)), Outcome.UNKNOWN);
+            return new StrongResult.OutsideReceiptWindow(
+                    Math.max(timestamp, HybridClock.of(nowMillis)), Outcome.UNKNOWN);
         }
         Refusal refusal = checkRefusal(command);
         if (refusal != null && !proposal.repeat()) {
@@ -125,20 +126,23 @@ final class ProposalBatch {
         return switch (command.kind()) {
             case ACQUIRE -> value == null ? null : leased ? Refusal.LOCK_HELD : Refusal.CONFLICT;
             case RENEW, RELEASE ->
-                value != null && leased && Leases.token(value.content()) == command.number() ? null : Refusal.LOCK_LOST;
+                value != null && leased && Leases.token(value.content()) == command.amountOrToken()
+                        ? null
+                        : Refusal.LOCK_LOST;
             default -> writeRefusal(command, leased);
         };
     }
 
     private @Nullable Refusal writeRefusal(StrongCommand command, boolean leased) {
-        if (command.fence() != 0 && command.fence() < fence) {
+        if (command.fencingToken() != 0 && command.fencingToken() < fence) {
             return Refusal.FENCED;
         } else if (!meetsConditions(command.conditions())) {
             return Refusal.PRECONDITION_FAILED;
         } else if (leased && command.kind() != StrongCommand.Kind.DELETE) {
             return Refusal.CONFLICT;
         }
-        return command.kind() == StrongCommand.Kind.ADD && sum(command.number()).isEmpty()
+        return command.kind() == StrongCommand.Kind.ADD
+                        && sum(command.amountOrToken()).isEmpty()
                 ? Refusal.NOT_A_NUMBER
                 : null;
     }
@@ -176,12 +180,12 @@ final class ProposalBatch {
     private long applyChange(StrongCommand command, long newTimestamp) {
         Sibling value = value();
         long expiryMillis = command.ttlMillis() == 0 ? 0 : nowMillis + command.ttlMillis();
-        fence = Math.max(fence, command.fence());
+        fence = Math.max(fence, command.fencingToken());
         long number = 0;
         switch (command.kind()) {
             case PUT -> store(contentOf(command.content(), command.content().value(), expiryMillis), newTimestamp);
             case ADD -> {
-                number = sum(command.number()).orElseThrow();
+                number = sum(command.amountOrToken()).orElseThrow();
                 ValueBytes digits = ValueBytes.of(Long.toString(number));
                 store(
                         value == null
@@ -191,7 +195,7 @@ final class ProposalBatch {
                         newTimestamp);
             }
             case ACQUIRE, RENEW -> {
-                number = value == null ? newTimestamp : command.number();
+                number = value == null ? newTimestamp : command.amountOrToken();
                 ValueBytes owner = (value == null ? command.content() : value.content()).value();
                 // A delayed renewal with a shorter TTL must not end a lease that its holder counts on.
                 leaseMillis = Math.max(command.ttlMillis() + Leases.GRACE_MILLIS, value == null ? 0 : leaseMillis);
@@ -233,8 +237,9 @@ final class ProposalBatch {
             }
         }
         Sibling lease = command.kind() == StrongCommand.Kind.RENEW ? value() : null;
-        String owner = lease != null && isHeldUnder(lease, command.number()) ? Leases.owner(lease.content()) : "";
-        return new StrongResult.Applied(new Dot(receipt.actor(), receipt.version()), receipt.number(), owner);
+        String owner =
+                lease != null && isHeldUnder(lease, command.amountOrToken()) ? Leases.owner(lease.content()) : "";
+        return new StrongResult.Applied(new Dot(receipt.actor(), receipt.version()), receipt.sumOrToken(), owner);
     }
 
     private static boolean isHeldUnder(Sibling value, long token) {

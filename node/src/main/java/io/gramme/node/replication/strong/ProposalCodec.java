@@ -51,7 +51,7 @@ final class ProposalCodec {
         sink.fixed8(command.kind().code());
         sink.fixed8((proposal.repeat() ? REPEAT : 0) | (command.conditions().ifNoneMatchAny() ? IF_ABSENT : 0));
         sink.fixed64(proposal.fingerprint()).varint(proposal.since());
-        sink.varint(command.ttlMillis()).fixed64(command.number()).varint(command.fence());
+        sink.varint(command.ttlMillis()).fixed64(command.amountOrToken()).varint(command.fencingToken());
         sink.varint(command.conditions().ifMatch().size());
         command.conditions().ifMatch().forEach(sink::text);
         ContentCodec.write(command.content(), 0, sink);
@@ -83,7 +83,7 @@ final class ProposalCodec {
         if (outcome instanceof Undecided undecided) {
             return sink.fixed8(UNDECIDED)
                     .fixed8(undecided.cause().code())
-                    .fixed8(undecided.open() ? 1 : 0)
+                    .fixed8(undecided.mayBeApplied() ? 1 : 0)
                     .toByteArray();
         }
         StrongResult result = ((Decided) outcome).result();
@@ -93,7 +93,7 @@ final class ProposalCodec {
             sink.fixed8(applied.owner().isEmpty() ? APPLIED : APPLIED_WITH_OWNER)
                     .fixed64(applied.dot().actor())
                     .varint(applied.version())
-                    .fixed64(applied.number());
+                    .fixed64(applied.sumOrToken());
             if (!applied.owner().isEmpty()) {
                 sink.text(applied.owner());
             }
@@ -102,7 +102,7 @@ final class ProposalCodec {
                     refused.current(),
                     sink.fixed8(REFUSED).fixed8(refused.reason().code()));
         } else {
-            sink.fixed8(TOO_LATE).varint(((StrongResult.TooLate) result).since());
+            sink.fixed8(TOO_LATE).varint(((StrongResult.OutsideReceiptWindow) result).since());
         }
         return sink.toByteArray();
     }
@@ -120,7 +120,7 @@ final class ProposalCodec {
                 new Decided(new StrongResult.Refused(
                         readEnum(StrongResult.Refusal.values(), StrongResult.Refusal::code, source),
                         readValue(source)));
-            default -> new Decided(new StrongResult.TooLate(source.varint(), Outcome.UNKNOWN));
+            default -> new Decided(new StrongResult.OutsideReceiptWindow(source.varint(), Outcome.UNKNOWN));
         };
         source.requireEnd();
         return outcome;

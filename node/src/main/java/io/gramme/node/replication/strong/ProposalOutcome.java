@@ -7,8 +7,8 @@ sealed interface ProposalOutcome {
     /** @param result never a {@link io.gramme.node.replication.coordinator.RequestFailure} */
     record Decided(StrongResult result) implements ProposalOutcome {}
 
-    /** @param open whether a record that holds the request may have been proposed, and so may yet be chosen */
-    record Undecided(Cause cause, boolean open) implements ProposalOutcome {}
+    /** @param mayBeApplied whether a record that holds the request may have been proposed, and so may yet be chosen */
+    record Undecided(Cause cause, boolean mayBeApplied) implements ProposalOutcome {}
 
     /** Why an attempt was not decided. The codes must not change. */
     enum Cause {

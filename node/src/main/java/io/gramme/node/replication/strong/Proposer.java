@@ -92,7 +92,7 @@ final class Proposer {
         new PaxosRound(
                         dependencies,
                         route,
-                        new VoteCheck(route.partition(), route.setVersion(), key, versionHash),
+                        new VoteCheck(route.partition(), route.replicaSetVersion(), key, versionHash),
                         onEnd)
                 .checkVotes();
     }

@@ -33,7 +33,7 @@ import java.util.function.Consumer;
  */
 final class Rejoin {
     private final StrongDependencies dependencies;
-    private final ShardStrong.PartitionCopier copier;
+    private final ShardStrongKeys.PartitionCopier copier;
     private final Route route;
     private final Plan plan;
     private final Consumer<Result> onEnd;
@@ -59,11 +59,14 @@ final class Rejoin {
             boolean isOwner = current.contains(self);
             OwnerLiveness liveness = new OwnerLiveness(route.view(), ring);
             List<Integer> others = Arrays.stream(new MajorityTracker(current, target).members())
-                    .filter(node -> node != self && !ring.isLost(node) && !(lossAccepted && liveness.isGivenUp(node)))
+                    .filter(node -> node != self
+                            && !ring.isLost(node)
+                            && !(lossAccepted && liveness.isLostOrDownAndLeaving(node)))
                     .filter(node -> isOwner || target.contains(node) || liveness.isUp(node))
                     .boxed()
                     .toList();
-            int votersNeeded = isOwner ? current.majorityOverlapSize() : ring.survivingOverlapSize(route.partition());
+            int votersNeeded =
+                    isOwner ? current.majorityOverlapSize() : ring.survivorsToIntersectMajority(route.partition());
             return new Plan(
                     others, others.stream().filter(current::contains).toList(), votersNeeded, isOwner && lossAccepted);
         }
@@ -83,7 +86,7 @@ final class Rejoin {
     /** @param onEnd called once, unless the node stops */
     Rejoin(
             StrongDependencies dependencies,
-            ShardStrong.PartitionCopier copier,
+            ShardStrongKeys.PartitionCopier copier,
             Route route,
             Plan plan,
             Consumer<Result> onEnd) {
@@ -104,10 +107,10 @@ final class Rejoin {
                         StrongAcceptor.replicaSetsId(route.ring(), partition),
                         route.view().selfIndex(),
                         dependencies.shard().ports.randomness().nextLong());
-        Prepare prepare = new Prepare(partition, route.setVersion(), newBallot, null);
+        Prepare prepare = new Prepare(partition, route.replicaSetVersion(), newBallot, null);
         dependencies.acceptor().prepare(prepare, localReply -> {
             if (localReply instanceof Promise) {
-                ScatterGather.<Integer, Result>each(
+                ScatterGather.<Integer, Result>queryEach(
                         plan.others, (node, done) -> sendPrepare(node, prepare, done), this::onPrepared);
             } else {
                 onEnd.accept(Result.INTERRUPTED);
@@ -129,7 +132,7 @@ final class Rejoin {
                                 if (reply instanceof BallotRejected rejected) {
                                     dependencies.promises().raise(route.partition(), rejected.ballot());
                                 } else if (reply instanceof Promise promise
-                                        && promise.votes()
+                                        && promise.isVoting()
                                         && plan.sources.contains(node)) {
                                     votingSources.add(node);
                                 }

@@ -8,7 +8,7 @@ import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.cluster.membership.Condition;
 import io.gramme.node.cluster.membership.Membership;
-import io.gramme.node.replication.strong.ShardStrong.Status;
+import io.gramme.node.replication.strong.ShardStrongKeys.Status;
 import io.gramme.ring.Ring;
 import java.util.List;
 import java.util.function.Function;
@@ -60,9 +60,9 @@ public final class RejoinMonitor {
         Ring ring = after.ring();
         if (!started && ring != null && ring.hasStrongKeys()) {
             started = true;
-            upToDate = before.isDiskConfirmed();
+            upToDate = before.isRestoreRuledOut();
             tick();
-        } else if (started && before.isDiskConfirmed() != after.isDiskConfirmed()) {
+        } else if (started && before.isRestoreRuledOut() != after.isRestoreRuledOut()) {
             upToDate = false;
             poll(() -> {});
         }
@@ -73,8 +73,8 @@ public final class RejoinMonitor {
     }
 
     private void poll(Runnable onDone) {
-        boolean confirmed = ports.views().current().isDiskConfirmed();
-        ScatterGather.onLoops(ports.loops(), ports.loops().get(0), shards, statuses -> {
+        boolean confirmed = ports.views().current().isRestoreRuledOut();
+        ScatterGather.queryLoops(ports.loops(), ports.loops().get(0), shards, statuses -> {
             upToDate = confirmed;
             publish(statuses);
             onDone.run();

@@ -33,7 +33,7 @@ final class RejoinScheduler {
     private static final int MAX_PREEMPTED_RETRIES = 3;
 
     private final StrongDependencies dependencies;
-    private final ShardStrong.Ports ports;
+    private final ShardStrongKeys.Ports ports;
     private final int[] partitions;
     private final ArrayDeque<Integer> due = new ArrayDeque<>();
     private final Set<Integer> running = new TreeSet<>();
@@ -49,7 +49,7 @@ final class RejoinScheduler {
 
     private record Blocked(Epoch epoch, long untilMillis) {}
 
-    RejoinScheduler(StrongDependencies dependencies, ShardStrong.Ports ports, int[] partitions) {
+    RejoinScheduler(StrongDependencies dependencies, ShardStrongKeys.Ports ports, int[] partitions) {
         this.dependencies = dependencies;
         this.ports = ports;
         this.partitions = partitions.clone();
@@ -64,7 +64,7 @@ final class RejoinScheduler {
         }
         Ring ring = view.ring();
         if (ring != null) {
-            lossTracker.onRing(ring, view.isDiskConfirmed());
+            lossTracker.onRing(ring, view.isRestoreRuledOut());
             if (homeEpoch != StrongAcceptor.homeRegionId(ring)) {
                 homeEpoch = StrongAcceptor.homeRegionId(ring);
                 nodesWithNewRing = new TreeSet<>();
@@ -89,7 +89,7 @@ final class RejoinScheduler {
             return List.of();
         }
         return Arrays.stream(partitions)
-                .filter(partition -> !dependencies.promises().isComplete(partition, StrongAcceptor.homeRegionId(ring))
+                .filter(partition -> !dependencies.promises().hasAllVotes(partition, StrongAcceptor.homeRegionId(ring))
                         && ring.isOwnerOrTarget(partition, view.selfIndex()))
                 .boxed()
                 .toList();
@@ -154,7 +154,7 @@ final class RejoinScheduler {
      */
     private boolean needsTakeover(Route route) {
         long homeSince = StrongAcceptor.homeRegionId(route.ring());
-        return dependencies.promises().isNewTo(route.partition(), homeSince)
+        return dependencies.promises().neverHadVote(route.partition(), homeSince)
                 && ports.restoredEpoch().getAsLong() < homeSince;
     }
 
@@ -165,7 +165,7 @@ final class RejoinScheduler {
                 && backoff.epoch.equals(route.epoch())
                 && dependencies.shard().ports.clock().monotonicMillis() < backoff.untilMillis;
         return !backingOff
-                && !dependencies.promises().isComplete(partition, StrongAcceptor.homeRegionId(route.ring()))
+                && !dependencies.promises().hasAllVotes(partition, StrongAcceptor.homeRegionId(route.ring()))
                 && dependencies.acceptor().mayPromise(partition)
                 // Until then, records that others have purged may be left on a restored disk.
                 && dependencies.shard().trust().allows(partition, ReplicaUse.VOTE)
@@ -176,7 +176,7 @@ final class RejoinScheduler {
     private Rejoin.Plan plan(Route route) {
         return Rejoin.Plan.of(
                 route,
-                lossTracker.isAccepted(
+                lossTracker.isLossAccepted(
                         route.ring(),
                         ports.restoredEpoch().getAsLong(),
                         ports.resumedFromBackup().getAsBoolean()));
@@ -207,7 +207,7 @@ final class RejoinScheduler {
         }
     }
 
-    ShardStrong.Status status() {
+    ShardStrongKeys.Status status() {
         List<Integer> rejoining = new ArrayList<>();
         List<Integer> waitingForOwner = new ArrayList<>();
         List<Integer> waitingForRecovery = new ArrayList<>();
@@ -225,6 +225,6 @@ final class RejoinScheduler {
                 rejoining.add(partition);
             }
         }
-        return new ShardStrong.Status(rejoining, waitingForOwner, waitingForRecovery);
+        return new ShardStrongKeys.Status(rejoining, waitingForOwner, waitingForRecovery);
     }
 }

@@ -83,7 +83,7 @@ final class StrongAcceptor {
         return ring != null
                 && store != null
                 && ring.hasAcceptors()
-                && view.isDiskConfirmed()
+                && view.isRestoreRuledOut()
                 && ring.isOwnerOrTarget(partition, view.selfIndex())
                 && !ring.isLost(view.selfIndex())
                 && store.targetMisses().mayMerge(partition);
@@ -103,13 +103,13 @@ final class StrongAcceptor {
         ClusterView view = shard.ports.views().current();
         Ring ring = view.ring();
         return ring != null
-                && ring.regions().homeChange().from() == ring.region().id()
-                && hasAllVotes(partition, ring.regions().homeChange().fromSince());
+                && ring.regions().homeChange().formerHomeId() == ring.region().id()
+                && hasAllVotes(partition, ring.regions().homeChange().formerHomeSince());
     }
 
     private boolean hasAllVotes(int partition, long homeRegionId) {
-        return promises.isComplete(partition, homeRegionId)
-                && promises.hasJoined(partition, homeRegionId)
+        return promises.hasAllVotes(partition, homeRegionId)
+                && promises.hasGainedVote(partition, homeRegionId)
                 && shard.trust().allows(partition, ReplicaUse.VOTE);
     }
 
@@ -120,18 +120,18 @@ final class StrongAcceptor {
     /** Starts to time the leases in a newly opened store, including those that arrive as copies. */
     void open() {
         leases.onOpened(shard.nowNanos());
-        records().onExpiring((key, entry) -> {
+        records().onRecordWithTtl((key, entry) -> {
             if (key.isStrong() && RecordStore.decode(entry) instanceof RecordStore.Present present) {
                 leases.onStored(key, present.stored().record(), shard.nowNanos());
             }
         });
     }
 
-    /** The time until a record's value or lease ends; see {@link LeaseTimers#remainingMillis}. */
-    long remainingMillis(Key key, KeyRecord record, long wallMillis) {
+    /** The time until a record's value or lease ends; see {@link LeaseTimers#millisUntilExpiry}. */
+    long millisUntilExpiry(Key key, KeyRecord record, long wallMillis) {
         BooleanSupplier isStored = () -> records().lookup(KeySpace.LIVE, key) instanceof RecordStore.Present present
                 && present.stored().record().sibling(record.siblings().get(0).dot()) != null;
-        return leases.remainingMillis(key, record, isStored, wallMillis, shard.nowNanos());
+        return leases.millisUntilExpiry(key, record, isStored, wallMillis, shard.nowNanos());
     }
 
     /** Returns the reason not to serve a request now, or {@code null}. It must be called again after every wait. */
@@ -140,7 +140,7 @@ final class StrongAcceptor {
         if (ring == null) {
             return NOT_READY;
         }
-        Epoch requestEpoch = request.setVersion().ringEpoch();
+        Epoch requestEpoch = request.replicaSetVersion().ringEpoch();
         if (requestEpoch.term() != ring.epoch().term() || requestEpoch.packed() < ring.changedAt(request.partition())) {
             return new Refusal.StaleRing(ring.epoch(), NO_BYTES);
         }

@@ -2,7 +2,7 @@ package io.gramme.node.replication.strong;
 
 import io.gramme.node.base.admission.AdmissionGate;
 import io.gramme.node.base.metrics.AdmissionMetrics;
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.transport.ForwardMessage.ForwardReply;
 import io.gramme.node.cluster.transport.Message;
@@ -94,9 +94,10 @@ final class StrongHandler {
                             key,
                             part,
                             requestBytes,
-                            () -> replicas.whenCurrent(request.partition(), request.setVersion(), responder, work));
+                            () -> replicas.runIfAdmitted(
+                                    request.partition(), request.replicaSetVersion(), responder, work));
         } else {
-            replicas.whenCurrent(request.partition(), request.setVersion(), responder, work);
+            replicas.runIfAdmitted(request.partition(), request.replicaSetVersion(), responder, work);
         }
     }
 
@@ -133,7 +134,8 @@ final class StrongHandler {
         } else if (!gate.tryAdmit(AdmissionMetrics.Kind.CLIENT)) {
             responder.reply(new ForwardReply(ProposalCodec.encode(new Undecided(Cause.OVERLOADED, false))));
         } else {
-            Job job = new Job(propose.key(), responder.deadlineNanos(), propose.relayed() ? 2 : 1, false, new Phases());
+            Job job = new Job(
+                    propose.key(), responder.deadlineNanos(), propose.relayed() ? 2 : 1, false, new RequestTimeline());
             new StrongOperation(dependencies, proposer, job, proposal, outcome -> {
                         gate.leave(AdmissionMetrics.Kind.CLIENT);
                         responder.reply(new ForwardReply(ProposalCodec.encode(outcome)));
@@ -146,7 +148,7 @@ final class StrongHandler {
     void start(StrongRequest request, Route route, Consumer<StrongResult> onResult) {
         StrongRequest.Attempt attempt = request.attempt();
         long deadlineNanos = shard.nowNanos() + request.budgetMillis() * 1_000_000L;
-        Job job = new Job(request.key(), deadlineNanos, 0, attempt.since() == null, request.phases());
+        Job job = new Job(request.key(), deadlineNanos, 0, attempt.since() == null, request.timeline());
         new StrongOperation(
                         dependencies,
                         proposer,
@@ -186,9 +188,9 @@ final class StrongHandler {
                         command.kind(),
                         command.content(),
                         ttlMillis,
-                        command.number(),
+                        command.amountOrToken(),
                         command.conditions(),
-                        command.fence());
+                        command.fencingToken());
     }
 
     private StrongResult toResult(StrongRequest request, ProposalOutcome outcome) {
@@ -196,11 +198,13 @@ final class StrongHandler {
             return request.failed(toFailure(request, undecided));
         }
         StrongResult result = ((Decided) outcome).result();
-        if (!(result instanceof StrongResult.TooLate tooLate)) {
+        if (!(result instanceof StrongResult.OutsideReceiptWindow tooLate)) {
             return result;
         }
         dependencies.metrics().requestOlderThanReceipts();
-        return request.attempt().repeat() ? new StrongResult.TooLate(tooLate.since(), Outcome.UNKNOWN) : tooLate;
+        return request.attempt().repeat()
+                ? new StrongResult.OutsideReceiptWindow(tooLate.since(), Outcome.UNKNOWN)
+                : tooLate;
     }
 
     private RequestFailure toFailure(StrongRequest request, Undecided undecided) {
@@ -228,7 +232,7 @@ final class StrongHandler {
                         route.view().name(node), isSelf ? "does not vote" : "unreachable or does not vote"));
             }
         }
-        Outcome outcome = undecided.open() ? Outcome.UNKNOWN : Outcome.NONE;
+        Outcome outcome = undecided.mayBeApplied() ? Outcome.UNKNOWN : Outcome.NONE;
         int retryMillis = reason == Reason.QUORUM_TIMEOUT ? 0 : RETRY_MILLIS;
         return new RequestFailure(reason, 0, 0, failed, outcome, detail, null, null, retryMillis, route.epoch());
     }

@@ -1,8 +1,8 @@
 package io.gramme.node.replication.strong;
 
 import io.gramme.common.time.Backoff;
-import io.gramme.node.base.requests.Phases;
-import io.gramme.node.base.requests.Phases.ReplicaAction;
+import io.gramme.node.base.requests.RequestTimeline;
+import io.gramme.node.base.requests.RequestTimeline.ReplicaAction;
 import io.gramme.node.cluster.transport.ForwardMessage.ForwardReply;
 import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.StrongMessage.Propose;
@@ -63,7 +63,7 @@ final class StrongOperation implements RequestTimer.Timed {
     private int restarts;
     private @Nullable Attempt attempt;
     /** Whether an attempt of this operation may have been applied, or may still be. */
-    private boolean open;
+    private boolean mayBeApplied;
 
     private boolean ended;
 
@@ -71,7 +71,7 @@ final class StrongOperation implements RequestTimer.Timed {
      * @param hops how often the request has been forwarded: 0, 1 or 2
      * @param choosesSince whether the client left {@code since} to this node
      */
-    record Job(Key key, long deadlineNanos, int hops, boolean choosesSince, Phases phases) {}
+    record Job(Key key, long deadlineNanos, int hops, boolean choosesSince, RequestTimeline phases) {}
 
     /** @param onEnd called once by the deadline, possibly at the start */
     StrongOperation(
@@ -107,7 +107,7 @@ final class StrongOperation implements RequestTimer.Timed {
         if (lookup instanceof RecordStore.ReadFailed
                 || dependencies
                                 .acceptor()
-                                .remainingMillis(
+                                .millisUntilExpiry(
                                         job.key,
                                         record,
                                         dependencies.shard().ports.clock().wallMillis())
@@ -171,7 +171,7 @@ final class StrongOperation implements RequestTimer.Timed {
                 }
             } else if (!dependencies.owners().isUsable(route, node)) {
                 dependencies.owners().probe(route, node, job.key);
-                prefersRelay |= job.hops == 0 && dependencies.owners().isCutOff(route, node);
+                prefersRelay |= job.hops == 0 && dependencies.owners().isAliveButUnreachable(route, node);
                 lastResort = lastResort == NO_NODE
                                 && !tried.get(node)
                                 && !route.ring().isLost(node)
@@ -195,7 +195,7 @@ final class StrongOperation implements RequestTimer.Timed {
         private final Route route;
         private final int node;
         private final boolean local;
-        private final Phases.PendingReplicaRequest timing;
+        private final RequestTimeline.PendingReplicaRequest timing;
         private long lastResponseCount;
         private int silentTicks;
         private long probedAtNanos;
@@ -221,7 +221,11 @@ final class StrongOperation implements RequestTimer.Timed {
             dependencies.shard().ports.metrics().forwarded();
             lastResponseCount = dependencies.owners().responseCount(node);
             Propose propose = new Propose(
-                    route.partition(), route.setVersion(), job.key, ProposalCodec.encode(proposal), job.hops > 0);
+                    route.partition(),
+                    route.replicaSetVersion(),
+                    job.key,
+                    ProposalCodec.encode(proposal),
+                    job.hops > 0);
             dependencies
                     .owners()
                     .send(
@@ -303,8 +307,8 @@ final class StrongOperation implements RequestTimer.Timed {
     private void onUndecided(Undecided undecided) {
         // An unreachable node reveals less about the cause than one that attempted the request.
         cause = undecided.cause() == Cause.NO_MAJORITY && cause == Cause.DISK_FULL ? cause : undecided.cause();
-        if (undecided.open() && proposal.command().isChange()) {
-            open = true;
+        if (undecided.mayBeApplied() && proposal.command().isChange()) {
+            mayBeApplied = true;
             proposal = proposal.asRepeat();
         }
         if (undecided.cause() != Cause.PREEMPTED && undecided.cause() != Cause.OVERLOADED) {
@@ -318,27 +322,28 @@ final class StrongOperation implements RequestTimer.Timed {
     }
 
     private void onDecided(Decided decided) {
-        if (!(decided.result() instanceof StrongResult.TooLate tooLate)) {
+        if (!(decided.result() instanceof StrongResult.OutsideReceiptWindow tooLate)) {
             end(decided);
-        } else if (job.choosesSince && !open) {
+        } else if (job.choosesSince && !mayBeApplied) {
             dependencies
                     .versionClock()
                     .observe(dependencies.shard().ports.clock().wallMillis(), tooLate.since());
             proposal = proposal.withSince(tooLate.since());
             tried.clear();
             tryNextProposer();
-        } else if (job.hops > 0 && open) {
+        } else if (job.hops > 0 && mayBeApplied) {
             // The sender must learn that an attempt of this node is still open.
             end(new Undecided(Cause.PREEMPTED, true));
         } else {
-            end(new Decided(new StrongResult.TooLate(tooLate.since(), open ? Outcome.UNKNOWN : Outcome.NONE)));
+            end(new Decided(new StrongResult.OutsideReceiptWindow(
+                    tooLate.since(), mayBeApplied ? Outcome.UNKNOWN : Outcome.NONE)));
         }
     }
 
     @Override
     public boolean onTick(long nowNanos) {
         if (!ended && nowNanos - job.deadlineNanos >= 0) {
-            open |= attempt != null && proposal.command().isChange();
+            mayBeApplied |= attempt != null && proposal.command().isChange();
             cause = Cause.TIMED_OUT;
             giveUp();
         } else if (!ended && attempt != null) {
@@ -348,7 +353,7 @@ final class StrongOperation implements RequestTimer.Timed {
     }
 
     private void giveUp() {
-        end(new Undecided(cause, open));
+        end(new Undecided(cause, mayBeApplied));
     }
 
     private void end(ProposalOutcome outcome) {

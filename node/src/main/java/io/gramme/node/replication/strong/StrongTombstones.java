@@ -1,6 +1,6 @@
 package io.gramme.node.replication.strong;
 
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.replication.coordinator.StrongCommand;
 import io.gramme.node.replication.coordinator.StrongRequest;
@@ -77,8 +77,8 @@ final class StrongTombstones {
         }
         Key key = waiting.keySet().iterator().next();
         StrongCommand command = Invariants.checkNotNull(waiting.remove(key), "the key is waiting");
-        StrongRequest request =
-                new StrongRequest(key, command, StrongRequest.Attempt.NO_RETRY, TIMEOUT_MILLIS, "purge", new Phases());
+        StrongRequest request = new StrongRequest(
+                key, command, StrongRequest.Attempt.NO_RETRY, TIMEOUT_MILLIS, "purge", new RequestTimeline());
         shard.prefetcher()
                 .whenCached(
                         key,

@@ -30,7 +30,7 @@ import java.util.stream.IntStream;
  */
 final class Takeover {
     private final StrongDependencies dependencies;
-    private final ShardStrong.PartitionCopier copier;
+    private final ShardStrongKeys.PartitionCopier copier;
     private final Route route;
     private final Plan plan;
     private final Set<Integer> nodesWithNewRing;
@@ -54,7 +54,7 @@ final class Takeover {
             Ring ring = route.ring();
             int partition = route.partition();
             HomeChange change = ring.regions().homeChange();
-            Region formerHome = ring.regions().byId(change.from());
+            Region formerHome = ring.regions().byId(change.formerHomeId());
             ReplicaSet formerOwners = formerHome == null ? ReplicaSet.EMPTY : formerHome.current(partition);
             boolean lossAccepted = (change.isPending() && formerHome == null)
                     || ring.level().strongSince()
@@ -88,7 +88,7 @@ final class Takeover {
      */
     Takeover(
             StrongDependencies dependencies,
-            ShardStrong.PartitionCopier copier,
+            ShardStrongKeys.PartitionCopier copier,
             Route route,
             Set<Integer> nodesWithNewRing) {
         this.dependencies = dependencies;

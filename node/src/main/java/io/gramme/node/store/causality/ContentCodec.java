@@ -82,7 +82,7 @@ public final class ContentCodec {
     }
 
     private static SortedMap<String, String> readMetadata(ByteSource source) throws MalformedRecordException {
-        int count = source.count(2);
+        int count = source.readCount(2);
         if (count == 0) {
             return Content.NO_METADATA;
         }

@@ -32,7 +32,7 @@ public final class ContextCodec {
 
     public static CausalContext read(ByteSource source) throws MalformedRecordException {
         long hlc = source.varint(Long.MAX_VALUE);
-        int size = source.count(4);
+        int size = source.readCount(4);
         long[] actors = new long[size];
         long[] counters = new long[size];
         for (int i = 0; i < size; i++) {
@@ -43,7 +43,7 @@ public final class ContextCodec {
             }
         }
         VersionVector vector = VersionVector.ofSorted(actors, counters);
-        int dotCount = source.count(4);
+        int dotCount = source.readCount(4);
         if (dotCount == 0) {
             return CausalContext.ofCanonical(vector, List.of(), hlc);
         }

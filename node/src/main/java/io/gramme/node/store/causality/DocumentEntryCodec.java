@@ -93,7 +93,7 @@ final class DocumentEntryCodec {
     }
 
     private static List<Dot> dots(ByteSource source) throws MalformedRecordException {
-        Dot[] dots = new Dot[source.count(2)];
+        Dot[] dots = new Dot[source.readCount(2)];
         for (int i = 0; i < dots.length; i++) {
             dots[i] = ContextCodec.readDot(0, source);
         }
@@ -124,7 +124,7 @@ final class DocumentEntryCodec {
     }
 
     private static Removal readRemoval(ByteSource source) throws MalformedRecordException {
-        Long[] subjects = new Long[source.count(Long.BYTES)];
+        Long[] subjects = new Long[source.readCount(Long.BYTES)];
         for (int i = 0; i < subjects.length; i++) {
             subjects[i] = source.fixed64();
         }
@@ -134,7 +134,7 @@ final class DocumentEntryCodec {
     private static PatchReceipt readReceipt(boolean withSeen, ByteSource source) throws MalformedRecordException {
         PatchTag tag = new PatchTag(source.fixed64(), source.varint(Long.MAX_VALUE), source.fixed64());
         int writes = (int) source.varint(MAX_WRITES);
-        Increment[] increments = new Increment[source.count(2)];
+        Increment[] increments = new Increment[source.readCount(2)];
         for (int i = 0; i < increments.length; i++) {
             increments[i] = new Increment(path(source), signed(source));
         }

@@ -55,7 +55,7 @@ public final class HybridClock {
      * Issues a timestamp above the floor and above all earlier ones from this clock, except those that were far ahead.
      *
      * @param nowMillis the wall clock, which may go backwards
-     * @param floor see {@link Coordination#timestampFloor}
+     * @param floor see {@link WriteApplier#timestampFloor}
      */
     public Stamp nextTimestamp(long nowMillis, long floor) {
         long nextLocal = Math.max(lastIssued + 1, of(nowMillis));

@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
  * @param context V
  * @param siblings D, in ascending order of dot, including tombstones
  * @param mode how concurrent writes are handled
- * @param retired superseded writes that had a request id, newest first; at most 8
+ * @param retiredRequests superseded writes that had a request id, newest first; at most 8
  * @param strong the ballot, fence and receipts of a strong key; {@code null} for any other key
  */
 public record KeyRecord(
         CausalContext context,
         List<Sibling> siblings,
         SiblingsMode mode,
-        List<RetiredRequest> retired,
+        List<RetiredRequest> retiredRequests,
         @Nullable StrongState strong) {
     /** The maximum number of retired requests that a record remembers. */
     public static final int MAX_RETIRED = 8;
@@ -30,12 +30,13 @@ public record KeyRecord(
     /** Copies the lists unless they are already immutable. */
     public KeyRecord {
         siblings = List.copyOf(siblings);
-        retired = List.copyOf(retired);
+        retiredRequests = List.copyOf(retiredRequests);
     }
 
     /** The record of a key that is not strong. */
-    public KeyRecord(CausalContext context, List<Sibling> siblings, SiblingsMode mode, List<RetiredRequest> retired) {
-        this(context, siblings, mode, retired, null);
+    public KeyRecord(
+            CausalContext context, List<Sibling> siblings, SiblingsMode mode, List<RetiredRequest> retiredRequests) {
+        this(context, siblings, mode, retiredRequests, null);
     }
 
     /** The record of a key that has never been seen. */
@@ -105,9 +106,9 @@ public record KeyRecord(
                 return siblings.get(i).dot();
             }
         }
-        for (int i = 0; i < retired.size(); i++) {
-            if (retired.get(i).isFor(request)) {
-                return retired.get(i).dot();
+        for (int i = 0; i < retiredRequests.size(); i++) {
+            if (retiredRequests.get(i).isFor(request)) {
+                return retiredRequests.get(i).dot();
             }
         }
         return null;
@@ -186,7 +187,7 @@ public record KeyRecord(
             result.add(shouldEmpty ? sibling.asEmptied() : sibling);
             changed |= shouldEmpty;
         }
-        return changed ? new KeyRecord(context, result, mode, retired) : null;
+        return changed ? new KeyRecord(context, result, mode, retiredRequests) : null;
     }
 
     /** Whether any version is an emptied value. */
@@ -312,7 +313,7 @@ public record KeyRecord(
         }
         CausalContext trimmedContext = context.withVector(vector.without(removed));
         CausalContext removedContext = CausalContext.of(vector.without(retained), List.of(), context.hlc());
-        return new Trimmed(new KeyRecord(trimmedContext, siblings, mode, retired), removedContext);
+        return new Trimmed(new KeyRecord(trimmedContext, siblings, mode, retiredRequests), removedContext);
     }
 
     /** See {@link #trimmed()}. */

@@ -73,13 +73,13 @@ public record Receipts(long horizon, List<Receipt> list) {
             Receipt receipt = list.get(i);
             sink.fixed8(receipt.resultCode()
                     | (receipt.actor() != previousActor ? NEW_ACTOR_FLAG : 0)
-                    | (receipt.number() != 0 ? NUMBER_FLAG : 0));
+                    | (receipt.sumOrToken() != 0 ? NUMBER_FLAG : 0));
             sink.fixed64(receipt.fingerprint()).varint(receipt.version() - previousVersion);
             if (receipt.actor() != previousActor) {
                 sink.fixed64(receipt.actor());
             }
-            if (receipt.number() != 0) {
-                sink.fixed64(receipt.number());
+            if (receipt.sumOrToken() != 0) {
+                sink.fixed64(receipt.sumOrToken());
             }
             previousVersion = receipt.version();
             previousActor = receipt.actor();
@@ -89,7 +89,7 @@ public record Receipts(long horizon, List<Receipt> list) {
     /** @param maxVersion the record's timestamp, which no version exceeds */
     static Receipts read(ByteSource source, long maxVersion) throws MalformedRecordException {
         long horizon = source.varint(maxVersion);
-        Receipt[] all = new Receipt[source.count(MAX_RETAINED, MIN_RECEIPT_BYTES)];
+        Receipt[] all = new Receipt[source.readCount(MAX_RETAINED, MIN_RECEIPT_BYTES)];
         long version = horizon;
         long previousActor = 0;
         for (int i = 0; i < all.length; i++) {

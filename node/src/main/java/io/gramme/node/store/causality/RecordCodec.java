@@ -116,7 +116,9 @@ public final class RecordCodec {
 
     /** A cheap upper bound of the encoded length in bytes. */
     public static long sizeBound(KeyRecord record) {
-        long bound = 32 + 28L * record.context().size() + 64L * record.retired().size();
+        long bound = 32
+                + 28L * record.context().size()
+                + 64L * record.retiredRequests().size();
         for (Sibling sibling : record.siblings()) {
             bound += sizeBound(sibling);
         }
@@ -160,8 +162,8 @@ public final class RecordCodec {
             writeSibling(sibling, previousActor, record.hlc(), sink);
             previousActor = sibling.dot().actor();
         }
-        sink.varint(record.retired().size());
-        for (RetiredRequest retired : record.retired()) {
+        sink.varint(record.retiredRequests().size());
+        for (RetiredRequest retired : record.retiredRequests()) {
             sink.fixed64(retired.idHigh()).fixed64(retired.idLow()).fixed64(retired.valueHash());
             sink.varint(retired.hlc());
             ContextCodec.writeDot(0, retired.dot(), sink);
@@ -232,7 +234,7 @@ public final class RecordCodec {
 
     private static List<Sibling> readSiblings(CausalContext context, ByteSource source)
             throws MalformedRecordException {
-        int count = source.count(MIN_SIBLING_BYTES);
+        int count = source.readCount(MIN_SIBLING_BYTES);
         if (count == 1) {
             return List.of(readSibling(0, context, source));
         }
@@ -285,7 +287,7 @@ public final class RecordCodec {
 
     private static List<Dot> readAliases(Dot dot, CausalContext context, ByteSource source)
             throws MalformedRecordException {
-        int count = source.count(4);
+        int count = source.readCount(4);
         if (count == 0) {
             throw new MalformedRecordException("empty list of aliases");
         }
@@ -303,7 +305,7 @@ public final class RecordCodec {
     }
 
     private static List<RetiredRequest> readRetired(ByteSource source) throws MalformedRecordException {
-        int count = Math.min(source.count(MIN_RETIRED_BYTES), KeyRecord.MAX_RETIRED + 1);
+        int count = Math.min(source.readCount(MIN_RETIRED_BYTES), KeyRecord.MAX_RETIRED + 1);
         if (count > KeyRecord.MAX_RETIRED) {
             throw new MalformedRecordException("more than " + KeyRecord.MAX_RETIRED + " retired requests");
         }

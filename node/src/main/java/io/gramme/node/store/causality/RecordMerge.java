@@ -45,15 +45,15 @@ final class RecordMerge {
         SiblingsMode mode = first.mode().merge(second.mode());
         CausalContext context = first.context().union(second.context());
         collectSurvivors();
-        if (retired != null || !first.retired().equals(second.retired())) {
-            retired().addAll(first.retired()).addAll(second.retired());
+        if (retired != null || !first.retiredRequests().equals(second.retiredRequests())) {
+            retired().addAll(first.retiredRequests()).addAll(second.retiredRequests());
         }
         if (mode == SiblingsMode.KEEP) {
-            mergeRetries(first.retired());
+            mergeRetries(first.retiredRequests());
         }
         keepNewestIfNoneSurvive();
         int discarded = mode == SiblingsMode.LWW ? keepOnlyNewest() : 0;
-        List<RetiredRequest> mergedRetired = retired == null ? first.retired() : retired.newest();
+        List<RetiredRequest> mergedRetired = retired == null ? first.retiredRequests() : retired.newest();
         return new Merged(buildResult(new MergedFields(context, mode, mergedRetired)), discarded, duplicateDots);
     }
 
@@ -82,7 +82,7 @@ final class RecordMerge {
                 return false;
             }
         }
-        return side.retired().equals(fields.retired);
+        return side.retiredRequests().equals(fields.retired);
     }
 
     /** Step 1. Both inputs and the result are in ascending order of dot. */
@@ -232,7 +232,7 @@ final class RecordMerge {
         }
         Sibling newest = survivors.stream().max(Sibling::byTimestamp).orElseThrow();
         if (retired == null) {
-            retired().addAll(first.retired());
+            retired().addAll(first.retiredRequests());
         }
         for (Sibling sibling : survivors) {
             if (sibling != newest) {

@@ -37,7 +37,7 @@ public record RecordOutline(
             }
             hasAliases |= !sibling.aliases().isEmpty();
         }
-        record.retired().forEach(retired -> requestHashes.add(hash(retired.request())));
+        record.retiredRequests().forEach(retired -> requestHashes.add(hash(retired.request())));
         return new RecordOutline(record.context(), record.mode(), revisions, requestHashes, hasAliases);
     }
 
@@ -93,13 +93,13 @@ public record RecordOutline(
         int flags = source.boundedInt(LWW | ALIASED);
         SortedMap<Dot, Long> revisions = new TreeMap<>();
         long previousActor = 0;
-        for (int remainingVersions = source.count(MIN_VERSION_BYTES); remainingVersions > 0; remainingVersions--) {
+        for (int remainingVersions = source.readCount(MIN_VERSION_BYTES); remainingVersions > 0; remainingVersions--) {
             Dot dot = ContextCodec.readDot(previousActor, source);
             revisions.put(dot, source.varint());
             previousActor = dot.actor();
         }
         SortedSet<Integer> requestHashes = new TreeSet<>();
-        for (int remainingRequests = source.count(Integer.BYTES); remainingRequests > 0; remainingRequests--) {
+        for (int remainingRequests = source.readCount(Integer.BYTES); remainingRequests > 0; remainingRequests--) {
             requestHashes.add(source.fixed32());
         }
         source.requireEnd();

@@ -40,7 +40,7 @@ final class Document {
      * The entries of doubled patches that were dropped from another copy. They stay until a patch or a fold removes
      * them, because they may be the only evidence that a later doubled patch was overwritten rather than removed.
      */
-    final Map<Field, List<Sibling>> hidden = new HashMap<>();
+    final Map<Field, List<Sibling>> hiddenEntries = new HashMap<>();
 
     final DoubledPatches doubledPatches;
 
@@ -60,7 +60,8 @@ final class Document {
             List<String> path = Field.pathOf(sibling.entry());
             boolean live = sibling.content().isLiveAt(nowMillis);
             if (path != null && live && doubledPatches.isRemoved(sibling)) {
-                hidden.computeIfAbsent(root.at(path), unused -> new ArrayList<>())
+                hiddenEntries
+                        .computeIfAbsent(root.at(path), unused -> new ArrayList<>())
                         .add(sibling);
             } else if (path != null && (live || sibling.content().tombstone())) {
                 root.at(path).entries.add(sibling);
@@ -122,7 +123,7 @@ final class Document {
         }
         Dot series = seriesOf(sibling, share);
         Sibling reset = resets.get(series);
-        return share.total() - (reset == null ? 0 : resetOf(reset).total()) - doubledPatches.surplus(series);
+        return share.total() - (reset == null ? 0 : resetOf(reset).total()) - doubledPatches.duplicateAmount(series);
     }
 
     /** Returns the value of a field as a counter. */

@@ -39,7 +39,7 @@ public final class DocumentEditor {
     private final long evictedUntilMillis;
     private long dotCounter;
     private long hlc;
-    private int evictedCount;
+    private int evictedReceiptCount;
     /** Whether the last patch outlasted its own TTL while it waited. The next one must not inherit that expiry. */
     private boolean lastPatchExpired;
 
@@ -106,7 +106,7 @@ public final class DocumentEditor {
     }
 
     /** Whether the record may contain a patch that can still be retried, but has evicted its receipt. */
-    public boolean hasEvictedRecently() {
+    public boolean hasEvictedRecentReceipt() {
         return evictedUntilMillis != 0 && nowMillis < evictedUntilMillis + PatchReceipts.RETENTION_MILLIS;
     }
 
@@ -177,8 +177,8 @@ public final class DocumentEditor {
     }
 
     /** The number of receipts that {@link #buildRecord} dropped although their patches may still be retried. */
-    public int evictedCount() {
-        return evictedCount;
+    public int evictedReceiptCount() {
+        return evictedReceiptCount;
     }
 
     /** Returns the record with all applied patches. */
@@ -186,17 +186,17 @@ public final class DocumentEditor {
         if (!hasChanged()) {
             return base;
         }
-        evictedCount += PatchReceipts.evict(document, actor, this::issueDot);
+        evictedReceiptCount += PatchReceipts.evict(document, actor, this::issueDot);
         List<Sibling> siblings = document.fieldEntries();
         long lastCounter = document.convertedRegisterCounts.isEmpty() ? dotCounter : storePlainValues(siblings);
         siblings.addAll(neededResets(siblings));
-        document.hidden.values().forEach(siblings::addAll);
+        document.hiddenEntries.values().forEach(siblings::addAll);
         siblings.addAll(document.receipts);
         siblings.addAll(document.nonDocuments);
-        siblings.addAll(Removals.needed(document, document.receipts));
+        siblings.addAll(Removals.selectRetained(document, document.receipts));
         siblings.sort(Comparator.comparing(Sibling::dot));
         CausalContext ownContext = CausalContext.through(new Dot(actor, lastCounter), hlc);
-        return new KeyRecord(base.context().union(ownContext), siblings, SiblingsMode.KEEP, base.retired());
+        return new KeyRecord(base.context().union(ownContext), siblings, SiblingsMode.KEEP, base.retiredRequests());
     }
 
     /**

@@ -162,7 +162,7 @@ final class DoubledPatches {
     }
 
     /** The sum of a series' increments that do not count. */
-    long surplus(Dot series) {
+    long duplicateAmount(Dot series) {
         return surplusBySeries.getOrDefault(series, 0L);
     }
 

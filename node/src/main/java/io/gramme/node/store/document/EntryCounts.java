@@ -25,8 +25,8 @@ import java.util.Set;
 public record EntryCounts(
         int registers,
         int elements,
-        int shares,
-        int resets,
+        int counterShares,
+        int counterResets,
         int receipts,
         int doubledPatches,
         int plainValues,

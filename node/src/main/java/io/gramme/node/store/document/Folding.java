@@ -122,11 +122,11 @@ public final class Folding {
             retained.addAll(document.resets.values());
         }
         if (!canCombine && document.doubledPatches.hasCycle()) {
-            document.hidden.values().forEach(retained::addAll);
+            document.hiddenEntries.values().forEach(retained::addAll);
         }
-        retained.addAll(Removals.needed(document, canCombine ? receipts : document.receipts));
+        retained.addAll(Removals.selectRetained(document, canCombine ? receipts : document.receipts));
         retained.sort(Comparator.comparing(Sibling::dot));
-        return new KeyRecord(record.context(), retained, record.mode(), record.retired());
+        return new KeyRecord(record.context(), retained, record.mode(), record.retiredRequests());
     }
 
     /** An open share's total may still be replaced, so a correction of it would be lost. */
@@ -134,7 +134,7 @@ public final class Folding {
         return shares.values().stream()
                 .flatMap(List::stream)
                 .allMatch(sibling -> document.isClosed(sibling, shareOf(sibling))
-                        || document.doubledPatches.surplus(Document.seriesOf(sibling, shareOf(sibling))) == 0);
+                        || document.doubledPatches.duplicateAmount(Document.seriesOf(sibling, shareOf(sibling))) == 0);
     }
 
     private void foldCounter(List<Sibling> counterShares, boolean canCombine) {

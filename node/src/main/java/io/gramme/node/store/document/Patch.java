@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 public record Patch(
         boolean replaces,
         @Nullable Merge merge,
-        List<Member> removals,
-        List<Member> additions,
+        List<SetElement> removals,
+        List<SetElement> additions,
         List<Increment> increments) {
     public static final int MAX_DEPTH = 16;
     public static final int MAX_PATH_BYTES = 512;
@@ -64,7 +64,7 @@ public record Patch(
     public record Members(Map<String, Merge> byName) implements Merge {}
 
     /** A scalar, and the path of its set. */
-    public record Member(List<String> path, String json) {}
+    public record SetElement(List<String> path, String json) {}
 
     /** Parses a body, which may begin with a byte order mark. */
     public static Patch parse(Format format, ValueBytes utf8) throws InvalidPatchException {

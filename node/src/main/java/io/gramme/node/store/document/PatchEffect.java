@@ -98,7 +98,7 @@ final class PatchEffect {
         }
         if (!droppedHidden.isEmpty()) {
             Set<Dot> dots = new HashSet<>(droppedHidden);
-            document.hidden.values().forEach(hidden -> hidden.removeIf(sibling -> dots.contains(sibling.dot())));
+            document.hiddenEntries.values().forEach(hidden -> hidden.removeIf(sibling -> dots.contains(sibling.dot())));
         }
         resets.forEach(reset -> document.resets.put(Document.resetOf(reset).series(), reset));
         if (patch.replaces()) {
@@ -128,7 +128,7 @@ final class PatchEffect {
     }
 
     /** Passes the members of each set together, so that its entries are searched once and not for every member. */
-    private static void forEachSet(List<Patch.Member> members, BiConsumer<List<String>, List<String>> change) {
+    private static void forEachSet(List<Patch.SetElement> members, BiConsumer<List<String>, List<String>> change) {
         for (int next = 0; next < members.size(); ) {
             List<String> path = members.get(next).path();
             List<String> elements = new ArrayList<>();
@@ -260,7 +260,7 @@ final class PatchEffect {
 
     /** Drops those of the selected entries that the patch has seen. */
     private void drop(Field field, Predicate<Sibling> selected) {
-        for (Sibling sibling : document.hidden.getOrDefault(field, List.of())) {
+        for (Sibling sibling : document.hiddenEntries.getOrDefault(field, List.of())) {
             if (selected.test(sibling) && isSeen(sibling)) {
                 droppedHidden.add(sibling.dot());
                 dropped.add(sibling);

@@ -7,8 +7,8 @@ import com.fasterxml.jackson.core.JsonToken;
 import io.gramme.node.store.causality.DocumentEntry.Increment;
 import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.node.store.document.Patch.Format;
-import io.gramme.node.store.document.Patch.Member;
 import io.gramme.node.store.document.Patch.Merge;
+import io.gramme.node.store.document.Patch.SetElement;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -32,8 +32,8 @@ final class PatchParser {
 
     private final JsonParser in;
     private final Format format;
-    private final List<Member> removals = new ArrayList<>();
-    private final List<Member> additions = new ArrayList<>();
+    private final List<SetElement> removals = new ArrayList<>();
+    private final List<SetElement> additions = new ArrayList<>();
     private final List<Increment> increments = new ArrayList<>();
     private @Nullable Merge merge;
     private int operationCount;
@@ -134,7 +134,7 @@ final class PatchParser {
         return new Patch.Members(members);
     }
 
-    private void parseMembers(String operation, List<Member> into) throws IOException, InvalidPatchException {
+    private void parseMembers(String operation, List<SetElement> into) throws IOException, InvalidPatchException {
         expect(JsonToken.START_OBJECT, operation + " must be an object such as {\"/tags\":[\"java\"]}");
         while (in.nextToken() != JsonToken.END_OBJECT) {
             List<String> path = parsePointer(in.currentName());
@@ -146,7 +146,7 @@ final class PatchParser {
                     throw invalid(operation, path, "takes only strings, numbers, booleans and null as elements");
                 }
                 countOperation(path);
-                into.add(new Member(path, JsonText.read(in)));
+                into.add(new SetElement(path, JsonText.read(in)));
             }
         }
     }

@@ -130,7 +130,7 @@ final class Removals {
     }
 
     /** Returns the newest of a document's removals that have seen one of these receipts. */
-    static List<Sibling> needed(Document document, List<Sibling> receipts) {
+    static List<Sibling> selectRetained(Document document, List<Sibling> receipts) {
         List<Sibling> needed = new ArrayList<>(0);
         document.removals.sort((a, b) -> Sibling.byTimestamp(b, a));
         int[] count = new int[2];

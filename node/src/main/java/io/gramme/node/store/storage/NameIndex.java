@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  * have no frames: replaying the log recreates them. Creating or deleting a key costs one more entry, and overwriting
  * it costs none.
  *
- * <p>Items and strong keys always have names. Plain keys get theirs once the {@linkplain #fill fill} has begun, because
- * older releases cannot read them. The fill's progress is itself an index entry, so it becomes durable together with
- * the names that it accounts for, and it is lost with them when the index is rebuilt.
+ * <p>Items and strong keys always have names. Plain keys get theirs once the {@linkplain #backfill fill} has begun,
+ * because older releases cannot read them. The fill's progress is itself an index entry, so it becomes durable together
+ * with the names that it accounts for, and it is lost with them when the index is rebuilt.
  *
  * <p>Confined to the group's event loop.
  */
@@ -114,7 +114,7 @@ public final class NameIndex {
      *
      * @return the number of entries examined
      */
-    public int fill(int maxEntries) {
+    public int backfill(int maxEntries) {
         state = State.FILLING;
         boolean resumed = nextHash != 0;
         int examined = 0;
@@ -148,12 +148,12 @@ public final class NameIndex {
         index.put(PROGRESS_KEY, IndexEntry.live(0, 0, 0, new Header(nextHash, isComplete() ? COMPLETE_FLAG : 0, 0, 0)));
     }
 
-    /** See {@link Names#scan}. */
+    /** See {@link ShardNameIndex#scan}. */
     public NameCursor scan(int partition, NameRange range, long nowMillis, Consumer<IndexDamage> onDamage) {
         return new NameCursor(index, deadRanges, indexKeys(partition, range), nowMillis, onDamage);
     }
 
-    /** See {@link Names#scanAll}. */
+    /** See {@link ShardNameIndex#scanAll}. */
     public NameCursor scanAll(int partition, NameRange range, Consumer<IndexDamage> onDamage) {
         return new NameCursor(index, new DeadRanges(), indexKeys(partition, range), 0, onDamage);
     }

@@ -64,12 +64,12 @@ public final class RecordStore {
     private final SipHash treeKey;
     private final LedgerLookup ledger;
     private Runnable onMarkerInvalidated = () -> {};
-    private BiConsumer<Key, Entry> onExpiring = (key, entry) -> {};
+    private BiConsumer<Key, Entry> onRecordWithTtl = (key, entry) -> {};
     private Predicate<Key> liveKeyFilter = key -> true;
     private BiPredicate<Key, ReplicaUse> trustCheck = (key, use) -> true;
     private Consumer<Key> onPurgedCopy = key -> {};
-    private Consumer<Key> onHandedOver = key -> {};
-    private IntConsumer onDiscarded = versions -> {};
+    private Consumer<Key> onHintOrTransfer = key -> {};
+    private IntConsumer onLwwDiscarded = versions -> {};
     private @Nullable ChangeListener onChange;
 
     /** Receives the changes to live data, on the shard's event loop. */
@@ -138,20 +138,20 @@ public final class RecordStore {
      * Whether a merge must wait for that check. The check evaluates a record by its newest timestamp, so a new write
      * would hide the old versions beside it. A merge is safe if the sender has seen all of those versions.
      */
-    public boolean mustAwaitCheck(Key key, KeyRecord local, KeyRecord incoming) {
+    public boolean mustAwaitRestoreCheck(Key key, KeyRecord local, KeyRecord incoming) {
         return isUnchecked(key)
                 && !local.siblings().stream()
                         .allMatch(sibling -> incoming.context().covers(sibling.dot()));
     }
 
     /** Adds a listener for live records with a TTL, called when they are applied. Call it before use. */
-    public void onExpiring(BiConsumer<Key, Entry> listener) {
-        onExpiring = onExpiring.andThen(listener);
+    public void onRecordWithTtl(BiConsumer<Key, Entry> listener) {
+        onRecordWithTtl = onRecordWithTtl.andThen(listener);
     }
 
     /** Sets the listener for versions that LWW discards in merges of live records. Call it once, before use. */
-    public void onDiscarded(IntConsumer listener) {
-        onDiscarded = listener;
+    public void onLwwDiscarded(IntConsumer listener) {
+        onLwwDiscarded = listener;
     }
 
     /** Sets the listener for incoming records whose versions were all purged. Call it once, before use. */
@@ -160,8 +160,8 @@ public final class RecordStore {
     }
 
     /** Sets the listener for live records that a hint or a transfer changes, called when they are applied. */
-    public void onHandedOver(Consumer<Key> listener) {
-        onHandedOver = listener;
+    public void onHintOrTransfer(Consumer<Key> listener) {
+        onHintOrTransfer = listener;
     }
 
     /** Sets the listener for changes to live data. Call it once, before use. */
@@ -286,10 +286,10 @@ public final class RecordStore {
         storage.write(
                 reservation, KeySpace.LIVE, key, entry, withChangeListener(key, entry.header(), cause, onDurable));
         if (entry.header().expiryMillis() != 0) {
-            onExpiring.accept(key, entry);
+            onRecordWithTtl.accept(key, entry);
         }
         if (cause == ChangeCause.HANDOFF || cause == ChangeCause.TRANSFER) {
-            onHandedOver.accept(key);
+            onHintOrTransfer.accept(key);
         }
     }
 
@@ -367,7 +367,7 @@ public final class RecordStore {
         }
         if (isUnchecked(key)
                 && lookup(KeySpace.LIVE, key) instanceof Present present
-                && mustAwaitCheck(key, present.stored().record(), incoming)) {
+                && mustAwaitRestoreCheck(key, present.stored().record(), incoming)) {
             return new NotReadable("the restored record has not been checked yet");
         }
         return merge(kind, cause, key, incoming, onDurable);
@@ -420,7 +420,7 @@ public final class RecordStore {
         StoredRecord.Received received = local.receiveWithCounts(incoming, identity);
         StoredRecord merged = received.stored();
         if (received.discarded() > 0) {
-            onDiscarded.accept(received.discarded());
+            onLwwDiscarded.accept(received.discarded());
         }
         if (local.marker() != null && merged.marker() == null && !local.isVote()) {
             onMarkerInvalidated.run();

@@ -33,8 +33,8 @@ public interface Storage {
     }
 
     /** The live keys in name order. */
-    default Names names() {
-        return Names.NONE;
+    default ShardNameIndex names() {
+        return ShardNameIndex.NONE;
     }
 
     /**
@@ -197,14 +197,14 @@ public interface Storage {
 
     /** A forward scan. Not thread-safe. */
     interface Cursor extends AutoCloseable {
-        /** Moves to the next key. Returns {@code false} at the end or after an {@link #interruption()}. */
+        /** Moves to the next key. Returns {@code false} at the end or after an {@link #readFailure()}. */
         boolean next();
 
         /**
          * The reason why the scan stopped early, or {@code null}. Check it after {@link #next()} returns {@code false},
          * because keys beyond the damage are unknown rather than absent.
          */
-        default @Nullable Unreadable interruption() {
+        default @Nullable Unreadable readFailure() {
             return null;
         }
 

@@ -53,7 +53,7 @@ public final class PartitionTree {
     }
 
     /** The number of keys. A tree that has drifted to a negative count reports 0 until it is corrected. */
-    public int count() {
+    public int keyCount() {
         return Math.max(0, nodes.getInt(Long.BYTES));
     }
 
@@ -97,7 +97,7 @@ public final class PartitionTree {
      *
      * @param end exclusive, at most the number of leaves
      */
-    public int nextOccupied(int leaf, int end) {
+    public int nextNonEmptyLeaf(int leaf, int end) {
         int next = leaf;
         while (next < end && isEmptyAt(leafOffset(next))) {
             next++;
@@ -142,7 +142,7 @@ public final class PartitionTree {
      * @param count the correct number of keys
      * @return whether the leaf was already correct
      */
-    public boolean correct(int leaf, long sum, int count) {
+    public boolean correctLeaf(int leaf, long sum, int count) {
         requireBelow(leaf, fanOut * fanOut);
         int offset = leafOffset(leaf);
         long sumDelta = sum - nodes.getLong(offset);

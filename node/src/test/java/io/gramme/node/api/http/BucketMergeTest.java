@@ -96,7 +96,7 @@ class BucketMergeTest {
             cluster.nodes().setMaxLevel(node, FeatureLevel.SUPPORTED);
             cluster.startNodes(node);
         }
-        new StrongClient(cluster.admin(0)).expect(200, "POST /v1/admin/upgrade");
+        new SimHttpClient(cluster.admin(0)).expect(200, "POST /v1/admin/upgrade");
         cluster.run(Duration.ofSeconds(5));
         changeConcurrently("{'ttl':null}", "PATCH", "{'r':1}");
         assertSettings("'ttl':null", "'w':3", "'r':1");

@@ -59,7 +59,7 @@ class CertificateReloaderTest {
     }
 
     private List<String> eventTexts(boolean alarms) {
-        return events.since(0).stream()
+        return events.eventsAfter(0).stream()
                 .filter(event -> event.alarm() == alarms)
                 .map(ClusterEvents.Event::text)
                 .toList();
@@ -71,13 +71,13 @@ class CertificateReloaderTest {
         reloader.loadInitial();
         reloader.poll();
         assertThat(daysUntilExpiry()).isEqualTo(30);
-        assertThat(events.since(0)).isEmpty();
+        assertThat(events.eventsAfter(0)).isEmpty();
         write(CA.server(90, "a"));
         reloader.poll();
         assertThat(daysUntilExpiry()).isEqualTo(90);
         assertThat(eventTexts(false)).singleElement().asString().startsWith("the certificate was renewed");
         reloader.poll();
-        assertThat(events.since(0)).hasSize(1);
+        assertThat(events.eventsAfter(0)).hasSize(1);
         assertThat(conditions).isEmpty();
     }
 

@@ -19,13 +19,13 @@ class ClearRetryTest {
     private static final String ITEM = "/v1/items/chat/room7/a";
 
     private RegionFixture fixture;
-    private StrongClient eu;
-    private StrongClient us;
+    private SimHttpClient eu;
+    private SimHttpClient us;
 
     private void startCluster(String layout, String writeRegions) {
         fixture = RegionFixture.bootstrap(layout, Duration.ofMillis(50));
-        eu = new StrongClient(fixture.http.data(0));
-        us = new StrongClient(fixture.http.data(fixture.nodesIn("us")[0]));
+        eu = new SimHttpClient(fixture.http.data(0));
+        us = new SimHttpClient(fixture.http.data(fixture.nodesIn("us")[0]));
         eu.expect(201, DocumentClient.json("PUT /v1/buckets/chat {'writeRegions':'" + writeRegions + "'}"));
         eu.expect(204, "PUT " + ITEM + "?regions=each v");
         fixture.run(Duration.ofSeconds(1));
@@ -82,7 +82,7 @@ class ClearRetryTest {
     @Test
     void clearsEachRegionWhileOneIsFilling() {
         fixture = RegionFixture.bootstrap("eu:3", Duration.ofMillis(10));
-        new StrongClient(fixture.http.data(0)).expect(204, "PUT " + ITEM + " v");
+        new SimHttpClient(fixture.http.data(0)).expect(204, "PUT " + ITEM + " v");
         int added = fixture.startNode("us");
         fixture.commit(0, new Edit.AddRegion("us", 1), new Edit.Join(fixture.joiningNode(added)));
         fixture.runUntil(
@@ -144,14 +144,14 @@ class ClearRetryTest {
     @Test
     void deletesADocumentWhoseCounterKeepsChanging() {
         SimHttp cluster = SimHttp.start(3);
-        DocumentClient documents = DocumentClient.of(cluster, 1).withBucket();
+        DocumentClient documents = DocumentClient.of(cluster, 1).withMergeBucket();
         String post = "/v1/kv/posts/42";
         documents.patch(204, post, "{'merge':{'email':'x'},'inc':{'/views':1}}");
         cluster.nodes().addLatency(0, Duration.ofMillis(10));
 
         SimRequest clear = cluster.data(0).begin("POST", "/v1/clear/posts?timeout=30s", Map.of(), new byte[0]);
         while (!clear.isDone()) {
-            documents.patch(204, post, DocumentClient.ADD_VIEW);
+            documents.patch(204, post, DocumentClient.INCREMENT_VIEWS);
             cluster.run(Duration.ofMillis(5));
         }
 

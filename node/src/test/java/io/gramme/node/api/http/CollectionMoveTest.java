@@ -79,7 +79,7 @@ class CollectionMoveTest {
             Set<Epoch> epochs = new HashSet<>();
             collection
                     .sent(ScanNames.class)
-                    .forEach(scan -> epochs.add(scan.setVersion().ringEpoch()));
+                    .forEach(scan -> epochs.add(scan.replicaSetVersion().ringEpoch()));
             repeated |= epochs.size() > 1;
         }
 

@@ -86,7 +86,7 @@ class ConsoleTest {
                 "/ui/lib/",
                 "/ui/lib",
                 "/ui/%6dain.js")) {
-            assertThat(get(path, Map.of()).problem()).as(path).isEqualTo("no-such-route");
+            assertThat(get(path, Map.of()).problemType()).as(path).isEqualTo("no-such-route");
         }
     }
 
@@ -125,10 +125,10 @@ class ConsoleTest {
                         .request("POST", "/v1/clear/pages", Map.of(), EMPTY_BODY)
                         .status())
                 .isEqualTo(200);
-        assertThat(get("/v1/ring", Map.of()).problem()).isEqualTo("no-such-route");
+        assertThat(get("/v1/ring", Map.of()).problemType()).isEqualTo("no-such-route");
         assertThat(cluster.admin(0)
                         .request("POST", "/v1/batch", Map.of(), EMPTY_BODY)
-                        .problem())
+                        .problemType())
                 .isEqualTo("no-such-route");
     }
 }

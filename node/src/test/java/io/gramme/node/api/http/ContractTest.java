@@ -129,7 +129,7 @@ class ContractTest {
         assertThat(response.header("Gramme-Request-Id")).as(description).isNotEmpty();
         if (example.containsKey("problem")) {
             assertThat(response.header("Content-Type")).as(description).isEqualTo("application/problem+json");
-            assertThat(response.problem()).as(description).isEqualTo(example.get("problem"));
+            assertThat(response.problemType()).as(description).isEqualTo(example.get("problem"));
         }
         if (example.containsKey("type")) {
             assertThat(response.header("Content-Type")).as(description).isEqualTo(example.get("type"));
@@ -267,14 +267,14 @@ class ContractTest {
         }
         assertThat(documented)
                 .contains(
-                        KvPath.VALUES + "{bucket}/{key}",
-                        KvPath.VALUES + "{bucket}",
-                        KvPath.ITEMS + "{bucket}/{key}/{sort}",
-                        KvPath.ITEMS + "{bucket}/{key}",
-                        KvPath.STRONG + "{bucket}/{key}",
-                        KvPath.STRONG + "{bucket}",
-                        KvPath.LOCKS + "{bucket}/{name}",
-                        KvPath.LOCKS + "{bucket}",
+                        KvPath.KV_PREFIX + "{bucket}/{key}",
+                        KvPath.KV_PREFIX + "{bucket}",
+                        KvPath.ITEMS_PREFIX + "{bucket}/{key}/{sort}",
+                        KvPath.ITEMS_PREFIX + "{bucket}/{key}",
+                        KvPath.STRONG_PREFIX + "{bucket}/{key}",
+                        KvPath.STRONG_PREFIX + "{bucket}",
+                        KvPath.LOCKS_PREFIX + "{bucket}/{name}",
+                        KvPath.LOCKS_PREFIX + "{bucket}",
                         SweepRoutes.COUNT + "{bucket}",
                         SweepRoutes.COUNT + "{bucket}/{key}",
                         SweepRoutes.CLEAR + "{bucket}",

@@ -6,13 +6,13 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** Sends requests for documents to one node. Their JSON is written with single quotes. */
-record DocumentClient(StrongClient http) {
+record DocumentClient(SimHttpClient http) {
     static final String MERGE_PATCH_TYPE = "application/merge-patch+json";
     static final String PATCH_TYPE = "application/vnd.gramme.patch+json";
-    static final String ADD_VIEW = "{'inc':{'/views':1}}";
+    static final String INCREMENT_VIEWS = "{'inc':{'/views':1}}";
 
     static DocumentClient of(SimHttp cluster, int node) {
-        return new DocumentClient(new StrongClient(cluster.data(node)));
+        return new DocumentClient(new SimHttpClient(cluster.data(node)));
     }
 
     static String json(String quoted) {
@@ -20,7 +20,7 @@ record DocumentClient(StrongClient http) {
     }
 
     /** Makes {@code posts} a merge bucket. */
-    DocumentClient withBucket() {
+    DocumentClient withMergeBucket() {
         http.expect(201, json("PUT /v1/buckets/posts {'siblings':'merge'}"));
         return this;
     }

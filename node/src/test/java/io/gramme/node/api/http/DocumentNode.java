@@ -23,7 +23,7 @@ public record DocumentNode(SimHttp cluster, int node) {
     private static final String BUCKET = "posts";
 
     public void createMergeBucket() {
-        client().withBucket();
+        client().withMergeBucket();
     }
 
     /** @param headers names and values, alternating */
@@ -48,7 +48,7 @@ public record DocumentNode(SimHttp cluster, int node) {
     public String read(String target) {
         Response response = cluster.await(
                 target + " is served", () -> cluster.data(node).get(path(target)), attempt -> attempt.status() != 503);
-        return response.status() == 200 ? response.text().replace('"', '\'') : response.problem();
+        return response.status() == 200 ? response.text().replace('"', '\'') : response.problemType();
     }
 
     public void restart() {

@@ -1,6 +1,6 @@
 package io.gramme.node.api.http;
 
-import static io.gramme.node.api.http.DocumentClient.ADD_VIEW;
+import static io.gramme.node.api.http.DocumentClient.INCREMENT_VIEWS;
 import static io.gramme.node.api.http.DocumentClient.PATCH_TYPE;
 import static io.gramme.node.api.http.DocumentClient.json;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -22,20 +22,20 @@ class DocumentSurfaceTest {
     private static final String MERGED = "{'likes':1,'views':2}";
 
     private final SimHttp cluster = SimHttp.start(3, Map.of("listen.allowedOrigins", "*"));
-    private final DocumentClient client = DocumentClient.of(cluster, 0).withBucket();
+    private final DocumentClient client = DocumentClient.of(cluster, 0).withMergeBucket();
     private final DocumentClient other = DocumentClient.of(cluster, 1);
-    private final StrongClient http = client.http();
-    private final StrongClient admin = new StrongClient(cluster.admin(0));
+    private final SimHttpClient http = client.http();
+    private final SimHttpClient admin = new SimHttpClient(cluster.admin(0));
     private String rootAuthorization = "";
 
     /** Writes a key and an item concurrently at two nodes, and leaves a deleted document beside each. */
     private void writeDocuments() {
         for (String target : List.of(KEY, ITEM)) {
             List<SimRequest> patches = List.of(
-                    client.begin(target + "?w=3", ADD_VIEW),
+                    client.begin(target + "?w=3", INCREMENT_VIEWS),
                     other.begin(target + "?w=3", "{'inc':{'/views':1,'/likes':1}}"));
             cluster.runUntil("both patches end", () -> patches.stream().allMatch(SimRequest::isDone));
-            other.patch(204, target + "-deleted", ADD_VIEW);
+            other.patch(204, target + "-deleted", INCREMENT_VIEWS);
             http.expect(204, "DELETE " + target + "-deleted?force=true&w=3");
         }
     }
@@ -99,13 +99,13 @@ class DocumentSurfaceTest {
     @Test
     void aWatchEndsWhenTheJsonChanges() {
         for (String target : List.of(KEY, ITEM)) {
-            SimRequest watch =
-                    http.watch(target, client.patch(204, target, ADD_VIEW).header("ETag"));
+            SimRequest watch = http.watch(
+                    target, client.patch(204, target, INCREMENT_VIEWS).header("ETag"));
             other.patch(204, target, "{'inc':{'/views':0}}");
             cluster.run(Duration.ofSeconds(2));
             assertThat(watch.isDone()).isFalse();
 
-            other.patch(204, target, ADD_VIEW);
+            other.patch(204, target, INCREMENT_VIEWS);
             cluster.runUntil("the watch ends", watch::isDone);
             assertThat(watch.response()).hasToString(json("200 {'views':2}"));
         }
@@ -116,21 +116,22 @@ class DocumentSurfaceTest {
         writeDocuments();
         assertThat(http.expect(200, "POST /v1/clear/posts").text()).isEqualTo(json("{'deleted':2,'complete':true}"));
         assertThat(client.read("/v1/count/posts")).contains("'keys':0,'items':0");
-        assertThat(client.patch(200, KEY + "?returnbody=true", ADD_VIEW).text()).isEqualTo(json("{'views':1}"));
+        assertThat(client.patch(200, KEY + "?returnbody=true", INCREMENT_VIEWS).text())
+                .isEqualTo(json("{'views':1}"));
     }
 
     @Test
     void aClearDeletesACounterThatChangesMeanwhile() {
         String unchangedItem = "/v1/items/posts/42/b";
-        client.patch(204, unchangedItem, ADD_VIEW);
+        client.patch(204, unchangedItem, INCREMENT_VIEWS);
         client.patch(204, ITEM, "{'merge':{'title':'old'}}");
-        List<SimRequest> patches = new ArrayList<>(List.of(other.begin(ITEM, ADD_VIEW)));
+        List<SimRequest> patches = new ArrayList<>(List.of(other.begin(ITEM, INCREMENT_VIEWS)));
         cluster.runUntil("the counter exists", patches.get(0)::isDone);
         List.of(0, 1, 2).forEach(node -> cluster.nodes().addLatency(node, Duration.ofMillis(5)));
 
         SimRequest clear = http.port().begin("POST", "/v1/clear/posts/42", Map.of(), new byte[0]);
         cluster.runUntil("the clear ends", () -> {
-            patches.add(client.begin(ITEM, ADD_VIEW));
+            patches.add(client.begin(ITEM, INCREMENT_VIEWS));
             return clear.isDone();
         });
         cluster.runUntil("the patches end", () -> patches.stream().allMatch(SimRequest::isDone));
@@ -150,7 +151,7 @@ class DocumentSurfaceTest {
                     "PATCH",
                     target + "?returnbody=true",
                     fields,
-                    json(ADD_VIEW).getBytes(UTF_8)));
+                    json(INCREMENT_VIEWS).getBytes(UTF_8)));
             assertThat(new String(stream.awaitResponse(1).body(), UTF_8)).isEqualTo(json("{'views':1}"));
         }
         Frame.Response untyped = stream.call("PATCH", KEY, "{}");
@@ -160,7 +161,7 @@ class DocumentSurfaceTest {
 
     @Test
     void browsersPatchFromTheConsoleAndFromOtherOrigins() {
-        new DocumentClient(admin).patch(204, KEY, ADD_VIEW);
+        new DocumentClient(admin).patch(204, KEY, INCREMENT_VIEWS);
         String headerNames = "content-type,gramme-sequence";
         Response preflight = http.expect(
                 204,
@@ -194,18 +195,18 @@ class DocumentSurfaceTest {
         String[] readWriter = createToken("both", "'allow':['read','write']");
 
         for (String target : List.of(KEY, ITEM)) {
-            client.expectRejected(401, "unauthorized", target, ADD_VIEW);
-            client.expectRejected(403, "forbidden", target, ADD_VIEW, reader);
-            client.expectRejected(403, "forbidden", target, ADD_VIEW, otherBuckets);
-            client.expectRejected(403, "forbidden", target + "?returnbody=true", ADD_VIEW, writer);
+            client.expectRejected(401, "unauthorized", target, INCREMENT_VIEWS);
+            client.expectRejected(403, "forbidden", target, INCREMENT_VIEWS, reader);
+            client.expectRejected(403, "forbidden", target, INCREMENT_VIEWS, otherBuckets);
+            client.expectRejected(403, "forbidden", target + "?returnbody=true", INCREMENT_VIEWS, writer);
             client.expectRejected(
-                    403, "forbidden", target, ADD_VIEW, writer[0], writer[1], "Prefer", "return=representation");
-            client.patch(204, target, ADD_VIEW, writer);
-            assertThat(client.patch(200, target + "?returnbody=true", ADD_VIEW, readWriter)
+                    403, "forbidden", target, INCREMENT_VIEWS, writer[0], writer[1], "Prefer", "return=representation");
+            client.patch(204, target, INCREMENT_VIEWS, writer);
+            assertThat(client.patch(200, target + "?returnbody=true", INCREMENT_VIEWS, readWriter)
                             .text())
                     .isEqualTo(json("{'views':2}"));
         }
-        List<String> batch = List.of("{'op':'patch','bucket':'posts','key':'42','patch':" + ADD_VIEW + "}");
+        List<String> batch = List.of("{'op':'patch','bucket':'posts','key':'42','patch':" + INCREMENT_VIEWS + "}");
         assertThat(http.batch("", batch, reader).at("/0/status").asInt()).isEqualTo(403);
         assertThat(http.batch("", batch, writer).at("/0/status").asInt()).isEqualTo(204);
     }
@@ -214,13 +215,13 @@ class DocumentSurfaceTest {
     void theBytesOfAPatchCountTowardsARateLimit() {
         String[] rateLimited = createToken("narrow", "'allow':'write','bytes':'64KiB/s'");
         client.patch(204, KEY, "{'merge':{'text':'" + "v".repeat(600_000) + "'}}", rateLimited);
-        client.expectRejected(429, "rate-limited", KEY, ADD_VIEW, rateLimited);
+        client.expectRejected(429, "rate-limited", KEY, INCREMENT_VIEWS, rateLimited);
     }
 
     @Test
     void diagnosticsCountPatchesAsWritesAndTheAuditLogOmitsThem() {
         List.of(1, 2).forEach(node -> cluster.nodes().addLatency(node, Duration.ofMillis(60)));
-        client.patch(204, KEY, ADD_VIEW);
+        client.patch(204, KEY, INCREMENT_VIEWS);
 
         assertThat(admin.send("GET /v1/admin/slow").json().findValuesAsText("operation"))
                 .contains("patch");

@@ -24,7 +24,7 @@ class EnableStrongKeysTest {
     void enablesStrongKeysOnceOnAllNodes() {
         SimHttp cluster = SimHttp.start(3);
         assertThat(cluster.admin(1).get("/v1/admin/cluster").text()).contains("\"strongKeys\":false");
-        assertThat(cluster.admin(1).get("/v1/admin/explain/b/k?strong=true").problem())
+        assertThat(cluster.admin(1).get("/v1/admin/explain/b/k?strong=true").problemType())
                 .isEqualTo("strong-disabled");
 
         Response first = cluster.admin(0).send("POST", ENABLE, "");
@@ -60,7 +60,7 @@ class EnableStrongKeysTest {
         SimHttp cluster = SimHttp.startAt(FeatureLevel.SUPPORTED.atMost(3), 3, Map.of());
         Response refused = cluster.admin(0).send("POST", ENABLE, "");
         assertThat(refused.status()).isEqualTo(409);
-        assertThat(refused.problem()).isEqualTo("older-members");
+        assertThat(refused.problemType()).isEqualTo("older-members");
         assertThat(refused.text()).contains("gramme cluster upgrade");
         assertThat(ring(cluster, 0).hasStrongKeys()).isFalse();
     }

@@ -21,7 +21,8 @@ class EventRouteTest {
         JsonNode later =
                 cluster.admin(0).get("/v1/admin/events?after=" + first).json().path("events");
         assertThat(later.get(0).path("sequence").asLong()).isEqualTo(first + 1);
-        assertThat(cluster.admin(0).get("/v1/admin/events?after=x").problem()).isEqualTo("invalid-parameter");
+        assertThat(cluster.admin(0).get("/v1/admin/events?after=x").problemType())
+                .isEqualTo("invalid-parameter");
     }
 
     @Test
@@ -34,7 +35,7 @@ class EventRouteTest {
         try {
             assertThat(admin.get("/health/ready").status()).isEqualTo(503);
             cluster.await(
-                    "client requests are rejected", () -> data.get("/v1/kv/b/k").problem(), "draining"::equals);
+                    "client requests are rejected", () -> data.get("/v1/kv/b/k").problemType(), "draining"::equals);
             awaitConditionsOfN3(admin, "[\"draining\"]");
             awaitConditionsOfN3(cluster.admin(0), "[\"draining\"]");
         } finally {

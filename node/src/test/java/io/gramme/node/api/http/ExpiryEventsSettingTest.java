@@ -15,7 +15,7 @@ class ExpiryEventsSettingTest {
     @Test
     void theSettingReachesEveryNodeAndSurvivesOtherChanges() {
         SimHttp cluster = SimHttp.start(3);
-        StrongClient http = new StrongClient(cluster.data(0));
+        SimHttpClient http = new SimHttpClient(cluster.data(0));
 
         http.expect(201, json("PATCH /v1/buckets/offers {'expiryEvents':'Yes'}"));
         http.expect(200, json("PATCH /v1/buckets/offers {'ttl':'1s','siblings':'lww'}"));
@@ -33,7 +33,7 @@ class ExpiryEventsSettingTest {
     @Test
     void theSettingIsRejectedUntilTheUpgradeIsFinalized() {
         SimHttp cluster = MergeBucketTest.upgradedButNotFinalized(3);
-        StrongClient http = new StrongClient(cluster.data(0));
+        SimHttpClient http = new SimHttpClient(cluster.data(0));
 
         for (String value : List.of("true", "false")) {
             String line = json("PUT /v1/buckets/offers {'w':1,'expiryEvents':" + value + "}");
@@ -43,7 +43,7 @@ class ExpiryEventsSettingTest {
         assertThat(settingsAt(cluster, 0)).contains("'w':null");
         http.expect(201, json("PUT /v1/buckets/offers {'w':1,'expiryEvents':null}"));
 
-        new StrongClient(cluster.admin(0)).expect(200, "POST /v1/admin/upgrade");
+        new SimHttpClient(cluster.admin(0)).expect(200, "POST /v1/admin/upgrade");
         http.expect(200, json("PATCH /v1/buckets/offers {'expiryEvents':true}"));
     }
 }

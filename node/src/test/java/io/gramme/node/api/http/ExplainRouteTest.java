@@ -98,9 +98,10 @@ class ExplainRouteTest {
                 .json();
         assertThat(json.path("keyBase64").asText()).isNotEmpty();
         assertThat(json.path("replicas").findValuesAsText("status")).containsOnly("absent");
-        assertThat(cluster.admin(0).get("/v1/admin/explain/explained").problem())
+        assertThat(cluster.admin(0).get("/v1/admin/explain/explained").problemType())
                 .isEqualTo("invalid-parameter");
-        assertThat(cluster.admin(0).get("/v1/admin/explain/b/k?x=1").problem()).isEqualTo("invalid-parameter");
+        assertThat(cluster.admin(0).get("/v1/admin/explain/b/k?x=1").problemType())
+                .isEqualTo("invalid-parameter");
         Response wrongMethod = cluster.admin(0).send("POST", "/v1/admin/explain/b/k", "");
         assertThat(wrongMethod.status()).isEqualTo(405);
         assertThat(wrongMethod.header("Allow")).isEqualTo("GET, HEAD");

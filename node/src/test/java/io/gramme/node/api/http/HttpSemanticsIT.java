@@ -32,7 +32,7 @@ class HttpSemanticsIT {
 
     private static void assertRefused(Response response, int status, String type, String expectedDetail) {
         assertThat(response.status()).as(response.text()).isEqualTo(status);
-        assertThat(response.problem()).isEqualTo(type);
+        assertThat(response.problemType()).isEqualTo(type);
         assertThat(response.json().path("detail").asText()).contains(expectedDetail);
     }
 
@@ -249,12 +249,12 @@ class HttpSemanticsIT {
         try (RawHttp http = new RawHttp(NODES.dataPort())) {
             Response large = http.request("PUT", "/v1/kv/values/large", Map.of(), new byte[(1 << 20) + 1]);
             assertThat(large.status()).isEqualTo(413);
-            assertThat(large.problem()).isEqualTo("value-too-large");
+            assertThat(large.problemType()).isEqualTo("value-too-large");
             assertThat(http.request("PUT", "/v1/kv/values/large", Map.of(), new byte[1 << 20])
                             .status())
                     .isEqualTo(204);
             String longKey = "/v1/kv/values/" + "k".repeat(1025);
-            assertThat(http.request("GET", longKey, Map.of(), new byte[0]).problem())
+            assertThat(http.request("GET", longKey, Map.of(), new byte[0]).problemType())
                     .isEqualTo("key-too-long");
             Response wrongMethod = http.request("POST", "/v1/kv/values/large", Map.of(), "{}".getBytes());
             assertThat(wrongMethod.status()).isEqualTo(405);
@@ -263,7 +263,7 @@ class HttpSemanticsIT {
             Response png = http.request("GET", "/v1/kv/values/plain", Map.of("Accept", "image/png"), new byte[0]);
             assertThat(png.status()).isEqualTo(406);
             Response unknownRoute = http.request("GET", "/v1/nowhere", Map.of(), new byte[0]);
-            assertThat(unknownRoute.problem()).isEqualTo("no-such-route");
+            assertThat(unknownRoute.problemType()).isEqualTo("no-such-route");
             assertThat(unknownRoute.header("Gramme-Ring-Epoch")).isEqualTo("1");
         }
         String head = "GET /v1/kv/b/" + "k".repeat(20_000) + " HTTP/1.1\r\nHost: x\r\n\r\n";
@@ -312,8 +312,8 @@ class HttpSemanticsIT {
             assertThat(RawHttp.get(NODES.dataPort(), "/v1/kv/paths/" + key).text())
                     .isEqualTo("v " + key);
         }
-        assertThat(put("/v1/kv/paths/%", "v").problem()).isEqualTo("invalid-parameter");
-        assertThat(RawHttp.get(NODES.adminPort(), "/ui/lib/../main.js").problem())
+        assertThat(put("/v1/kv/paths/%", "v").problemType()).isEqualTo("invalid-parameter");
+        assertThat(RawHttp.get(NODES.adminPort(), "/ui/lib/../main.js").problemType())
                 .isEqualTo("no-such-route");
     }
 

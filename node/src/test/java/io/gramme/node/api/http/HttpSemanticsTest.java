@@ -31,7 +31,7 @@ class HttpSemanticsTest {
 
     private static void assertRefused(Response response, int status, String type, String expectedDetail) {
         assertThat(response.status()).as(response.text()).isEqualTo(status);
-        assertThat(response.problem()).isEqualTo(type);
+        assertThat(response.problemType()).isEqualTo(type);
         assertThat(response.json().path("detail").asText()).contains(expectedDetail);
     }
 

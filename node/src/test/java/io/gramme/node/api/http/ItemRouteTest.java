@@ -63,7 +63,7 @@ class ItemRouteTest {
         assertThat(siblings.json().path("sort").asText()).isEqualTo("b");
         for (String other : List.of(ROOM + "/b", "/v1/kv/chat/room7")) {
             Response misused = cluster.data(0).request("DELETE", other, Map.of("Gramme-Context", context), new byte[0]);
-            assertThat(misused.problem()).isEqualTo("invalid-context");
+            assertThat(misused.problemType()).isEqualTo("invalid-context");
         }
     }
 

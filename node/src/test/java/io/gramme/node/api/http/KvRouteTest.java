@@ -53,7 +53,7 @@ class KvRouteTest {
     void preservesMetadataTypesAndUnusualKeys() {
         for (String key : new String[] {".", "..", "%2F", "a%2Fb", "%FF%00", "%", "%C3%A9"}) {
             if (key.equals("%")) {
-                assertThat(send("PUT", key, Map.of(), "x").problem()).isEqualTo("invalid-parameter");
+                assertThat(send("PUT", key, Map.of(), "x").problemType()).isEqualTo("invalid-parameter");
                 continue;
             }
             Map<String, String> headers = Map.of("Content-Type", "image/x-odd", "Gramme-Meta-Colour", "red, blue");
@@ -84,12 +84,12 @@ class KvRouteTest {
         assertThat(selected.header("ETag")).isEqualTo('"' + tag + '"');
         assertThat(get("twice?sibling=" + tag, Map.of("Accept", "image/png")).status())
                 .isEqualTo(406);
-        assertThat(get("twice?sibling=none", Map.of()).problem()).isEqualTo("invalid-parameter");
+        assertThat(get("twice?sibling=none", Map.of()).problemType()).isEqualTo("invalid-parameter");
         send("PUT", "twice", Map.of("Gramme-Context", selected.header("Gramme-Context")), "third");
         assertThat(get("twice", Map.of()).header("Gramme-Siblings"))
                 .as("one replaced, one kept")
                 .isEqualTo("2");
-        assertThat(get("twice?sibling=" + tag, Map.of()).problem()).isEqualTo("key-not-found");
+        assertThat(get("twice?sibling=" + tag, Map.of()).problemType()).isEqualTo("key-not-found");
         String context = get("twice", Map.of()).header("Gramme-Context");
         Response merged = send("PUT", "twice?returnbody=true", Map.of("Gramme-Context", context), "merged");
         assertThat(merged.status()).isEqualTo(200);
@@ -117,7 +117,7 @@ class KvRouteTest {
         assertThat(unchanged.status()).isEqualTo(304);
         assertThat(unchanged.header("ETag")).isEqualTo(etag);
         assertThat(unchanged.header("Gramme-Context")).isNotEmpty();
-        assertThat(get("if", Map.of("If-Match", "\"0000000000000000\"")).problem())
+        assertThat(get("if", Map.of("If-Match", "\"0000000000000000\"")).problemType())
                 .isEqualTo("precondition-failed");
         assertThat(get("if", Map.of("If-Match", etag)).status()).isEqualTo(200);
         Response alreadyExists = send("PUT", "if", Map.of("If-None-Match", "*"), "two");
@@ -131,9 +131,9 @@ class KvRouteTest {
         assertThat(send("PUT", "never", Map.of("If-Match", "*"), "v").status()).isEqualTo(412);
         assertThat(send("PUT", "new", Map.of("If-None-Match", "*"), "v").status())
                 .isEqualTo(204);
-        assertThat(send("PUT", "if", Map.of("If-None-Match", etag), "v").problem())
+        assertThat(send("PUT", "if", Map.of("If-None-Match", etag), "v").problemType())
                 .isEqualTo("invalid-parameter");
-        assertThat(send("PUT", "if", Map.of("If-Match", ""), "v").problem()).isEqualTo("invalid-parameter");
+        assertThat(send("PUT", "if", Map.of("If-Match", ""), "v").problemType()).isEqualTo("invalid-parameter");
         assertThat(send("PUT", "if", Map.of("If-Match", "\"" + "t".repeat(300) + "\""), "v")
                         .status())
                 .isEqualTo(412);
@@ -147,19 +147,19 @@ class KvRouteTest {
         put("reject", "one");
         Response conflict = send("PUT", "reject?siblings=reject", Map.of(), "two");
         assertThat(conflict.status()).isEqualTo(409);
-        assertThat(conflict.problem()).isEqualTo("conflict");
+        assertThat(conflict.problemType()).isEqualTo("conflict");
         String context = conflict.header("Gramme-Context");
         assertThat(send("PUT", "reject?siblings=reject", Map.of("Gramme-Context", context), "two")
                         .status())
                 .isEqualTo(204);
-        assertThat(send("DELETE", "reject", Map.of(), "").problem()).isEqualTo("context-required");
+        assertThat(send("DELETE", "reject", Map.of(), "").problemType()).isEqualTo("context-required");
         assertThat(send("DELETE", "reject", Map.of(), "").status()).isEqualTo(428);
         String readContext = get("reject", Map.of()).header("Gramme-Context");
         assertThat(send("DELETE", "reject", Map.of("Gramme-Context", readContext), "")
                         .status())
                 .isEqualTo(204);
         Response deleted = get("reject", Map.of());
-        assertThat(deleted.problem()).isEqualTo("key-not-found");
+        assertThat(deleted.problemType()).isEqualTo("key-not-found");
         assertThat(deleted.header("Gramme-Context"))
                 .as("the tombstone's context")
                 .isNotEmpty();
@@ -168,14 +168,14 @@ class KvRouteTest {
     @Test
     void rejectsAForgedContextOrThatOfAnotherKey() {
         String context = put("mine", "v").header("Gramme-Context");
-        assertThat(send("PUT", "yours", Map.of("Gramme-Context", context), "v").problem())
+        assertThat(send("PUT", "yours", Map.of("Gramme-Context", context), "v").problemType())
                 .isEqualTo("invalid-context");
         char[] forged = context.toCharArray();
         forged[forged.length / 2] = forged[forged.length / 2] == 'A' ? 'B' : 'A';
         Response response = send("PUT", "mine", Map.of("Gramme-Context", new String(forged)), "v");
         assertThat(response.status()).isEqualTo(400);
-        assertThat(response.problem()).isEqualTo("invalid-context");
-        assertThat(get("mine", Map.of("Gramme-Read-After", "!!")).problem()).isEqualTo("invalid-context");
+        assertThat(response.problemType()).isEqualTo("invalid-context");
+        assertThat(get("mine", Map.of("Gramme-Read-After", "!!")).problemType()).isEqualTo("invalid-context");
         assertThat(get("mine?r=3", Map.of("Gramme-Read-After", context)).status())
                 .isEqualTo(200);
     }
@@ -185,7 +185,7 @@ class KvRouteTest {
         for (String method : new String[] {"PUT", "DELETE"}) {
             Response empty = cluster.data(0).send(method, "/v1/kv/values/", "");
             assertThat(empty.status()).as(method).isEqualTo(400);
-            assertThat(empty.problem()).isEqualTo("invalid-parameter");
+            assertThat(empty.problemType()).isEqualTo("invalid-parameter");
             assertThat(empty.text()).contains("the key is empty; it must have 1 to 1024 bytes: /v1/kv/{bucket}/{key}");
         }
         assertThat(cluster.data(0).get("/v1/kv/values/").status()).isEqualTo(200);
@@ -204,9 +204,9 @@ class KvRouteTest {
     void anExpiredValueIsNotFound() {
         assertThat(send("PUT", "short?ttl=1ms", Map.of(), "v").status()).isEqualTo(204);
         cluster.await("the value expires", () -> get("short", Map.of()).status(), status -> status == 404);
-        assertThat(send("PUT", "short?ttl=0", Map.of(), "v").problem()).isEqualTo("invalid-parameter");
+        assertThat(send("PUT", "short?ttl=0", Map.of(), "v").problemType()).isEqualTo("invalid-parameter");
         Response noUnit = send("PUT", "short?ttl=3600", Map.of(), "v");
-        assertThat(noUnit.problem()).isEqualTo("invalid-parameter");
+        assertThat(noUnit.problemType()).isEqualTo("invalid-parameter");
         assertThat(noUnit.json().path("detail").asText()).contains("ttl=3600").contains("unit");
     }
 

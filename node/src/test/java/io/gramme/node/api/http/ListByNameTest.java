@@ -138,7 +138,7 @@ class ListByNameTest {
                         .header("Gramme-Coverage"))
                 .isEqualTo("partial");
         assertThat(http.get("/v1/kv/chat?r=1").header("Gramme-Coverage")).isEqualTo("full");
-        assertThat(http.get("/v1/kv/chat?r=3").problem()).isEqualTo("not-enough-replicas");
+        assertThat(http.get("/v1/kv/chat?r=3").problemType()).isEqualTo("not-enough-replicas");
     }
 
     @Test

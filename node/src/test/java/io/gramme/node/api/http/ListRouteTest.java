@@ -105,8 +105,8 @@ class ListRouteTest {
     void aCursorIsValidOnlyForItsBucketAndPrefix() {
         String cursor = list("?limit=2").json().path("cursor").asText();
         assertThat(list("?limit=2&cursor=" + cursor).status()).isEqualTo(200);
-        assertThat(list("?prefix=e&cursor=" + cursor).problem()).isEqualTo("invalid-parameter");
-        assertThat(cluster.data(0).get("/v1/kv/elsewhere?cursor=" + cursor).problem())
+        assertThat(list("?prefix=e&cursor=" + cursor).problemType()).isEqualTo("invalid-parameter");
+        assertThat(cluster.data(0).get("/v1/kv/elsewhere?cursor=" + cursor).problemType())
                 .isEqualTo("invalid-parameter");
         Random random = new Random(16);
         for (int i = 0; i < 200; i++) {
@@ -120,9 +120,9 @@ class ListRouteTest {
 
     @Test
     void rejectsInvalidRequests() {
-        assertThat(list("?limit=0").problem()).isEqualTo("invalid-parameter");
-        assertThat(list("?limit=1001").problem()).isEqualTo("invalid-parameter");
-        assertThat(list("?r=4").problem()).isEqualTo("invalid-parameter");
+        assertThat(list("?limit=0").problemType()).isEqualTo("invalid-parameter");
+        assertThat(list("?limit=1001").problemType()).isEqualTo("invalid-parameter");
+        assertThat(list("?r=4").problemType()).isEqualTo("invalid-parameter");
         assertThat(list("?prefix=" + "p".repeat(1025)).status()).isEqualTo(414);
         Map<String, String> xml = Map.of("Accept", "application/xml");
         assertThat(cluster.data(0)

@@ -12,7 +12,7 @@ import io.gramme.node.replication.coordinator.ListPosition.Order;
 import io.gramme.node.store.storage.KeyNames;
 import io.gramme.node.store.storage.NameCursor;
 import io.gramme.node.store.storage.NameRange;
-import io.gramme.node.store.storage.Names;
+import io.gramme.node.store.storage.ShardNameIndex;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
@@ -99,13 +99,13 @@ class ListUpgradeTest {
         return Objects.requireNonNull(cluster.node(node).views(0).current().ring());
     }
 
-    private Names names(int node) {
+    private ShardNameIndex names(int node) {
         return Objects.requireNonNull(cluster.node(node).records(0)).storage().names();
     }
 
     private boolean isFilled(int... nodeIndexes) {
         return IntStream.of(nodeIndexes)
-                .allMatch(node -> IntStream.range(0, PARTITIONS).allMatch(names(node)::hasPlainKeys));
+                .allMatch(node -> IntStream.range(0, PARTITIONS).allMatch(names(node)::hasIndexedPlainKeys));
     }
 
     @Test
@@ -121,10 +121,10 @@ class ListUpgradeTest {
                 "POST /v1/clear/chat/room7")) {
             Response response = cluster.data(1).send(request.split(" ")[0], request.split(" ")[1], "");
             assertThat(response.status()).as(request).isEqualTo(409);
-            assertThat(response.problem()).isEqualTo("older-members");
+            assertThat(response.problemType()).isEqualTo("older-members");
             assertThat(response.text()).contains("at level 3", "gramme cluster upgrade");
         }
-        assertThat(cluster.admin(1).get("/v1/admin/explain/chat/room7?sort=a").problem())
+        assertThat(cluster.admin(1).get("/v1/admin/explain/chat/room7?sort=a").problemType())
                 .isEqualTo("older-members");
         JsonNode batch = assertOk(cluster.data(1).send("POST", "/v1/batch", """
                 {"operations":[{"op":"put","bucket":"chat","key":"room7","sort":"a","text":"v"},
@@ -141,7 +141,7 @@ class ListUpgradeTest {
                         .path("keys"))
                 .hasSize(1_000);
         assertThat(fixture.sent(ScanNames.class)).isEmpty();
-        assertThat(names(0).hasPlainKeys(0)).isFalse();
+        assertThat(names(0).hasIndexedPlainKeys(0)).isFalse();
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.gramme.node.api.http;
 
-import static io.gramme.node.api.http.StrongClient.firstAttempt;
-import static io.gramme.node.api.http.StrongClient.retryAttempt;
+import static io.gramme.node.api.http.SimHttpClient.firstAttempt;
+import static io.gramme.node.api.http.SimHttpClient.retryAttempt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -15,8 +15,8 @@ class LockRouteTest {
     private static final String LOCK_KEY = "/v1/strong/jobs/a%2Fb";
 
     private final SimHttp cluster = SimHttp.start(3).withStrongKeys();
-    private final StrongClient holder = new StrongClient(cluster.data(0));
-    private final StrongClient contender = new StrongClient(cluster.data(1));
+    private final SimHttpClient holder = new SimHttpClient(cluster.data(0));
+    private final SimHttpClient contender = new SimHttpClient(cluster.data(1));
 
     private static long token(Response lease) {
         return Long.parseLong(lease.json().path("token").textValue());

@@ -1,6 +1,6 @@
 package io.gramme.node.api.http;
 
-import static io.gramme.node.api.http.DocumentClient.ADD_VIEW;
+import static io.gramme.node.api.http.DocumentClient.INCREMENT_VIEWS;
 import static io.gramme.node.api.http.DocumentClient.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,7 +17,7 @@ class MergeBucketTest {
 
     private static List<SimRequest> patchAtEveryNode(SimHttp cluster, int nodes) {
         List<SimRequest> patches = IntStream.range(0, nodes)
-                .mapToObj(node -> DocumentClient.of(cluster, node).begin(KEY, ADD_VIEW))
+                .mapToObj(node -> DocumentClient.of(cluster, node).begin(KEY, INCREMENT_VIEWS))
                 .toList();
         cluster.runUntil("the patches end", () -> patches.stream().allMatch(SimRequest::isDone));
         return patches;
@@ -27,7 +27,7 @@ class MergeBucketTest {
     void everyNodeAcceptsAPatchAsSoonAsTheBucketIsCreated() {
         SimHttp cluster = SimHttp.start(5);
         cluster.nodes().addLatency(4, Duration.ofMillis(50));
-        DocumentClient client = DocumentClient.of(cluster, 0).withBucket();
+        DocumentClient client = DocumentClient.of(cluster, 0).withMergeBucket();
 
         assertThat(patchAtEveryNode(cluster, 5))
                 .extracting(patch -> patch.response().toString())
@@ -37,7 +37,7 @@ class MergeBucketTest {
 
     @Test
     void theSettingIsPermanentAndDoesNotAffectStrongKeys() {
-        StrongClient http = new StrongClient(SimHttp.start(3).withStrongKeys().data(0));
+        SimHttpClient http = new SimHttpClient(SimHttp.start(3).withStrongKeys().data(0));
         assertThat(http.expectRejected(400, "invalid-parameter", json("PUT /v1/buckets/posts {'siblings':'crdt'}"))
                         .text())
                 .contains("merge");
@@ -64,8 +64,8 @@ class MergeBucketTest {
     @Test
     void everyNodeAcceptsAPatchRightAfterTheUpgradeIsFinalized() {
         SimHttp cluster = upgradedButNotFinalized(8);
-        new StrongClient(cluster.admin(0)).expect(200, "POST /v1/admin/upgrade");
-        DocumentClient.of(cluster, 0).withBucket();
+        new SimHttpClient(cluster.admin(0)).expect(200, "POST /v1/admin/upgrade");
+        DocumentClient.of(cluster, 0).withMergeBucket();
 
         assertThat(patchAtEveryNode(cluster, 8))
                 .extracting(patch -> patch.response().toString())
@@ -82,17 +82,19 @@ class MergeBucketTest {
             assertThat(client.http().expectRejected(409, "older-members", line).text())
                     .contains("gramme cluster upgrade");
         }
-        client.expectRejected(409, "older-members", KEY, ADD_VIEW);
+        client.expectRejected(409, "older-members", KEY, INCREMENT_VIEWS);
         assertThat(client.http()
-                        .batch("", List.of("{'op':'patch','bucket':'posts','key':'42','patch':" + ADD_VIEW + "}"))
+                        .batch(
+                                "",
+                                List.of("{'op':'patch','bucket':'posts','key':'42','patch':" + INCREMENT_VIEWS + "}"))
                         .toString())
                 .contains("older-members");
         for (int node = 0; node < 3; node++) {
             assertThat(DocumentClient.of(cluster, node).read("/v1/buckets")).isEqualTo("{'buckets':[]}");
         }
 
-        new StrongClient(cluster.admin(0)).expect(200, "POST /v1/admin/upgrade");
-        client.withBucket();
+        new SimHttpClient(cluster.admin(0)).expect(200, "POST /v1/admin/upgrade");
+        client.withMergeBucket();
         assertThat(patchAtEveryNode(cluster, 3))
                 .extracting(patch -> patch.response().toString())
                 .containsOnly("204 ");

@@ -92,7 +92,7 @@ class OperateStrongKeysTest {
         SimHttp cluster = start(5);
         Ring ring = ring(cluster, 0);
         List<Integer> restored = IntStream.range(0, 5)
-                .filter(node -> !ring.group()
+                .filter(node -> !ring.voters()
                         .nodes()
                         .contains(cluster.node(node).views(0).current().selfIndex()))
                 .boxed()
@@ -122,7 +122,8 @@ class OperateStrongKeysTest {
         awaitText(cluster, other, "/health/cluster", "strong-needs-recovery");
         cluster.run(Duration.ofSeconds(5));
         assertThat(restored).allMatch(cluster.nodes()::isReady);
-        assertThat(cluster.data(other).get("/v1/strong/b/" + name).problem()).isEqualTo("no-majority");
+        assertThat(cluster.data(other).get("/v1/strong/b/" + name).problemType())
+                .isEqualTo("no-majority");
 
         JsonNode recovered =
                 cluster.admin(other).send("POST", "/v1/admin/recover", "{}").json();

@@ -13,7 +13,7 @@ class OperatorRouteTest {
 
     @AfterEach
     void resetLogLevel() {
-        Logging.level("", LogLevel.WARN);
+        Logging.setLevel("", LogLevel.WARN);
     }
 
     private Response post(String action, String body) {
@@ -47,8 +47,8 @@ class OperatorRouteTest {
         JsonNode duplicate = awaitTask(post("snapshot", "{\"name\":\"before-lunch\"}"));
         assertThat(duplicate.path("state").asText()).isEqualTo("failed");
         assertThat(duplicate.path("detail").asText()).contains("already exists");
-        assertThat(post("snapshot", "{\"name\":\"../evil\"}").problem()).isEqualTo("invalid-parameter");
-        assertThat(post("snapshot", "[]").problem()).isEqualTo("invalid-parameter");
+        assertThat(post("snapshot", "{\"name\":\"../evil\"}").problemType()).isEqualTo("invalid-parameter");
+        assertThat(post("snapshot", "[]").problemType()).isEqualTo("invalid-parameter");
         assertThat(awaitTask(post("snapshot", "")).path("subject").asText()).matches("s-\\d{8}-\\d{6}");
     }
 
@@ -62,7 +62,7 @@ class OperatorRouteTest {
         assertThat(task.path("state").asText()).as(task.toString()).isEqualTo("done");
         assertThat(cluster.nodes().disk(0).exists("snapshots/old")).isFalse();
         assertThat(cluster.data(0).get("/v1/kv/snapped/kept").text()).isEqualTo("v");
-        assertThat(cluster.admin(0).send("DELETE", "/v1/admin/snapshot/old", "").problem())
+        assertThat(cluster.admin(0).send("DELETE", "/v1/admin/snapshot/old", "").problemType())
                 .isEqualTo("no-such-snapshot");
         cluster.await(
                 "the audit event",
@@ -103,8 +103,8 @@ class OperatorRouteTest {
                 .isEqualTo("done");
         assertThat(org.slf4j.LoggerFactory.getLogger("io.gramme").isWarnEnabled())
                 .isFalse();
-        assertThat(post("loglevel", "{\"level\":\"loud\"}").problem()).isEqualTo("invalid-parameter");
-        assertThat(post("loglevel", "").problem()).isEqualTo("invalid-parameter");
+        assertThat(post("loglevel", "{\"level\":\"loud\"}").problemType()).isEqualTo("invalid-parameter");
+        assertThat(post("loglevel", "").problemType()).isEqualTo("invalid-parameter");
     }
 
     @Test
@@ -127,7 +127,7 @@ class OperatorRouteTest {
         assertThat(tasks.findValuesAsText("id")).contains(id);
         Response cancel = cluster.admin(0).send("DELETE", "/v1/admin/tasks/" + id, "");
         assertThat(cancel.status()).isEqualTo(409);
-        assertThat(cluster.admin(0).get("/v1/admin/tasks/none").problem()).isEqualTo("no-such-task");
+        assertThat(cluster.admin(0).get("/v1/admin/tasks/none").problemType()).isEqualTo("no-such-task");
         assertThat(cluster.admin(0).get("/v1/admin/compact").header("Allow")).isEqualTo("POST");
     }
 }

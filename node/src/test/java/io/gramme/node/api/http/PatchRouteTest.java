@@ -1,6 +1,6 @@
 package io.gramme.node.api.http;
 
-import static io.gramme.node.api.http.DocumentClient.ADD_VIEW;
+import static io.gramme.node.api.http.DocumentClient.INCREMENT_VIEWS;
 import static io.gramme.node.api.http.DocumentClient.MERGE_PATCH_TYPE;
 import static io.gramme.node.api.http.DocumentClient.PATCH_TYPE;
 import static io.gramme.node.api.http.DocumentClient.json;
@@ -40,9 +40,9 @@ class PatchRouteTest {
             """;
 
     private final SimHttp cluster = SimHttp.start(3);
-    private final DocumentClient client = DocumentClient.of(cluster, 0).withBucket();
+    private final DocumentClient client = DocumentClient.of(cluster, 0).withMergeBucket();
     private final DocumentClient other = DocumentClient.of(cluster, 1);
-    private final StrongClient http = client.http();
+    private final SimHttpClient http = client.http();
 
     private static String operation(String fields) {
         return "{'op':'patch','bucket':'posts','key':'42'," + fields + "}";
@@ -73,12 +73,13 @@ class PatchRouteTest {
             assertThat(written.header("Gramme-Context")).isEqualTo(read.header("Gramme-Context"));
             assertThat(read.header("Content-Type")).isEqualTo("application/json");
 
-            assertThat(client.patch(200, target + "?returnbody=true", ADD_VIEW).text())
+            assertThat(client.patch(200, target + "?returnbody=true", INCREMENT_VIEWS)
+                            .text())
                     .isEqualTo(json("{'tags':['java'],'views':1}"));
             Response preferred =
-                    client.patch(200, target, ADD_VIEW, "Prefer", "handling=strict, Return=representation");
+                    client.patch(200, target, INCREMENT_VIEWS, "Prefer", "handling=strict, Return=representation");
             assertThat(preferred.text()).contains(json("'views':2"));
-            client.patch(204, target, ADD_VIEW, "Prefer", "return=minimal");
+            client.patch(204, target, INCREMENT_VIEWS, "Prefer", "return=minimal");
         }
     }
 
@@ -96,8 +97,8 @@ class PatchRouteTest {
             }
         }
 
-        String lines =
-                "\ufeff" + json(operation("'patch':" + ADD_VIEW) + "\r\n").repeat(2);
+        String lines = "\ufeff"
+                + json(operation("'patch':" + INCREMENT_VIEWS) + "\r\n").repeat(2);
         http.expect(200, "POST /v1/batch " + lines, "Content-Type", "application/x-ndjson");
         assertThat(client.read(KEY)).isEqualTo("{'views':2}");
     }
@@ -129,16 +130,17 @@ class PatchRouteTest {
         assertThat(client.expectRejected(409, "counter-overflow", KEY, "{'inc':{'/views':" + (1L << 59) + "}}"))
                 .contains("/views");
         client.expectRejected(400, "invalid-patch", KEY, "");
-        client.expectRejected(400, "invalid-patch", KEY, ADD_VIEW, "Gramme-Meta-Author", "ann");
-        client.expectRejected(400, "invalid-parameter", KEY + "?force=true", ADD_VIEW);
-        client.expectRejected(400, "invalid-parameter", "/v1/kv/posts/", ADD_VIEW);
-        client.expectRejected(400, "invalid-context", KEY, ADD_VIEW, "Gramme-Context", "forged");
-        client.expectRejected(400, "unsupported-header", KEY, ADD_VIEW, "Content-Range", "bytes 0-1/9");
-        assertThat(client.patch(415, KEY, ADD_VIEW, "Content-Encoding", "gzip").header("Accept-Encoding"))
+        client.expectRejected(400, "invalid-patch", KEY, INCREMENT_VIEWS, "Gramme-Meta-Author", "ann");
+        client.expectRejected(400, "invalid-parameter", KEY + "?force=true", INCREMENT_VIEWS);
+        client.expectRejected(400, "invalid-parameter", "/v1/kv/posts/", INCREMENT_VIEWS);
+        client.expectRejected(400, "invalid-context", KEY, INCREMENT_VIEWS, "Gramme-Context", "forged");
+        client.expectRejected(400, "unsupported-header", KEY, INCREMENT_VIEWS, "Content-Range", "bytes 0-1/9");
+        assertThat(client.patch(415, KEY, INCREMENT_VIEWS, "Content-Encoding", "gzip")
+                        .header("Accept-Encoding"))
                 .isEqualTo("identity");
         http.expectRejected(400, "invalid-patch", "PUT " + KEY + " not JSON");
         http.expectRejected(400, "invalid-patch", "PUT " + KEY + " {}", "Gramme-Meta-Author", "ann");
-        assertThat(client.expectRejected(409, "wrong-type", "/v1/kv/plain/42", ADD_VIEW))
+        assertThat(client.expectRejected(409, "wrong-type", "/v1/kv/plain/42", INCREMENT_VIEWS))
                 .contains("merge");
 
         assertThat(client.read(KEY)).isEqualTo("{'title':'Hi','views':1}");
@@ -148,20 +150,20 @@ class PatchRouteTest {
     void aRetryIsAppliedOnceAtAnyNodeAndInABatch() {
         for (String target : TARGETS) {
             for (DocumentClient sender : List.of(client, client, other)) {
-                sender.patch(204, target, ADD_VIEW, SEQUENCE, "a:1");
-                sender.patch(204, target, ADD_VIEW, "Idempotency-Key", "a:1");
+                sender.patch(204, target, INCREMENT_VIEWS, SEQUENCE, "a:1");
+                sender.patch(204, target, INCREMENT_VIEWS, "Idempotency-Key", "a:1");
             }
             assertThat(client.read(target)).isEqualTo("{'views':2}");
         }
         JsonNode results = http.batch(
                 "",
                 List.of(
-                        operation("'sequence':'a:1','patch':" + ADD_VIEW),
-                        operation("'idempotencyKey':'a:1','patch':" + ADD_VIEW),
-                        operation("'sequence':'a:" + Long.MAX_VALUE + "','patch':" + ADD_VIEW)));
+                        operation("'sequence':'a:1','patch':" + INCREMENT_VIEWS),
+                        operation("'idempotencyKey':'a:1','patch':" + INCREMENT_VIEWS),
+                        operation("'sequence':'a:" + Long.MAX_VALUE + "','patch':" + INCREMENT_VIEWS)));
         assertThat(results.findValuesAsText("status")).containsExactly("204", "204", "204");
 
-        client.expectRejected(409, "conflict", KEY, ADD_VIEW, SEQUENCE, "a:2");
+        client.expectRejected(409, "conflict", KEY, INCREMENT_VIEWS, SEQUENCE, "a:2");
         assertThat(client.read(KEY)).isEqualTo("{'views':3}");
     }
 
@@ -170,28 +172,29 @@ class PatchRouteTest {
         String tooLarge = "a:" + Long.toUnsignedString(Long.MIN_VALUE);
         for (String sequence :
                 List.of("", "a", ":1", "a:0", "a:-1", "a b:1", "a:1:2", tooLarge, "s".repeat(65) + ":1")) {
-            assertThat(client.expectRejected(400, "invalid-parameter", KEY, ADD_VIEW, SEQUENCE, sequence))
+            assertThat(client.expectRejected(400, "invalid-parameter", KEY, INCREMENT_VIEWS, SEQUENCE, sequence))
                     .contains('"' + sequence + '"', "SENDER:NUMBER");
         }
-        client.expectRejected(400, "invalid-parameter", KEY, ADD_VIEW, SEQUENCE, "a:1", "Idempotency-Key", "b");
+        client.expectRejected(400, "invalid-parameter", KEY, INCREMENT_VIEWS, SEQUENCE, "a:1", "Idempotency-Key", "b");
         http.expectRejected(400, "unsupported-header", "PUT " + KEY + " {}", SEQUENCE, "a:1");
         http.expect(404, "GET " + KEY);
 
-        client.patch(204, KEY, ADD_VIEW, SEQUENCE, "s".repeat(64) + ":1");
+        client.patch(204, KEY, INCREMENT_VIEWS, SEQUENCE, "s".repeat(64) + ":1");
     }
 
     @Test
     void conditionsApplyToTheWholeDocument() {
         for (String target : TARGETS) {
-            client.expectRejected(412, "precondition-failed", target, ADD_VIEW, "If-Match", "*");
-            String first =
-                    client.patch(204, target, ADD_VIEW, "If-None-Match", "*").header("ETag");
-            other.expectRejected(412, "precondition-failed", target, ADD_VIEW, "If-None-Match", "*");
+            client.expectRejected(412, "precondition-failed", target, INCREMENT_VIEWS, "If-Match", "*");
+            String first = client.patch(204, target, INCREMENT_VIEWS, "If-None-Match", "*")
+                    .header("ETag");
+            other.expectRejected(412, "precondition-failed", target, INCREMENT_VIEWS, "If-None-Match", "*");
             http.expect(304, "GET " + target, "If-None-Match", first);
 
             String second =
-                    other.patch(204, target, ADD_VIEW, "If-Match", first).header("ETag");
-            assertThat(client.patch(412, target, ADD_VIEW, "If-Match", first).header("ETag"))
+                    other.patch(204, target, INCREMENT_VIEWS, "If-Match", first).header("ETag");
+            assertThat(client.patch(412, target, INCREMENT_VIEWS, "If-Match", first)
+                            .header("ETag"))
                     .isEqualTo(second);
             http.expectRejected(412, "precondition-failed", "PUT " + target + " {}", "If-Match", first);
             http.expectRejected(412, "precondition-failed", "DELETE " + target + "?force=true", "If-Match", first);
@@ -203,8 +206,8 @@ class PatchRouteTest {
 
     @Test
     void aRetryOfAConditionalPatchSucceeds() {
-        client.patch(204, KEY, ADD_VIEW, "If-None-Match", "*", SEQUENCE, "a:1");
-        other.patch(204, KEY, ADD_VIEW, "If-None-Match", "*", SEQUENCE, "a:1");
+        client.patch(204, KEY, INCREMENT_VIEWS, "If-None-Match", "*", SEQUENCE, "a:1");
+        other.patch(204, KEY, INCREMENT_VIEWS, "If-None-Match", "*", SEQUENCE, "a:1");
         assertThat(client.read(KEY)).isEqualTo("{'views':1}");
     }
 
@@ -218,9 +221,9 @@ class PatchRouteTest {
 
     @Test
     void theTtlOfThePatchThatCreatesTheDocumentApplies() {
-        client.patch(204, KEY + "?ttl=2s", ADD_VIEW);
-        client.patch(204, KEY + "?ttl=1h", ADD_VIEW);
-        http.batch("", List.of(operation("'sort':'a','ttl':'2s','patch':" + ADD_VIEW)));
+        client.patch(204, KEY + "?ttl=2s", INCREMENT_VIEWS);
+        client.patch(204, KEY + "?ttl=1h", INCREMENT_VIEWS);
+        http.batch("", List.of(operation("'sort':'a','ttl':'2s','patch':" + INCREMENT_VIEWS)));
         TARGETS.forEach(target -> http.expect(200, "GET " + target));
 
         cluster.run(Duration.ofSeconds(3));
@@ -258,7 +261,7 @@ class PatchRouteTest {
 
     @Test
     void anInvalidPatchInABatchDoesNotFailTheOthers() {
-        String patch = "'patch':" + ADD_VIEW;
+        String patch = "'patch':" + INCREMENT_VIEWS;
         JsonNode results = http.batch(
                 "",
                 List.of(
@@ -293,13 +296,13 @@ class PatchRouteTest {
 
     @Test
     void rejectsARepeatFlagThatIsInvalidOrLacksAnIdempotencyKey() {
-        assertThat(client.send(KEY, DocumentClient.ADD_VIEW, "Gramme-Repeat", "true")
+        assertThat(client.send(KEY, DocumentClient.INCREMENT_VIEWS, "Gramme-Repeat", "true")
                         .text())
                 .contains("requires the Idempotency-Key");
-        assertThat(client.send(KEY, DocumentClient.ADD_VIEW, "Idempotency-Key", "a", "Gramme-Repeat", "lat")
+        assertThat(client.send(KEY, DocumentClient.INCREMENT_VIEWS, "Idempotency-Key", "a", "Gramme-Repeat", "lat")
                         .text())
                 .contains("true, false or late");
-        String patch = "'patch':" + DocumentClient.ADD_VIEW;
+        String patch = "'patch':" + DocumentClient.INCREMENT_VIEWS;
         String batch = "POST /v1/batch {'operations':[" + operation(patch + ",'repeat':true") + ","
                 + operation(patch + ",'idempotencyKey':'a','repeat':'lat'") + "]}";
         assertThat(http.expect(200, DocumentClient.json(batch)).text())
@@ -312,14 +315,15 @@ class PatchRouteTest {
 
     @Test
     void aLateRetryIsConfirmedByItsReceiptButNeverApplied() {
-        client.patch(204, KEY, DocumentClient.ADD_VIEW, "Idempotency-Key", "a", "Gramme-Repeat", "true");
-        other.patch(204, KEY, DocumentClient.ADD_VIEW, "Idempotency-Key", "a", "Gramme-Repeat", "late");
+        client.patch(204, KEY, DocumentClient.INCREMENT_VIEWS, "Idempotency-Key", "a", "Gramme-Repeat", "true");
+        other.patch(204, KEY, DocumentClient.INCREMENT_VIEWS, "Idempotency-Key", "a", "Gramme-Repeat", "late");
 
         String[] late = {"Idempotency-Key", "b", "Gramme-Repeat", "late"};
-        StatusTableTest.assertProblem(other.send(KEY, DocumentClient.ADD_VIEW, late), 409, "too-late", "unknown");
+        StatusTableTest.assertProblem(
+                other.send(KEY, DocumentClient.INCREMENT_VIEWS, late), 409, "too-late", "unknown");
         StatusTableTest.assertProblem(http.send("PUT " + KEY + " 1", late), 409, "too-late", "unknown");
         StatusTableTest.assertProblem(http.send("DELETE " + KEY + "?force=true", late), 409, "too-late", "unknown");
-        String patch = "'idempotencyKey':'b','patch':" + DocumentClient.ADD_VIEW;
+        String patch = "'idempotencyKey':'b','patch':" + DocumentClient.INCREMENT_VIEWS;
         String batch =
                 "POST /v1/batch {'operations':[" + operation(patch) + "," + operation(patch + ",'repeat':false") + "]}";
         var results = http.expect(200, DocumentClient.json(batch), "Gramme-Repeat", "late")

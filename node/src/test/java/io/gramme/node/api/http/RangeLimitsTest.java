@@ -136,7 +136,13 @@ class RangeLimitsTest {
         collection.store(List.of("z"), value(1, "v"), 0, 1);
         collection.intercept((node, message) -> message instanceof ScanNames scan
                 ? new ScanNames(
-                        scan.partition(), scan.setVersion(), scan.from(), scan.to(), false, 1, scan.includeRecords())
+                        scan.partition(),
+                        scan.replicaSetVersion(),
+                        scan.from(),
+                        scan.to(),
+                        false,
+                        1,
+                        scan.includeRecords())
                 : message);
 
         JsonNode page = collection.page(0, "timeout=1m");

@@ -43,11 +43,11 @@ class RecoverStrongKeysTest {
 
     @Test
     void rejectsARecoveryThatIsInvalidOrUnnecessary() {
-        assertThat(recover("{\"lost\":[]}").problem()).isEqualTo("invalid-parameter");
+        assertThat(recover("{\"lost\":[]}").problemType()).isEqualTo("invalid-parameter");
         enableStrongKeys();
         Epoch before = ring(0).epoch();
-        assertThat(recover("{}").problem()).isEqualTo("nothing-to-do");
-        assertThat(recover("{\"lots\":[\"n3\"]}").problem()).isEqualTo("invalid-parameter");
+        assertThat(recover("{}").problemType()).isEqualTo("nothing-to-do");
+        assertThat(recover("{\"lots\":[\"n3\"]}").problemType()).isEqualTo("invalid-parameter");
         assertThat(recover("{\"lost\":[\"n3\"]}").text()).contains("group-has-majority", "not down: n3");
         assertThat(ring(0).epoch()).isEqualTo(before);
     }

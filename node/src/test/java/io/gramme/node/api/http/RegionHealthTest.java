@@ -24,7 +24,7 @@ class RegionHealthTest {
 
     /** Fails unless the status is 200, which load balancers and probes rely on. */
     private static JsonNode health(RegionFixture fixture, int node) {
-        return json(new StrongClient(fixture.http.admin(node))
+        return json(new SimHttpClient(fixture.http.admin(node))
                 .expect(200, "GET /health/cluster")
                 .text());
     }
@@ -47,7 +47,7 @@ class RegionHealthTest {
         RegionFixture fixture = startCluster("eu:3,us:3");
         fixture.runUntil("healthy", () -> reasons(fixture, 0).isEmpty());
         fixture.cut("us");
-        new StrongClient(fixture.http.data(0)).expect(204, "PUT /v1/kv/b/k v");
+        new SimHttpClient(fixture.http.data(0)).expect(204, "PUT /v1/kv/b/k v");
         fixture.run(Duration.ofSeconds(25));
 
         assertThat(reasons(fixture, 0)).containsExactly("us region-unreachable");
@@ -57,7 +57,7 @@ class RegionHealthTest {
                 .endsWith("gramme cluster recover --lost-region eu");
         for (int node : List.of(0, 3)) {
             assertThat(health(fixture, node).at("/partitions/degraded").asInt()).isZero();
-            new StrongClient(fixture.http.admin(node)).expect(200, "GET /health/ready");
+            new SimHttpClient(fixture.http.admin(node)).expect(200, "GET /health/ready");
         }
         String etag = fixture.http.data(0).get("/v1/ring").header("ETag");
 

@@ -1,6 +1,6 @@
 package io.gramme.node.api.http;
 
-import static io.gramme.node.api.http.DocumentClient.ADD_VIEW;
+import static io.gramme.node.api.http.DocumentClient.INCREMENT_VIEWS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -30,13 +30,13 @@ class RegionQuorumRouteTest {
     private static final String REGIONS = "Gramme-Regions";
 
     private RegionFixture fixture;
-    private StrongClient eu;
-    private StrongClient us;
+    private SimHttpClient eu;
+    private SimHttpClient us;
 
     private void startCluster() {
         fixture = RegionFixture.bootstrap("eu:3,us:3", ROUND_TRIP);
-        eu = new StrongClient(fixture.http.data(0));
-        us = new StrongClient(fixture.http.data(3));
+        eu = new SimHttpClient(fixture.http.data(0));
+        us = new SimHttpClient(fixture.http.data(3));
     }
 
     private long elapsedMillis(Runnable request) {
@@ -46,7 +46,7 @@ class RegionQuorumRouteTest {
     }
 
     private DocumentClient documents() {
-        DocumentClient client = new DocumentClient(eu).withBucket();
+        DocumentClient client = new DocumentClient(eu).withMergeBucket();
         fixture.run(Duration.ofSeconds(5));
         return client;
     }
@@ -84,7 +84,7 @@ class RegionQuorumRouteTest {
         eu.expect(204, "PUT /v1/items/chat/room/1 hello");
         eu.expect(204, "PUT /v1/kv/cart/bob gone");
         eu.expect(204, "DELETE /v1/kv/cart/bob?force");
-        documents.patch(204, POST_PATH, ADD_VIEW);
+        documents.patch(204, POST_PATH, INCREMENT_VIEWS);
         fixture.run(Duration.ofSeconds(3));
 
         assertThat(fixture.crossRegion.count(Relay.class)).isEqualTo(5);
@@ -112,7 +112,7 @@ class RegionQuorumRouteTest {
         startCluster();
         eu.expect(204, "PUT " + KEY + "?regions=each&timeout=5s a");
         Ring usRing = fixture.ring(3);
-        int gateway = usRing.lookup(Key.of("cart", "alice")).owner(0);
+        int gateway = usRing.ownersOf(Key.of("cart", "alice")).owner(0);
 
         fixture.nodes.kill(IntStream.of(fixture.nodesIn("us"))
                 .filter(node -> fixture.ringIndex(node) == gateway)
@@ -131,9 +131,9 @@ class RegionQuorumRouteTest {
         DocumentClient documents = documents();
         fixture.cut("us");
 
-        SimRequest eachPatch = documents.begin(POST_PATH + "?regions=each", ADD_VIEW);
+        SimRequest eachPatch = documents.begin(POST_PATH + "?regions=each", INCREMENT_VIEWS);
         SimRequest removal = eu.port().begin("DELETE", POST_PATH + "?force&regions=each", Map.of(), new byte[0]);
-        assertThat(elapsedMillis(() -> documents.patch(204, POST_PATH, ADD_VIEW)))
+        assertThat(elapsedMillis(() -> documents.patch(204, POST_PATH, INCREMENT_VIEWS)))
                 .isLessThan(50);
         fixture.runUntil("the multi-region writes end", () -> eachPatch.isDone() && removal.isDone());
 
@@ -149,10 +149,10 @@ class RegionQuorumRouteTest {
     void patchesShareACommitOnlyIfTheyNeedTheSameRegions() {
         startCluster();
         DocumentClient documents = documents();
-        documents.patch(204, POST_PATH + "?regions=each&timeout=5s", ADD_VIEW);
+        documents.patch(204, POST_PATH + "?regions=each&timeout=5s", INCREMENT_VIEWS);
 
         List<SimRequest> patches = Stream.of("local", "each", "local", "each", "local")
-                .map(regions -> documents.begin(POST_PATH + "?regions=" + regions, ADD_VIEW))
+                .map(regions -> documents.begin(POST_PATH + "?regions=" + regions, INCREMENT_VIEWS))
                 .toList();
         fixture.runUntil("the patches end", () -> patches.stream().allMatch(SimRequest::isDone));
 
@@ -211,7 +211,7 @@ class RegionQuorumRouteTest {
         readFor(1.2, KEY);
         assertThat(flood)
                 .anyMatch(request ->
-                        request.isDone() && request.response().problem().equals("overloaded"));
+                        request.isDone() && request.response().problemType().equals("overloaded"));
         assertThat(allowedBackgroundRate()).isGreaterThanOrEqualTo(baselineRate);
     }
 
@@ -267,7 +267,7 @@ class RegionQuorumRouteTest {
             return message;
         });
         for (int node = 0; node < 4; node++) {
-            StrongClient client = new StrongClient(cluster.data(node));
+            SimHttpClient client = new SimHttpClient(cluster.data(node));
             assertThat(client.expect(204, "DELETE " + KEY + "?force&regions=each")
                             .header(REGIONS))
                     .isNull();
@@ -278,7 +278,8 @@ class RegionQuorumRouteTest {
 
     @Test
     void theParameterIsRejectedWhereItCannotApply() {
-        StrongClient client = new StrongClient(SimHttp.start(1).withStrongKeys().data(0));
+        SimHttpClient client =
+                new SimHttpClient(SimHttp.start(1).withStrongKeys().data(0));
         for (String line : List.of(
                 "GET /v1/kv/cart",
                 "GET /v1/items/chat/room",
@@ -309,14 +310,14 @@ class RegionQuorumRouteTest {
     @Test
     void aFillingRegionRejectsEveryRequestForData() {
         fixture = RegionFixture.bootstrap("eu:3", ROUND_TRIP);
-        eu = new StrongClient(fixture.http.data(0));
+        eu = new SimHttpClient(fixture.http.data(0));
         eu.expect(204, "PUT " + KEY + " a");
         int added = fixture.startNode("us");
         fixture.commit(0, new Edit.AddRegion("us", 1), new Edit.Join(fixture.joiningNode(added)));
         fixture.runUntil(
                 "the new node is a member", () -> fixture.ring(added).regions().isMultiRegion());
         fixture.cut("us");
-        us = new StrongClient(fixture.http.data(added));
+        us = new SimHttpClient(fixture.http.data(added));
 
         for (String line : List.of(
                 "GET " + KEY,

@@ -15,7 +15,7 @@ class RegionSettingsTest {
     @Test
     void theSettingsReachEveryNodeAndSurviveOtherChanges() {
         SimHttp cluster = SimHttp.start(3);
-        StrongClient http = new StrongClient(cluster.data(0));
+        SimHttpClient http = new SimHttpClient(cluster.data(0));
 
         http.expect(201, json("PATCH /v1/buckets/cart {'readRegions':'Local','writeRegions':'each'}"));
         http.expect(200, json("PATCH /v1/buckets/cart {'expiryEvents':true,'siblings':'lww'}"));
@@ -31,8 +31,8 @@ class RegionSettingsTest {
     /** Older nodes cannot decode the settings, even if they name the default. */
     @Test
     void theSettingsAreRejectedUntilTheUpgradeIsFinalized() {
-        StrongClient http =
-                new StrongClient(MergeBucketTest.upgradedButNotFinalized(3).data(0));
+        SimHttpClient http =
+                new SimHttpClient(MergeBucketTest.upgradedButNotFinalized(3).data(0));
 
         for (String setting : List.of("readRegions", "writeRegions")) {
             assertThat(http.expectRejected(

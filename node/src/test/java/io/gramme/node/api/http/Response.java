@@ -30,7 +30,7 @@ public record Response(int status, Map<String, String> headers, byte[] body) {
     }
 
     /** Returns the problem type without its base URI. */
-    public String problem() {
+    public String problemType() {
         String type = json().path("type").asText();
         return type.substring(type.lastIndexOf('/') + 1);
     }

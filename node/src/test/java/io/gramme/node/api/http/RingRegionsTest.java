@@ -49,7 +49,7 @@ class RingRegionsTest {
     /** The SDK parses both with the same code. */
     @Test
     void theResultsOfABatchReportRegionsLikeTheHeader() {
-        StrongClient http = new StrongClient(fixture.http.data(4));
+        SimHttpClient http = new SimHttpClient(fixture.http.data(4));
         String operations = "{'op':'get','bucket':'b','key':'k'},"
                 + "{'op':'put','bucket':'b','key':'k','text':'v','regions':'each'},"
                 + "{'op':'get','bucket':'b','key':'k','regions':'each'}";
@@ -63,7 +63,7 @@ class RingRegionsTest {
 
     @Test
     void showsAChangeOfNInItsOwnRegionAndCountsItsMovesInTheOthers() {
-        fixture.commit(3, new Edit.Replicas(fixture.ring(3).region().id(), 2));
+        fixture.commit(3, new Edit.SetReplicas(fixture.ring(3).region().id(), 2));
         fixture.runUntil(
                 "the change has reached eu", () -> ring(0).at("/regions/1/n").asInt() == 2);
 

@@ -13,7 +13,7 @@ class SeveralCountersTest {
 
     @Test
     void removingOneLeavesTheOtherUnchanged() {
-        node(0).withBucket().patch(204, POST_PATH, INCREMENT_BOTH);
+        node(0).withMergeBucket().patch(204, POST_PATH, INCREMENT_BOTH);
 
         node(1).patch(204, POST_PATH, "{'merge':{'likes':null}}");
 
@@ -22,7 +22,7 @@ class SeveralCountersTest {
 
     @Test
     void aPatchThatTwoOwnersAppliedCountsOnceInEach() {
-        node(0).withBucket();
+        node(0).withMergeBucket();
         cluster.nodes().stop(1);
         cluster.nodes().stop(2);
         node(0).patch(204, POST_PATH + "?w=1", INCREMENT_BOTH, "Idempotency-Key", "repeated");

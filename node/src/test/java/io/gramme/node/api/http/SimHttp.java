@@ -141,7 +141,8 @@ public final class SimHttp {
     SimStream stream(int node, @Nullable String authorization) {
         Server server = servers.get(node);
         SimNodes.HttpInputs inputs = server.inputs();
-        HttpAssembly.Shard shard = Objects.requireNonNull(inputs.source().shard(0));
+        HttpAssembly.ShardComponents shard =
+                Objects.requireNonNull(inputs.source().shard(0));
         DataApi api = server.assembly()
                 .dataApi(shard, HttpMetrics.NONE, inputs.services().randomness().fork("stream"));
         SerialExecutor loop = node(node).control();

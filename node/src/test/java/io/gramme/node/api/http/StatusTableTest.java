@@ -30,7 +30,7 @@ class StatusTableTest {
 
     static void assertProblem(Response response, int status, String type, String outcome) {
         assertThat(response.status()).as(response.text()).isEqualTo(status);
-        assertThat(response.problem()).as(response.text()).isEqualTo(type);
+        assertThat(response.problemType()).as(response.text()).isEqualTo(type);
         assertThat(response.json().path("outcome").asText()).as(response.text()).isEqualTo(outcome);
         if (status == 503) {
             assertThat(response.header("Retry-After")).as(response.text()).matches("\\d+");
@@ -44,7 +44,7 @@ class StatusTableTest {
         cluster.nodes().stop(2);
         SimHttp.Port port = cluster.data(0);
         Response rejected = awaitResponse(
-                response -> response.status() == 503 && response.problem().equals("not-enough-replicas"),
+                response -> response.status() == 503 && response.problemType().equals("not-enough-replicas"),
                 () -> put(port, "/v1/kv/t/few", Map.of()));
         assertProblem(rejected, 503, "not-enough-replicas", "none");
         assertThat(rejected.json().path("required").asInt()).isEqualTo(2);
@@ -71,10 +71,10 @@ class StatusTableTest {
         cluster.startNodes(1, 2);
         Map<String, String> readAfter = Map.of("Gramme-Read-After", written.header("Gramme-Context"));
         Response stale = awaitResponse(
-                attempt -> attempt.status() == 503 && attempt.problem().equals("stale"),
+                attempt -> attempt.status() == 503 && attempt.problemType().equals("stale"),
                 () -> cluster.data(1).request("GET", "/v1/kv/t/stale?timeout=500ms", readAfter, new byte[0]));
         assertThat(stale.status()).as(stale.text()).isEqualTo(503);
-        assertThat(stale.problem()).isEqualTo("stale");
+        assertThat(stale.problemType()).isEqualTo("stale");
     }
 
     @Test
@@ -85,10 +85,10 @@ class StatusTableTest {
         SimHttp.Port port = cluster.data(0);
         String key = keyOwnedBy(port, dead);
         Response noOwners = awaitResponse(
-                response -> response.status() == 503 && response.problem().equals("primaries-unavailable"),
+                response -> response.status() == 503 && response.problemType().equals("primaries-unavailable"),
                 () -> put(port, "/v1/kv/t/" + key + "?pw=3", Map.of()));
         assertThat(noOwners.status()).as(noOwners.text()).isEqualTo(503);
-        assertThat(noOwners.problem()).as(noOwners.text()).isEqualTo("primaries-unavailable");
+        assertThat(noOwners.problemType()).as(noOwners.text()).isEqualTo("primaries-unavailable");
         Response repair = null;
         for (int partition = 0; partition < 16 && (repair == null || repair.status() != 409); partition++) {
             repair = cluster.admin(0).send("POST", "/v1/admin/repair?partition=" + partition, "");
@@ -126,7 +126,7 @@ class StatusTableTest {
         AtomicInteger attempts = new AtomicInteger();
         // The coordinator sends nothing until it has reconnected to the replicas.
         Response failed = awaitResponse(
-                response -> response.status() == 503 && !response.problem().equals("not-enough-replicas"),
+                response -> response.status() == 503 && !response.problemType().equals("not-enough-replicas"),
                 () -> put(port, "/v1/kv/t/failed" + attempts.incrementAndGet(), Map.of()));
         assertProblem(failed, 503, "quorum-failed", "partial");
         assertThat(failed.json().path("required").asInt()).isEqualTo(2);

@@ -35,7 +35,7 @@ class StreamRouteIT {
         Response plain = RawHttp.get(NODES.dataPort(), "/v1/stream");
         assertThat(plain.status()).isEqualTo(426);
         assertThat(plain.header("Upgrade")).isEqualTo("gramme/1");
-        assertThat(plain.problem()).isEqualTo("upgrade-required");
+        assertThat(plain.problemType()).isEqualTo("upgrade-required");
         Response websocket = RawHttp.once(
                 NODES.dataPort(),
                 "GET",

@@ -1,8 +1,8 @@
 package io.gramme.node.api.http;
 
+import static io.gramme.node.api.http.SimHttpClient.firstAttempt;
+import static io.gramme.node.api.http.SimHttpClient.version;
 import static io.gramme.node.api.http.StatusTableTest.assertProblem;
-import static io.gramme.node.api.http.StrongClient.firstAttempt;
-import static io.gramme.node.api.http.StrongClient.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** Operations on strong keys in {@code POST /v1/batch}. */
 class StrongBatchTest {
     private final SimHttp cluster = SimHttp.start(3).withStrongKeys();
-    private final StrongClient client = new StrongClient(cluster.data(0));
+    private final SimHttpClient client = new SimHttpClient(cluster.data(0));
 
     private static String strongOp(String op, String fields) {
         return "{'op':'" + op + "','strong':true,'bucket':'b','key':'k'" + (fields.isEmpty() ? "" : ",") + fields + "}";

@@ -12,12 +12,12 @@ import org.junit.jupiter.api.Test;
 
 /** {@code GET /v1/strong/{bucket}} and {@code GET /v1/locks/{bucket}}. */
 class StrongListTest {
-    private static StrongClient client(SimHttp cluster, int node) {
-        return new StrongClient(cluster.data(node));
+    private static SimHttpClient client(SimHttp cluster, int node) {
+        return new SimHttpClient(cluster.data(node));
     }
 
     /** Follows the links to the end of a list, and returns one field of each entry. */
-    private static List<String> listAll(StrongClient client, String target, String field) {
+    private static List<String> listAll(SimHttpClient client, String target, String field) {
         List<String> found = new ArrayList<>();
         for (String next = target; next != null; ) {
             Response page = client.expect(200, "GET " + next);
@@ -31,7 +31,7 @@ class StrongListTest {
 
     @Test
     void listsEachStrongKeyOrLockOnceAcrossPages() {
-        StrongClient client = client(SimHttp.start(3).withStrongKeys(), 0);
+        SimHttpClient client = client(SimHttp.start(3).withStrongKeys(), 0);
         List<String> keys = CollectionFixture.numbered("k", 30);
         List<String> locks = CollectionFixture.numbered("lock", 10);
         keys.forEach(key -> client.expect(204, "PUT /v1/strong/b/" + key + " v", "Content-Type", "text/plain"));
@@ -60,7 +60,7 @@ class StrongListTest {
 
     @Test
     void plainListsCountsAndClearsIgnoreStrongKeys() {
-        StrongClient client = client(SimHttp.start(3).withStrongKeys(), 0);
+        SimHttpClient client = client(SimHttp.start(3).withStrongKeys(), 0);
         for (String target : List.of("strong/b/both", "strong/b/strong", "kv/b/both", "items/b/both/item")) {
             client.expect(204, "PUT /v1/" + target + " v");
         }
@@ -74,7 +74,7 @@ class StrongListTest {
     @Test
     void resolvesDivergentKeysWithAMajorityRead() {
         SimHttp cluster = SimHttp.start(3).withStrongKeys();
-        StrongClient client = client(cluster, 0);
+        SimHttpClient client = client(cluster, 0);
         client.expect(201, "PATCH /v1/buckets/b {\"r\":3,\"pr\":3}");
         List<String> keys = List.of("changed", "deleted", "created");
         for (String key : keys.subList(0, 2)) {
@@ -89,7 +89,7 @@ class StrongListTest {
         cluster.startNodes(2);
         CollectionFixture fixture = new CollectionFixture(cluster);
 
-        StrongClient stale = client(cluster, 2);
+        SimHttpClient stale = client(cluster, 2);
         assertThat(listAll(stale, "/v1/strong/b?values=true", "text")).containsExactly("new", "new");
         assertThat(listAll(stale, "/v1/strong/b", "key")).containsExactlyInAnyOrder("changed", "created");
 
@@ -113,7 +113,7 @@ class StrongListTest {
     @Test
     void omitsExpiredKeysAndLeases() {
         SimHttp cluster = SimHttp.start(3).withStrongKeys();
-        StrongClient client = client(cluster, 0);
+        SimHttpClient client = client(cluster, 0);
         client.expect(204, "PUT /v1/strong/b/key?ttl=1s v");
         client.expect(201, "POST /v1/locks/b/lock?ttl=1s");
         assertThat(listAll(client, "/v1/strong/b", "key")).hasSize(2);

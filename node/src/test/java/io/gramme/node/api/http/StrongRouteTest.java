@@ -1,9 +1,9 @@
 package io.gramme.node.api.http;
 
+import static io.gramme.node.api.http.SimHttpClient.firstAttempt;
+import static io.gramme.node.api.http.SimHttpClient.retryAttempt;
+import static io.gramme.node.api.http.SimHttpClient.version;
 import static io.gramme.node.api.http.StatusTableTest.assertProblem;
-import static io.gramme.node.api.http.StrongClient.firstAttempt;
-import static io.gramme.node.api.http.StrongClient.retryAttempt;
-import static io.gramme.node.api.http.StrongClient.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -15,8 +15,8 @@ class StrongRouteTest {
     private static final String KEY = "/v1/strong/shop/lamp";
 
     private final SimHttp cluster = SimHttp.start(3).withStrongKeys();
-    private final StrongClient client = new StrongClient(cluster.data(0));
-    private final StrongClient other = new StrongClient(cluster.data(1));
+    private final SimHttpClient client = new SimHttpClient(cluster.data(0));
+    private final SimHttpClient other = new SimHttpClient(cluster.data(1));
 
     @Test
     void storesAValueIndependentlyOfThePlainKey() {

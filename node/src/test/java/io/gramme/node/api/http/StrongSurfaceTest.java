@@ -35,8 +35,8 @@ class StrongSurfaceTest {
 
     private final SimHttp cluster = SimHttp.start(2, Map.of("replication.n", "2", "listen.allowedOrigins", "*"))
             .withStrongKeys();
-    private final StrongClient data = new StrongClient(cluster.data(0));
-    private final StrongClient admin = new StrongClient(cluster.admin(0));
+    private final SimHttpClient data = new SimHttpClient(cluster.data(0));
+    private final SimHttpClient admin = new SimHttpClient(cluster.admin(0));
     private String rootAuthorization = "";
 
     /** Creates an access token and returns its {@code Authorization} header. */
@@ -107,7 +107,7 @@ class StrongSurfaceTest {
                 "unknown");
 
         admin.send("POST /v1/admin/drain");
-        cluster.await("the node drains", () -> data.send("GET " + KEY).problem(), "draining"::equals);
+        cluster.await("the node drains", () -> data.send("GET " + KEY).problemType(), "draining"::equals);
         for (String line : CHANGES) {
             data.expectRejected(503, "draining", line);
             assertProblem(data.send(line, RETRY_HEADERS), 503, "draining", "unknown");

@@ -108,10 +108,10 @@ class TokenRouteTest {
     void theFirstTokenEnablesAuthenticationAndMustBeAnAdminToken() {
         Response refused = admin(0, "", "POST", TOKENS, "{\"name\": \"app\", \"allow\": [\"read\", \"write\"]}");
         assertThat(refused.status()).isEqualTo(409);
-        assertThat(refused.problem()).isEqualTo("no-admin-left");
+        assertThat(refused.problemType()).isEqualTo("no-admin-left");
         Response bucketScoped =
                 admin(0, "", "POST", TOKENS, "{\"name\": \"app\", \"allow\": \"admin\", \"buckets\": \"cart\"}");
-        assertThat(bucketScoped.problem()).isEqualTo("no-admin-left");
+        assertThat(bucketScoped.problemType()).isEqualTo("no-admin-left");
 
         SimRequest watch = beginWatch("", "first");
         Response created = admin(0, "", "POST", TOKENS, "{\"name\": \"root\", \"allow\": \"Admin\"}");
@@ -165,7 +165,7 @@ class TokenRouteTest {
         assertThat(assertEndsEarly(otherWatch).status()).isEqualTo(200);
         assertThat(admin(1, rootToken, "DELETE", TOKENS + "/app", "").status()).isEqualTo(404);
         Response lastAdmin = admin(1, rootToken, "DELETE", TOKENS + "/root", "");
-        assertThat(lastAdmin.problem()).isEqualTo("no-admin-left");
+        assertThat(lastAdmin.problemType()).isEqualTo("no-admin-left");
     }
 
     @Test
@@ -245,7 +245,7 @@ class TokenRouteTest {
             limited = data(1, requestLimited, "GET", "/v1/kv/b/slow");
         }
         assertThat(limited.status()).isEqualTo(429);
-        assertThat(limited.problem()).isEqualTo("rate-limited");
+        assertThat(limited.problemType()).isEqualTo("rate-limited");
         assertThat(limited.header("Retry-After")).isEqualTo("1");
         assertThat(limited.json().path("outcome").asText()).isEqualTo("none");
         assertThat(limited.json().path("retryable").asBoolean()).isTrue();

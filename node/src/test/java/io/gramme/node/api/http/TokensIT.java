@@ -67,7 +67,7 @@ class TokensIT {
         Response missing = send(cluster.dataPort(0), "", "GET", "/v1/kv/cart/k");
         assertThat(missing.status()).isEqualTo(401);
         assertThat(missing.header("WWW-Authenticate")).isEqualTo("Bearer realm=\"gramme\"");
-        assertThat(missing.problem()).isEqualTo("unauthorized");
+        assertThat(missing.problemType()).isEqualTo("unauthorized");
         assertThat(missing.json().path("outcome").asText()).isEqualTo("none");
         Response wrong = send(cluster.dataPort(0), "stranger", "PUT", "/v1/kv/cart/k");
         assertThat(wrong.status()).isEqualTo(401);

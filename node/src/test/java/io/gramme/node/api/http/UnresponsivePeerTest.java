@@ -17,7 +17,7 @@ import io.gramme.node.base.runtime.Worker;
 import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminReply;
 import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminRequest;
 import io.gramme.node.cluster.transport.Failure;
-import io.gramme.node.cluster.transport.Outcome;
+import io.gramme.node.cluster.transport.PeerOutcome;
 import io.gramme.node.cluster.transport.Refusal;
 import io.gramme.node.cluster.transport.Refusal.NotServed;
 import io.gramme.node.cluster.transport.Transport;
@@ -34,7 +34,7 @@ class UnresponsivePeerTest {
     private final SimHttp cluster = SimHttp.start(3);
 
     /** Returns a transport that ends every request with this outcome. */
-    private static Transport transportWith(Outcome outcome) {
+    private static Transport transportWith(PeerOutcome outcome) {
         return (Transport) Proxy.newProxyInstance(
                 UnresponsivePeerTest.class.getClassLoader(),
                 new Class<?>[] {Transport.class},
@@ -46,7 +46,7 @@ class UnresponsivePeerTest {
                 });
     }
 
-    private JsonNode responseTo(String method, Outcome outcome) {
+    private JsonNode responseTo(String method, PeerOutcome outcome) {
         Node node = cluster.node(0);
         AdminServices services = new AdminServices(
                 node.views(0),
@@ -64,7 +64,7 @@ class UnresponsivePeerTest {
                 new SeededRandomness(1));
         AtomicReference<ForwardedAdminReply> response = new AtomicReference<>();
         ForwardedCall call = new ForwardedCall(
-                new ForwardedCall.Head(method, "/v1/admin/drain", MultiMap.caseInsensitiveMultiMap()),
+                new ForwardedCall.ForwardedRequestHead(method, "/v1/admin/drain", MultiMap.caseInsensitiveMultiMap()),
                 new ForwardedAdminRequest(new byte[0], new byte[0]),
                 response::set);
         HttpExchange exchange = new HttpExchange(call, "id", HttpMetrics.NONE, services.clock());

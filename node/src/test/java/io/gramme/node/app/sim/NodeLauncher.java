@@ -72,7 +72,7 @@ public record NodeLauncher(
     public record Launched(Node node, NodePorts ports) {
         /** The alarms raised since the start. */
         public List<String> alarms() {
-            return node.events().since(0).stream()
+            return node.events().eventsAfter(0).stream()
                     .filter(event -> event.alarm())
                     .map(event -> event.text())
                     .toList();

@@ -29,7 +29,7 @@ class BackgroundBudgetSimTest {
     private final BackgroundBudget budget = new BackgroundBudget(
             new BackgroundBudget.Ports(clock, control, new SimTimers(loop, control, clock), BackgroundMetrics.NONE),
             BASE_RATE);
-    private final Background background = budget.port(new SimExecutor(loop, "shard"));
+    private final Background background = budget.forLoop(new SimExecutor(loop, "shard"));
     private final CoordinatorMetrics clientMetrics = budget.observe(CoordinatorMetrics.NONE);
     private final Map<Task, Long> grantedBytes = new EnumMap<>(Task.class);
 
@@ -265,7 +265,7 @@ class BackgroundBudgetSimTest {
         assertThat(granted[0]).isFalse();
         run(1);
         assertThat(granted[0]).isTrue();
-        assertThat(loop.pending()).isZero();
+        assertThat(loop.queuedEventCount()).isZero();
         assertThat(budget.state().tasks())
                 .contains(new BudgetState.TaskUsage(Task.HINTS, 0, 0, STEP_BYTES))
                 .contains(new BudgetState.TaskUsage(Task.REPAIR, 0, 0, 0));

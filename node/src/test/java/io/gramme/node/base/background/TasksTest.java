@@ -24,11 +24,11 @@ class TasksTest {
         Task task = begin();
         loop.runFor(Duration.ofSeconds(10));
         task.setProgress("bytes", 250, 1_000);
-        assertThat(task.rate()).isEqualTo(25.0);
+        assertThat(task.unitsPerSecond()).isEqualTo(25.0);
         assertThat(task.etaSeconds()).isEqualTo(30);
         task.markDone("taken");
         loop.runFor(Duration.ofSeconds(10));
-        assertThat(task.rate()).as("frozen at the end").isEqualTo(25.0);
+        assertThat(task.unitsPerSecond()).as("frozen at the end").isEqualTo(25.0);
         assertThat(task.etaSeconds()).isNegative();
         assertThat(task.endedMillis()).isEqualTo(task.startedMillis() + 10_000);
     }

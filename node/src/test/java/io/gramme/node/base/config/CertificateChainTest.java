@@ -51,7 +51,7 @@ class CertificateChainTest {
     }
 
     private static String error(String chain) {
-        return ConfigError.message(((Rejected) load(chain, NODE.key(), "")).errors());
+        return ConfigError.formatAll(((Rejected) load(chain, NODE.key(), "")).errors());
     }
 
     @Test

@@ -184,7 +184,7 @@ class ConfigLoaderTest {
                 "GRAMME_HOME", "/opt/gramme");
         Map<String, String> flags = Map.of("replication.shards", "4", "listen.data", "0.0.0.0:7070");
         Rejected rejected = (Rejected) load(file, environment, flags);
-        assertThat(ConfigError.message(rejected.errors())).isEqualTo("""
+        assertThat(ConfigError.formatAll(rejected.errors())).isEqualTo("""
                 17 faults in the configuration:
                   replication.w (gramme.yaml:10): is specified twice
                   replicaton (gramme.yaml:13): unknown key; did you mean replication?
@@ -353,7 +353,7 @@ class ConfigLoaderTest {
                     - {name: app, hash: "sha256:12", allow: [read, wirte]}
                     - {name: app, hahs: x}
                 """;
-        assertThat(ConfigError.message(((Rejected) load(text, Map.of(), Map.of())).errors()))
+        assertThat(ConfigError.formatAll(((Rejected) load(text, Map.of(), Map.of())).errors()))
                 .isEqualTo("""
                         6 faults in the configuration:
                           auth.tokens[0].hash = *** (gramme.yaml:3): must be sha256: and the 64 hex digits of the token's SHA-256

@@ -30,7 +30,7 @@ class ConfigSecretsTest {
     }
 
     private static String errors(String yaml, Map<String, String> flags) {
-        return ConfigError.message(((Rejected) ConfigLoader.load(sources(yaml, flags))).errors());
+        return ConfigError.formatAll(((Rejected) ConfigLoader.load(sources(yaml, flags))).errors());
     }
 
     @ParameterizedTest
@@ -75,7 +75,7 @@ class ConfigSecretsTest {
     void errorsOnTheCommandLineOmitTheSecret(String commandLine) {
         ConfigArguments parsed = ConfigArguments.parse(
                 List.of(commandLine.replace("SECRET", SECRET).split("\\|", -1)));
-        String errors = parsed.errors().isEmpty() ? errors("", parsed.flags()) : ConfigError.message(parsed.errors());
+        String errors = parsed.errors().isEmpty() ? errors("", parsed.flags()) : ConfigError.formatAll(parsed.errors());
         assertThat(errors).doesNotContain("canary");
     }
 

@@ -42,7 +42,7 @@ class StartableConfigTest {
         assertThat(load(yaml))
                 .isInstanceOfSatisfying(
                         Rejected.class,
-                        rejected -> assertThat(ConfigError.message(rejected.errors()))
+                        rejected -> assertThat(ConfigError.formatAll(rejected.errors()))
                                 .contains(message));
     }
 

@@ -64,7 +64,7 @@ class TlsFilesTest {
     private String error() {
         ConfigResult result = load();
         assertThat(result).isInstanceOf(Rejected.class);
-        return ConfigError.message(((Rejected) result).errors());
+        return ConfigError.formatAll(((Rejected) result).errors());
     }
 
     @Test

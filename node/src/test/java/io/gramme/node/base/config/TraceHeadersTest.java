@@ -48,7 +48,7 @@ class TraceHeadersTest {
                 "{key canary: {a: b}}"
             })
     void refusesAnInvalidEntryWithoutShowingIt(String headers) {
-        assertThat(ConfigError.message(((Rejected) load(headers)).errors()))
+        assertThat(ConfigError.formatAll(((Rejected) load(headers)).errors()))
                 .contains("traces.headers")
                 .doesNotContain("canary");
     }

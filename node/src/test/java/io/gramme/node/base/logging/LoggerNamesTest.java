@@ -28,7 +28,7 @@ class LoggerNamesTest {
     void aPackageNameOfAnEarlierReleaseStillChangesTheLevel() {
         Logger handoff = (Logger) LoggerFactory.getLogger(Hints.class.getPackageName());
         try {
-            Logging.level("io.gramme.node.handoff", LogLevel.TRACE);
+            Logging.setLevel("io.gramme.node.handoff", LogLevel.TRACE);
             assertThat(handoff.getLevel()).isEqualTo(Level.TRACE);
         } finally {
             handoff.setLevel(null);

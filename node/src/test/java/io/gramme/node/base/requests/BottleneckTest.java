@@ -2,17 +2,17 @@ package io.gramme.node.base.requests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.node.base.requests.Phases.ReplicaAction;
+import io.gramme.node.base.requests.RequestTimeline.ReplicaAction;
 import org.junit.jupiter.api.Test;
 
 class BottleneckTest {
-    private final Phases phases = new Phases(0, 0);
+    private final RequestTimeline phases = new RequestTimeline(0, 0);
 
     @Test
     void aReplicaThatWasNotNeededIsNotBlamed() {
         phases.started(0);
-        Phases.PendingReplicaRequest fast = phases.startRequest(ReplicaAction.WRITE, "n1", 0);
-        Phases.PendingReplicaRequest slow = phases.startRequest(ReplicaAction.WRITE, "n2", 0);
+        RequestTimeline.PendingReplicaRequest fast = phases.startRequest(ReplicaAction.WRITE, "n1", 0);
+        RequestTimeline.PendingReplicaRequest slow = phases.startRequest(ReplicaAction.WRITE, "n2", 0);
         phases.startRequest(ReplicaAction.WRITE, "n3", 0);
         fast.replied(12);
         slow.replied(19);

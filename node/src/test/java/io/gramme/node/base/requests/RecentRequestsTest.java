@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.metrics.ObjectiveMetrics;
 import io.gramme.node.base.requests.Counts.Count;
-import io.gramme.node.base.requests.Phases.ReplicaAction;
+import io.gramme.node.base.requests.RequestTimeline.ReplicaAction;
 import io.gramme.node.base.runtime.SeededRandomness;
 import io.gramme.ring.Key;
 import java.util.Comparator;
@@ -49,7 +49,8 @@ class RecentRequestsTest {
 
     private static SlowRequest slowRequest(long latencyMillis, long atSecond) {
         long endNanos = atSecond * SECOND_NANOS;
-        Phases phases = new Phases(endNanos - latencyMillis * 1_000_000, endNanos - latencyMillis * 1_000_000);
+        RequestTimeline phases =
+                new RequestTimeline(endNanos - latencyMillis * 1_000_000, endNanos - latencyMillis * 1_000_000);
         return new SlowRequest(
                 "" + latencyMillis, "get", new byte[1], null, 200, 0, "anyone", false, null, 0, endNanos, phases);
     }
@@ -81,7 +82,7 @@ class RecentRequestsTest {
 
     @Test
     void theBottleneckIsTheLongestWait() {
-        Phases phases = new Phases(0, 0);
+        RequestTimeline phases = new RequestTimeline(0, 0);
         phases.started(1);
         phases.startRequest(ReplicaAction.WRITE, "n1", 1).replied(3);
         phases.startRequest(ReplicaAction.WRITE, "n2", 1).replied(40);

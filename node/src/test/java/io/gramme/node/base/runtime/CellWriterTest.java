@@ -41,7 +41,7 @@ class CellWriterTest {
     }
 
     private String durableText() throws IOException {
-        return new DurableCell(files.image(Crash.syncedOnly()), "", "cell")
+        return new DurableCell(files.crashImage(Crash.syncedOnly()), "", "cell")
                 .read()
                 .map(bytes -> new String(bytes, StandardCharsets.UTF_8))
                 .orElse("");
@@ -55,7 +55,7 @@ class CellWriterTest {
         writer.afterWrites(() -> events.add("after b"));
         write("c");
         assertThat(events).containsExactly("a");
-        writer.ifWaiting(() -> events.clear());
+        writer.ifWaitingForSpace(() -> events.clear());
         assertThat(events).isEmpty();
         assertThat(durableText()).isEqualTo("a");
         assertThat(timers).as("one retry timer covers all pending writes").hasSize(1);
@@ -64,7 +64,7 @@ class CellWriterTest {
         assertThat(events).isEmpty();
         files.setOtherUsageBytes(0);
         timers.remove().run();
-        writer.ifWaiting(() -> events.add("waits"));
+        writer.ifWaitingForSpace(() -> events.add("waits"));
         assertThat(events).containsExactly("b", "after b", "c");
         assertThat(durableText()).isEqualTo("c");
         assertThat(timers).isEmpty();

@@ -18,7 +18,7 @@ class ScatterGatherTest {
 
     @Test
     void completesOnceAfterTheLastReplyInRequestOrder() {
-        ScatterGather.<String, String>each(List.of("a", "b", "c"), callbacks::put, results::add);
+        ScatterGather.<String, String>queryEach(List.of("a", "b", "c"), callbacks::put, results::add);
         callbacks.get("c").accept("C");
         callbacks.get("a").accept(null);
         assertThat(results).isEmpty();
@@ -29,20 +29,20 @@ class ScatterGatherTest {
 
     @Test
     void acceptsSynchronousReplies() {
-        ScatterGather.<String, String>each(
+        ScatterGather.<String, String>queryEach(
                 List.of("a", "b"), (target, reply) -> reply.accept(target + target), results::add);
         assertThat(results).containsExactly(List.of("aa", "bb"));
     }
 
     @Test
     void completesAtOnceWithoutTargets() {
-        ScatterGather.<String, String>each(List.of(), callbacks::put, results::add);
+        ScatterGather.<String, String>queryEach(List.of(), callbacks::put, results::add);
         assertThat(results).containsExactly(List.of());
     }
 
     @Test
     void refusesASecondReplyFromTheSameTarget() {
-        ScatterGather.<String, String>each(List.of("a", "b"), callbacks::put, results::add);
+        ScatterGather.<String, String>queryEach(List.of("a", "b"), callbacks::put, results::add);
         callbacks.get("a").accept("A");
         assertThatThrownBy(() -> callbacks.get("a").accept("again")).isInstanceOf(Invariants.BrokenInvariant.class);
         assertThat(results).isEmpty();
@@ -53,7 +53,7 @@ class ScatterGatherTest {
         Deque<Runnable> first = new ArrayDeque<>();
         Deque<Runnable> second = new ArrayDeque<>();
         Deque<Runnable> callerLoop = new ArrayDeque<>();
-        ScatterGather.onLoops(
+        ScatterGather.queryLoops(
                 List.of(first::add, second::add), callerLoop::add, index -> "shard " + index, results::add);
         second.remove().run();
         first.remove().run();

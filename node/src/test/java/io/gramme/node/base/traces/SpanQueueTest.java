@@ -31,7 +31,7 @@ class SpanQueueTest {
     /** The delay that the collector requests; negative while it is not busy. */
     private long retryAfterMillis = -1;
 
-    private SpanSender.Receipt receipt = SpanSender.Receipt.ACCEPTED;
+    private SpanSender.CollectorResponse receipt = SpanSender.CollectorResponse.ACCEPTED;
     private int attempts;
     private int sent;
     private int dropped;
@@ -50,10 +50,10 @@ class SpanQueueTest {
                     }),
             "http://collector");
 
-    private SpanSender.Receipt send(List<Span> spans) throws IOException {
+    private SpanSender.CollectorResponse send(List<Span> spans) throws IOException {
         attempts++;
         if (retryAfterMillis >= 0) {
-            throw new SpanSender.Busy("it responded with status 503", retryAfterMillis);
+            throw new SpanSender.BusyException("it responded with status 503", retryAfterMillis);
         }
         if (unavailable) {
             throw new IOException("could not connect");
@@ -182,7 +182,7 @@ class SpanQueueTest {
 
     @Test
     void countsRejectedSpansAsDroppedAndLogsThemOncePerMinute() {
-        receipt = new SpanSender.Receipt(2, "too old");
+        receipt = new SpanSender.CollectorResponse(2, "too old");
         for (int i = 0; i < 3; i++) {
             add(5);
             loop.runFor(Duration.ofSeconds(40));

@@ -3,7 +3,7 @@ package io.gramme.node.cluster.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.gossip.Address;
-import io.gramme.gossip.Meta;
+import io.gramme.gossip.MemberMetadata;
 import io.gramme.gossip.RingVersionId;
 import io.gramme.ring.Addresses;
 import io.gramme.ring.ClusterId;
@@ -20,12 +20,12 @@ import org.junit.jupiter.api.Test;
 class AnnouncedLocationTest {
     private static final Addresses ADDRESSES = new Addresses("h:1", "h:2", "h:3");
 
-    private static Meta meta(String zone, int flags) {
+    private static MemberMetadata meta(String zone, int flags) {
         Address address = new Address("h", 1);
-        return new Meta("n1", address, address, address, zone, 100, RingVersionId.NONE, 0, flags);
+        return new MemberMetadata("n1", address, address, address, zone, 100, RingVersionId.NONE, 0, flags);
     }
 
-    private static Meta announced(String zone, FeatureLevel level) {
+    private static MemberMetadata announced(String zone, FeatureLevel level) {
         List<JoiningNode> members = List.of(new JoiningNode(new NodeId(0, 1), "n2", "a", 100, ADDRESSES));
         Ring ring = ((ChangeResult.Changed)
                         InitialRing.create(RingShape.of(new ClusterId(1, 2), 16, 1), members, level))

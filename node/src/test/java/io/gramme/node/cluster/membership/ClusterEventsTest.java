@@ -26,10 +26,10 @@ class ClusterEventsTest {
         for (int i = 0; i < 50; i++) {
             before.report("before " + i);
         }
-        long lastSequence = before.since(0).get(49).sequence();
+        long lastSequence = before.eventsAfter(0).get(49).sequence();
         ClusterEvents after = startedAt(1_002_000);
         after.report("started again");
-        assertThat(after.since(lastSequence))
+        assertThat(after.eventsAfter(lastSequence))
                 .extracting(ClusterEvents.Event::text)
                 .containsExactly("started again");
     }
@@ -38,7 +38,7 @@ class ClusterEventsTest {
     void aSequenceNumberFromTheFutureHidesNoEvents() {
         ClusterEvents events = startedAt(1_000_000);
         events.report("started with the right time");
-        assertThat(events.since(9_000_000)).hasSize(1);
-        assertThat(events.since(events.since(0).get(0).sequence())).isEmpty();
+        assertThat(events.eventsAfter(9_000_000)).hasSize(1);
+        assertThat(events.eventsAfter(events.eventsAfter(0).get(0).sequence())).isEmpty();
     }
 }

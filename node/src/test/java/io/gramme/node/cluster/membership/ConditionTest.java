@@ -11,7 +11,7 @@ class ConditionTest {
     void everyGossipFlagIsAConditionExceptTheInternalOnes() {
         assertThat(Arrays.stream(Condition.values()).map(Enum::name))
                 .containsExactlyElementsOf(Arrays.stream(MemberFlag.values())
-                        .filter(flag -> flag != MemberFlag.NO_VOTE && flag != MemberFlag.ZONE_HAS_REGION)
+                        .filter(flag -> flag != MemberFlag.ABSTAINS_AS_VOTER && flag != MemberFlag.ZONE_HAS_REGION)
                         .map(Enum::name)
                         .toList());
     }

@@ -59,7 +59,7 @@ class EpochAnnouncementsTest {
                 epoch,
                 firstRing.members(),
                 firstRing.ownership(),
-                firstRing.group(),
+                firstRing.voters(),
                 firstRing.level());
     }
 

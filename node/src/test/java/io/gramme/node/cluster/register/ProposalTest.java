@@ -43,7 +43,7 @@ class ProposalTest {
                         new Send(0, learn),
                         new Send(1, learn),
                         new Send(2, learn),
-                        new Finish(new Outcome.Decided(OWN_VALUE)));
+                        new Finish(new RegisterOutcome.Decided(OWN_VALUE)));
         assertThat(deliverAccepted(proposal, 0)).isEmpty();
         assertThat(proposal.onTimer(99_999)).isEmpty();
     }
@@ -64,11 +64,12 @@ class ProposalTest {
         deliverPromise(readWithVote, 0, 1, null);
         assertThat(deliverPromise(readWithVote, 1, 1, new Vote(OTHER_BALLOT, OTHER_VALUE)))
                 .contains(new Send(2, new Accept(ID, ballot(1), OTHER_VALUE)))
-                .doesNotContain(new Finish(new Outcome.Decided(OTHER_VALUE)));
+                .doesNotContain(new Finish(new RegisterOutcome.Decided(OTHER_VALUE)));
         Proposal readWithoutVote = proposal(null);
         readWithoutVote.start(0);
         deliverPromise(readWithoutVote, 0, 1, null);
-        assertThat(deliverPromise(readWithoutVote, 1, 1, null)).containsExactly(new Finish(new Outcome.Undecided()));
+        assertThat(deliverPromise(readWithoutVote, 1, 1, null))
+                .containsExactly(new Finish(new RegisterOutcome.Undecided()));
     }
 
     @Test
@@ -100,25 +101,25 @@ class ProposalTest {
         Proposal sameEpoch = proposal(OWN_VALUE);
         sameEpoch.start(0);
         assertThat(sameEpoch.onReply(0, new Reply.AlreadyDecided(ID, ballot(1), new Decision(ID, OTHER_VALUE)), 5))
-                .contains(new Finish(new Outcome.Decided(OTHER_VALUE)));
+                .contains(new Finish(new RegisterOutcome.Decided(OTHER_VALUE)));
         Decision later = new Decision(new RegisterId(7, 9, 1, 3), OTHER_VALUE);
         Proposal olderEpoch = proposal(OWN_VALUE);
         olderEpoch.start(0);
         assertThat(olderEpoch.onReply(0, new Reply.AlreadyDecided(ID, ballot(1), later), 5))
-                .containsExactly(new Finish(new Outcome.Superseded(later)));
+                .containsExactly(new Finish(new RegisterOutcome.Superseded(later)));
     }
 
     @Test
     void reportsOnTimeoutWhetherItsValueMayStillBeDecided() {
         Proposal withoutReplies = proposal(OWN_VALUE);
         withoutReplies.start(0);
-        assertThat(withoutReplies.onTimer(1_000)).containsExactly(new Finish(new Outcome.Unknown(false)));
+        assertThat(withoutReplies.onTimer(1_000)).containsExactly(new Finish(new RegisterOutcome.Unknown(false)));
         Proposal acceptSent = proposal(OWN_VALUE);
         acceptSent.start(0);
         deliverPromise(acceptSent, 0, 1, null);
         deliverPromise(acceptSent, 1, 1, null);
         acceptSent.onReply(0, new Reply.Abstained(ID, ballot(1), Reason.MAY_NOT_VOTE), 20);
-        assertThat(acceptSent.onTimer(1_000)).containsExactly(new Finish(new Outcome.Unknown(true)));
+        assertThat(acceptSent.onTimer(1_000)).containsExactly(new Finish(new RegisterOutcome.Unknown(true)));
     }
 
     @Test

@@ -57,7 +57,7 @@ final class RegisterHistory {
         }
     }
 
-    void onUnknown(Outcome.Unknown outcome, RegisterId id, Value proposedValue) {
+    void onUnknown(RegisterOutcome.Unknown outcome, RegisterId id, Value proposedValue) {
         if (!outcome.mayTakeEffect() && proposedValue != null && proposedValue.equals(chosen.get(id))) {
             throw new Violation(id + " decided " + proposedValue + " of a proposal that claims to have had no effect");
         }

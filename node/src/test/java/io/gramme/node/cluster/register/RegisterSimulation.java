@@ -237,18 +237,18 @@ final class RegisterSimulation {
             gossipedEpoch = Math.max(gossipedEpoch, client.epoch);
         }
 
-        private void finish(Outcome outcome) {
-            if (outcome instanceof Outcome.Decided decided) {
+        private void finish(RegisterOutcome outcome) {
+            if (outcome instanceof RegisterOutcome.Decided decided) {
                 history.onDecided(id(epoch), decided.value(), events.nowMillis());
                 onLearned(epoch);
-            } else if (outcome instanceof Outcome.Superseded superseded) {
+            } else if (outcome instanceof RegisterOutcome.Superseded superseded) {
                 Decision newest = superseded.newest();
                 history.onDecided(newest.id(), newest.value(), events.nowMillis());
                 onLearned((int) newest.id().epoch());
-            } else if (outcome instanceof Outcome.Undecided) {
+            } else if (outcome instanceof RegisterOutcome.Undecided) {
                 history.onUndecided(id(epoch), startMillis);
             } else {
-                history.onUnknown((Outcome.Unknown) outcome, id(epoch), proposedValue);
+                history.onUnknown((RegisterOutcome.Unknown) outcome, id(epoch), proposedValue);
             }
             events.scheduleAfter(random.nextInt(200), () -> ifAlive(client::startProposal));
         }

@@ -23,7 +23,7 @@ class PlanDraftTest {
                 .singleElement()
                 .asString()
                 .startsWith("3000 of the cluster's 4096 node indices");
-        assertThat(warnings(3_500, new Edit.Weight(0, 50))).isEmpty();
+        assertThat(warnings(3_500, new Edit.SetWeight(0, 50))).isEmpty();
     }
 
     private static List<String> warnings(int usedIndices, Edit edit) {
@@ -34,7 +34,7 @@ class PlanDraftTest {
                 first.epoch(),
                 first.members().withNextIndex(usedIndices),
                 first.ownership(),
-                first.group(),
+                first.voters(),
                 first.level());
         PlanDraft.Valid draft = (PlanDraft.Valid) PlanDraft.of(ring, List.of(edit));
         return draft.view(List.of(), new SizeEstimates(Map.of(), Map.of()), 1).warnings();

@@ -7,9 +7,9 @@ import io.gramme.node.base.runtime.sim.SimClock;
 import io.gramme.node.base.runtime.sim.SimExecutor;
 import io.gramme.node.base.runtime.sim.SimLoop;
 import io.gramme.node.base.runtime.sim.SimTimers;
-import io.gramme.node.cluster.register.Outcome;
 import io.gramme.node.cluster.register.ProposalPlan;
 import io.gramme.node.cluster.register.RegisterId;
+import io.gramme.node.cluster.register.RegisterOutcome;
 import io.gramme.node.cluster.register.Value;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ class ProposalShellTest {
         SimTimers timers = new SimTimers(loop, new SimExecutor(loop, "control"), clock);
         ProposalPlan plan = new ProposalPlan(
                 new RegisterId(1, 2, 1, 5), List.of(0, 1, 2), Value.of(new byte[] {1}), 0, 7, 5_000, 500);
-        List<Outcome> outcomes = new ArrayList<>();
+        List<RegisterOutcome> outcomes = new ArrayList<>();
 
         ProposalShell.start(
                 plan,
@@ -34,6 +34,6 @@ class ProposalShellTest {
         clock.drift(-10_000);
         loop.runFor(Duration.ofSeconds(6));
 
-        assertThat(outcomes).containsExactly(new Outcome.Unknown(false));
+        assertThat(outcomes).containsExactly(new RegisterOutcome.Unknown(false));
     }
 }

@@ -38,7 +38,7 @@ class CoordinationSimTest {
         for (TestNode writer : cluster.nodes) {
             Key key = Key.of("b", "k" + writer.index);
             WriteResult.Written put = written(writer.put(key, "v" + writer.index, null));
-            assertThat(put.achieved().durable()).isGreaterThanOrEqualTo(2);
+            assertThat(put.achievedQuorum().durable()).isGreaterThanOrEqualTo(2);
             for (TestNode reader : cluster.nodes) {
                 assertThat(values(reader.get(key))).containsExactly("v" + writer.index);
             }
@@ -55,7 +55,7 @@ class CoordinationSimTest {
         ReadResult result = cluster.node(0).get(KEY);
         assertThat(result).isInstanceOf(ReadResult.NotFound.class);
         assertThat(((ReadResult.NotFound) result).context()).isNull();
-        assertThat(((ReadResult.NotFound) result).achieved().owners()).isGreaterThanOrEqualTo(2);
+        assertThat(((ReadResult.NotFound) result).achievedQuorum().owners()).isGreaterThanOrEqualTo(2);
     }
 
     @Test
@@ -75,8 +75,8 @@ class CoordinationSimTest {
         cluster.kill(dead);
         TestNode writer = cluster.owner(KEY, 0);
         WriteResult.Written put = written(writer.put(KEY, "v", null));
-        assertThat(put.achieved().durable()).isEqualTo(2);
-        assertThat(put.achieved().hinted()).isZero();
+        assertThat(put.achievedQuorum().durable()).isEqualTo(2);
+        assertThat(put.achievedQuorum().hinted()).isZero();
         cluster.runFor(2_000);
         assertThat(writer.hints.byKey).containsKey(KEY);
         assertThat(Objects.requireNonNull(writer.hints.byKey.get(KEY)).owners()).containsExactly(dead.index);
@@ -111,8 +111,8 @@ class CoordinationSimTest {
         }
         TestNode writer = cluster.fallback(KEY, 1);
         WriteResult.Written put = written(writer.put(KEY, "v", null));
-        assertThat(put.achieved().owners()).isZero();
-        assertThat(put.achieved().hinted()).isGreaterThanOrEqualTo(2);
+        assertThat(put.achievedQuorum().owners()).isZero();
+        assertThat(put.achievedQuorum().hinted()).isGreaterThanOrEqualTo(2);
         assertThat(values(cluster.fallback(KEY, 0).get(KEY))).containsExactly("v");
     }
 

@@ -102,7 +102,7 @@ class DynamoPaperTest {
         TestCluster cluster = new TestCluster(3);
         TestNode writer = cluster.owner(KEY, 0);
         TestNode slow = cluster.owner(KEY, 2);
-        cluster.network.fault(writer.id, slow.id, FakeNetwork.Fault.REQUEST_LOST);
+        cluster.network.setFault(writer.id, slow.id, FakeNetwork.Fault.REQUEST_LOST);
         long startNanos = cluster.loop.nowNanos();
         CoordinationSimTest.written(writer.put(KEY, "v", null));
         assertThat(CoordinationSimTest.values(writer.get(KEY))).containsExactly("v");
@@ -121,7 +121,7 @@ class DynamoPaperTest {
         WriteResult.Written put =
                 CoordinationSimTest.written(cluster.owner(KEY, 0).put(KEY, "v", null));
         cluster.runFor(50);
-        assertThat(put.achieved().durable()).isGreaterThanOrEqualTo(2);
+        assertThat(put.achievedQuorum().durable()).isGreaterThanOrEqualTo(2);
         assertThat(Objects.requireNonNull(fallback.hints.byKey.get(KEY)).owners())
                 .containsExactly(downOwner.index);
         assertThat(fallback.localRecord(KEY)).as("in a separate store").isNull();
@@ -165,7 +165,7 @@ class DynamoPaperTest {
     @Test
     void aStrictBucketRefusesWhereASloppyOneServes() {
         TestCluster strict = new TestCluster(6);
-        strict.bucket = new io.gramme.node.cluster.buckets.BucketSettings(
+        strict.bucketSettings = new io.gramme.node.cluster.buckets.BucketSettings(
                 null, null, null, null, false, null, null, null, null);
         strict.kill(strict.owner(KEY, 1));
         strict.kill(strict.owner(KEY, 2));

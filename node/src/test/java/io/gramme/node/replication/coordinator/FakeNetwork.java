@@ -4,8 +4,8 @@ import io.gramme.node.base.runtime.sim.SimLoop;
 import io.gramme.node.cluster.transport.Failure;
 import io.gramme.node.cluster.transport.Message;
 import io.gramme.node.cluster.transport.MessageCodec.MalformedMessage;
-import io.gramme.node.cluster.transport.Outcome;
 import io.gramme.node.cluster.transport.PeerAddress;
+import io.gramme.node.cluster.transport.PeerOutcome;
 import io.gramme.node.cluster.transport.Refusal;
 import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.Request;
@@ -35,7 +35,7 @@ public final class FakeNetwork {
         void onMessage(Message message, int bytes);
     }
 
-    public void tap(Tap newTap) {
+    public void setTap(Tap newTap) {
         tap = newTap;
     }
 
@@ -65,8 +65,8 @@ public final class FakeNetwork {
         return endpoint;
     }
 
-    public void fault(NodeId from, NodeId to, Fault fault) {
-        faults.put(new Link(from, to), fault);
+    public void setFault(NodeId from, NodeId to, Fault setFault) {
+        faults.put(new Link(from, to), setFault);
     }
 
     private <M extends Message> M encodeAndDecode(M message, Class<M> type) {
@@ -163,7 +163,7 @@ public final class FakeNetwork {
             this.onOutcome = onOutcome;
         }
 
-        void complete(Outcome outcome) {
+        void complete(PeerOutcome outcome) {
             if (!completed) {
                 completed = true;
                 onOutcome.onOutcome(outcome);
@@ -209,7 +209,7 @@ public final class FakeNetwork {
             respond(new Failure.Refused(refusal));
         }
 
-        private void respond(Outcome outcome) {
+        private void respond(PeerOutcome outcome) {
             if (replied) {
                 throw new AssertionError("answered twice: " + outcome);
             }

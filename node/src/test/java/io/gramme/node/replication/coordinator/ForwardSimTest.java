@@ -31,7 +31,7 @@ class ForwardSimTest {
     }
 
     private void dropRequestsToOwner(int slot) {
-        cluster.network.fault(forwarder.id, cluster.owner(KEY, slot).id, Fault.REQUEST_LOST);
+        cluster.network.setFault(forwarder.id, cluster.owner(KEY, slot).id, Fault.REQUEST_LOST);
     }
 
     @Test
@@ -80,7 +80,7 @@ class ForwardSimTest {
     @Test
     void aWriteForwardedToTwoNodesCreatesOneVersion() {
         cluster.nodes.forEach(other -> forwarder.setLiveness(other, Liveness.ALIVE));
-        cluster.network.fault(forwarder.id, cluster.owner(KEY, 0).id, Fault.REPLY_LOST);
+        cluster.network.setFault(forwarder.id, cluster.owner(KEY, 0).id, Fault.REPLY_LOST);
         written(forwarder.put(KEY, "v", null));
         cluster.runFor(2_000);
         assertThat(values(forwarder.get(KEY))).containsExactly("v");
@@ -89,7 +89,7 @@ class ForwardSimTest {
     @Test
     void reportsAnUnknownOutcomeOnlyAtTheDeadlineIfNoNodeReplies() {
         for (TestNode other : cluster.nodes) {
-            cluster.network.fault(forwarder.id, other.id, Fault.REQUEST_LOST);
+            cluster.network.setFault(forwarder.id, other.id, Fault.REQUEST_LOST);
         }
         TestNode self = forwarder;
         self.mayCoordinate = false;

@@ -29,7 +29,7 @@ class HedgedReadsSimTest {
     void write() {
         context = written(coordinator.put(KEY, "old", null)).context();
         cluster.runFor(50);
-        cluster.network.tap((message, bytes) -> replicaReads += message instanceof ReplicaRead ? 1 : 0);
+        cluster.network.setTap((message, bytes) -> replicaReads += message instanceof ReplicaRead ? 1 : 0);
     }
 
     /** Starts reads at a fixed rate, and returns how long each took, in milliseconds. */
@@ -81,7 +81,7 @@ class HedgedReadsSimTest {
     @Test
     void anUnresponsiveOwnerDelaysFewReadsAndOnlyUntilTheNextTick() {
         becomeBusy();
-        cluster.network.fault(coordinator.id, secondOwner.id, FakeNetwork.Fault.REQUEST_LOST);
+        cluster.network.setFault(coordinator.id, secondOwner.id, FakeNetwork.Fault.REQUEST_LOST);
 
         List<Long> latenciesMillis = read(KEY, 300, 6, "old");
 
@@ -101,11 +101,11 @@ class HedgedReadsSimTest {
 
     @Test
     void readRepairReachesAnOwnerThatIsAlwaysTheBusiest() {
-        cluster.network.fault(coordinator.id, thirdOwner.id, FakeNetwork.Fault.REQUEST_LOST);
+        cluster.network.setFault(coordinator.id, thirdOwner.id, FakeNetwork.Fault.REQUEST_LOST);
         written(coordinator.put(KEY, "new", context));
         becomeBusy();
         // The lost requests remain in flight, so this owner is left out whenever one is.
-        cluster.network.fault(coordinator.id, thirdOwner.id, FakeNetwork.Fault.NONE);
+        cluster.network.setFault(coordinator.id, thirdOwner.id, FakeNetwork.Fault.NONE);
         assertThat(thirdOwner.localRecord(KEY)).isNotEqualTo(coordinator.localRecord(KEY));
 
         read(KEY, 32, 2, "new");

@@ -3,7 +3,7 @@ package io.gramme.node.replication.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.replication.coordinator.ListResult.ListedKey;
 import io.gramme.node.replication.coordinator.ListResult.Page;
 import io.gramme.node.replication.coordinator.TestCluster.TestNode;
@@ -36,7 +36,8 @@ class ListSimTest {
     private static ListRequest request(String prefix, long fromHash, int limit, boolean withValues, Integer r) {
         Selection selection = new Selection.OfBucket(CART, bytes(prefix), false);
         ListRequest.Detail detail = withValues ? ListRequest.Detail.VALUES : ListRequest.Detail.NAMES;
-        return new ListRequest(selection, ListPosition.atHash(fromHash), limit, detail, r, 2_000, "l", new Phases());
+        return new ListRequest(
+                selection, ListPosition.atHash(fromHash), limit, detail, r, 2_000, "l", new RequestTimeline());
     }
 
     private record FullListing(List<ListedKey> keys, int unreadPartitions, int pages) {

@@ -33,7 +33,7 @@ class MovingPartitionSimTest {
         Epoch epoch = base.epoch().next();
         Ownership ownership =
                 base.ownership().with(Map.of(partition, new Ownership.ReplicaSets(replicaSet, target)), epoch);
-        return new Ring(base.shape(), epoch, base.members(), ownership, base.group(), base.level());
+        return new Ring(base.shape(), epoch, base.members(), ownership, base.voters(), base.level());
     }
 
     private Ring movingRing() {
@@ -57,7 +57,7 @@ class MovingPartitionSimTest {
         cluster.publish(with(current, ReplicaSet.of(current.owner(0), fallbacks[0], fallbacks[1]), oldRing));
         AchievedQuorum achieved = CoordinationSimTest.written(
                         cluster.owner(KEY, 0).put(KEY, "v", null))
-                .achieved();
+                .achievedQuorum();
         long owners = cluster.nodes.stream()
                 .filter(node -> node.localRecord(KEY) != null && current.contains(node.index))
                 .count();
@@ -99,7 +99,7 @@ class MovingPartitionSimTest {
                 oldRing.epoch().next(),
                 members,
                 oldRing.ownership(),
-                oldRing.group(),
+                oldRing.voters(),
                 oldRing.level());
     }
 
@@ -239,7 +239,7 @@ class MovingPartitionSimTest {
         ReplicaSet target = ReplicaSet.of(fallbacks[0], fallbacks[1], fallbacks[2]);
         Ownership ownership =
                 oldRing.ownership().with(Map.of(otherPartition, new Ownership.ReplicaSets(replicaSet, target)), epoch);
-        return new Ring(oldRing.shape(), epoch, oldRing.members(), ownership, oldRing.group(), oldRing.level());
+        return new Ring(oldRing.shape(), epoch, oldRing.members(), ownership, oldRing.voters(), oldRing.level());
     }
 
     @Test

@@ -52,7 +52,7 @@ class OperationsSimTest {
         cluster.runFor(50);
         WriteResult.Written retry = CoordinationSimTest.written(second.put(request));
         assertThat(retry.dot()).isEqualTo(original.dot());
-        assertThat(retry.achieved().durable()).isGreaterThanOrEqualTo(2);
+        assertThat(retry.achievedQuorum().durable()).isGreaterThanOrEqualTo(2);
         assertThat(CoordinationSimTest.values(third.get(KEY))).containsExactly("v");
     }
 
@@ -89,8 +89,8 @@ class OperationsSimTest {
     @Test
     void aRetryAtAnOwnerThatMissedTheFirstAttemptIsDeduplicated() {
         WriteRequest request = TestCluster.request(KEY, "v", null, ID, Options.DEFAULT);
-        cluster.network.fault(first.id, second.id, FakeNetwork.Fault.REQUEST_LOST);
-        cluster.network.fault(first.id, third.id, FakeNetwork.Fault.REQUEST_LOST);
+        cluster.network.setFault(first.id, second.id, FakeNetwork.Fault.REQUEST_LOST);
+        cluster.network.setFault(first.id, third.id, FakeNetwork.Fault.REQUEST_LOST);
         RequestFailure unknown = CoordinationSimTest.failure(first.put(request));
         assertThat(unknown.outcome()).isEqualTo(Outcome.UNKNOWN);
         assertThat(unknown.reason()).isEqualTo(Reason.QUORUM_FAILED);
@@ -105,7 +105,7 @@ class OperationsSimTest {
         TestCluster fiveNodes = new TestCluster(5);
         TestNode nonOwner = fiveNodes.fallback(KEY, 0);
         for (int slot = 0; slot < 3; slot++) {
-            fiveNodes.network.fault(
+            fiveNodes.network.setFault(
                     nonOwner.id,
                     fiveNodes.owner(KEY, slot).id,
                     slot == 0 ? FakeNetwork.Fault.BROKEN : FakeNetwork.Fault.NONE);
@@ -123,11 +123,11 @@ class OperationsSimTest {
         for (int slot = 0; slot < 3; slot++) {
             TestNode owner = sixNodes.owner(KEY, slot);
             sixNodes.nodes()
-                    .forEach(other -> sixNodes.network.fault(other.id, owner.id, FakeNetwork.Fault.REQUEST_LOST));
+                    .forEach(other -> sixNodes.network.setFault(other.id, owner.id, FakeNetwork.Fault.REQUEST_LOST));
             sixNodes.nodes().forEach(other -> other.setLiveness(owner, false));
         }
         assertThat(CoordinationSimTest.written(writer.put(KEY, "v", null))
-                        .achieved()
+                        .achievedQuorum()
                         .hinted())
                 .isEqualTo(2);
     }
@@ -141,11 +141,11 @@ class OperationsSimTest {
             TestNode owner = fiveNodes.owner(KEY, slot);
             fiveNodes.nodes().forEach(other -> other.setLiveness(owner, false));
             FakeNetwork.Fault fault = slot == 0 ? FakeNetwork.Fault.UNREACHABLE : FakeNetwork.Fault.REQUEST_LOST;
-            fiveNodes.nodes().forEach(other -> fiveNodes.network.fault(other.id, owner.id, fault));
+            fiveNodes.nodes().forEach(other -> fiveNodes.network.setFault(other.id, owner.id, fault));
         }
         writer.put(KEY, "first", null);
         assertThat(CoordinationSimTest.written(writer.put(KEY, "second", null))
-                        .achieved()
+                        .achievedQuorum()
                         .hinted())
                 .isEqualTo(2);
     }
@@ -153,7 +153,7 @@ class OperationsSimTest {
     @Test
     void timesOutWithinATickOfTheDeadlineWithAnUnknownOutcome() {
         for (TestNode other : List.of(second, third)) {
-            cluster.network.fault(first.id, other.id, FakeNetwork.Fault.REPLY_LOST);
+            cluster.network.setFault(first.id, other.id, FakeNetwork.Fault.REPLY_LOST);
         }
         long startNanos = cluster.loop.nowNanos();
         WriteRequest request = new WriteRequest(
@@ -249,7 +249,7 @@ class OperationsSimTest {
 
     @Test
     void lastWriterWinsKeepsOneValueAndTimestampsIncrease() {
-        cluster.bucket =
+        cluster.bucketSettings =
                 new BucketSettings(null, null, null, null, null, BucketSettings.Siblings.LWW, null, null, null);
         write(first, "a", null);
         cluster.runFor(50);
@@ -260,7 +260,7 @@ class OperationsSimTest {
 
     @Test
     void aValueExpiresAfterItsBucketsTtl() {
-        cluster.bucket = new BucketSettings(null, null, null, null, null, null, 60_000L, null, null);
+        cluster.bucketSettings = new BucketSettings(null, null, null, null, null, null, 60_000L, null, null);
         write(first, "v", null);
         assertThat(CoordinationSimTest.values(second.get(KEY))).containsExactly("v");
         cluster.runFor(61_000);
@@ -337,7 +337,7 @@ class OperationsSimTest {
         assertThat(CoordinationSimTest.values(first.get(KEY)).get(0)).hasSize(20_000);
         cluster.runFor(50);
         CausalContext context = ((ReadResult.Found) second.get(KEY)).view().context();
-        cluster.network.fault(second.id, first.id, FakeNetwork.Fault.UNREACHABLE);
+        cluster.network.setFault(second.id, first.id, FakeNetwork.Fault.UNREACHABLE);
         write(second, "y".repeat(20_000), context);
         cluster.revive(second);
         assertThat(CoordinationSimTest.values(first.get(KEY)).get(0)).startsWith("y");
@@ -351,7 +351,7 @@ class OperationsSimTest {
         CausalContext old = write(first, "a", null);
         cluster.runFor(50);
         List<String> replies = new ArrayList<>();
-        cluster.network.tap((message, bytes) -> {
+        cluster.network.setTap((message, bytes) -> {
             if (message instanceof ReplicaMessage.ReadReply) {
                 replies.add(message.getClass().getSimpleName());
             }
@@ -361,7 +361,7 @@ class OperationsSimTest {
         assertThat(replies).containsExactly("ReadDigest", "ReadDigest");
 
         replies.clear();
-        cluster.network.fault(second.id, third.id, FakeNetwork.Fault.UNREACHABLE);
+        cluster.network.setFault(second.id, third.id, FakeNetwork.Fault.UNREACHABLE);
         write(second, "b", old);
         cluster.revive(third);
         assertThat(CoordinationSimTest.values(third.get(KEY))).containsExactly("b");

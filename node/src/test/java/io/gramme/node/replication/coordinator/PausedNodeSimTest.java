@@ -44,7 +44,7 @@ class PausedNodeSimTest {
         for (int seed = 1; seed <= SEEDS; seed++) {
             Randomness random = new SeededRandomness(seed);
             TestCluster cluster = new TestCluster(3 + random.nextInt(3));
-            cluster.bucket = LWW;
+            cluster.bucketSettings = LWW;
             for (int round = 0; round < ROUNDS; round++) {
                 String expectedValue = runRound(cluster, random, round);
                 TestNode reader = cluster.node(random.nextInt(cluster.nodes.size()));
@@ -83,7 +83,7 @@ class PausedNodeSimTest {
     @Test
     void rejectsAConditionalWriteWhoseReadSpannedAPause() {
         TestCluster cluster = new TestCluster(3);
-        cluster.bucket = LWW;
+        cluster.bucketSettings = LWW;
         TestNode node = cluster.node(0);
         WriteRequest.Options ifAbsent =
                 new WriteRequest.Options(null, null, new Preconditions(List.of(), true, false), false);
@@ -103,7 +103,7 @@ class PausedNodeSimTest {
         TestNode node = cluster.node(0);
         node.clock.stepWall(1_500);
         written(node.put(request("siblings are kept", 1)));
-        cluster.bucket = LWW;
+        cluster.bucketSettings = LWW;
         written(node.put(KEY, "sent once", null));
         assertThat(replicaReadCount(cluster)).isZero();
         written(node.put(request("may be late", 2)));

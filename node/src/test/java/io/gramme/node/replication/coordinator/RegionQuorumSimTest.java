@@ -10,7 +10,7 @@ import static io.gramme.node.replication.coordinator.TestRegions.values;
 import static io.gramme.node.replication.coordinator.TestRegions.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.cluster.transport.RelayMessage.CopyStatus;
 import io.gramme.node.cluster.transport.RelayMessage.RegionCopy;
@@ -36,7 +36,7 @@ class RegionQuorumSimTest {
 
     private static List<String> regionsReached(WriteResult result) {
         assertThat(result).isInstanceOf(WriteResult.Written.class);
-        return ((WriteResult.Written) result).achieved().regions().reached();
+        return ((WriteResult.Written) result).achievedQuorum().regions().reached();
     }
 
     private static RequestFailure assertFailure(Object result, Reason reason, Outcome outcome) {
@@ -126,14 +126,14 @@ class RegionQuorumSimTest {
 
     @Test
     void aListReadsDifferingKeysLocallyWhateverTheBucketsDefault() {
-        regions.cluster.bucket = BucketSettings.NONE.withRegions(EACH, null);
+        regions.cluster.bucketSettings = BucketSettings.NONE.withRegions(EACH, null);
         regions.cluster.kill(regions.owner("eu", 2));
         regions.putOnlyIn("eu", "a");
         regions.cluster.revive(regions.owner("eu", 2));
         regions.setFault("us", Fault.UNREACHABLE);
         Selection bucket = new Selection.OfBucket(KEY.bucket(), new byte[0], false);
         ListRequest list = new ListRequest(
-                bucket, ListPosition.atHash(0), 10, ListRequest.Detail.VALUES, 3, 2_000, "l", new Phases());
+                bucket, ListPosition.atHash(0), 10, ListRequest.Detail.VALUES, 3, 2_000, "l", new RequestTimeline());
 
         ListResult.Page page = (ListResult.Page)
                 regions.cluster.<ListResult>await(done -> euOwner().coordinator.list(list, done));

@@ -9,10 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.cluster.transport.Failure;
-import io.gramme.node.cluster.transport.NamedQuorum;
 import io.gramme.node.cluster.transport.RelayMessage.Relay;
 import io.gramme.node.cluster.transport.RelayMessage.RelayAck;
 import io.gramme.node.cluster.transport.ReplicaSetVersion;
+import io.gramme.node.cluster.transport.RequestedQuorum;
 import io.gramme.node.cluster.transport.Transport;
 import io.gramme.node.replication.coordinator.FakeNetwork.Fault;
 import io.gramme.node.replication.coordinator.TestCluster.TestNode;
@@ -59,7 +59,7 @@ class RelaySimTest {
         WriteResult.Written written = (WriteResult.Written) threeRegions.put(threeRegions.owner("sa", 1), "a", null);
         threeRegions.cluster.runFor(10_000);
 
-        assertThat(written.achieved().regions()).isEqualTo(new AchievedRegions(List.of("sa"), 3));
+        assertThat(written.achievedQuorum().regions()).isEqualTo(new AchievedRegions(List.of("sa"), 3));
         assertThat(threeRegions.delivered(Relay.class)).hasSize(2);
         assertThat(threeRegions.relayOutcomes).containsExactlyInAnyOrder("eu answered", "us answered");
         KeyRecord record = threeRegions.owner("sa", 1).localRecord(KEY);
@@ -101,7 +101,7 @@ class RelaySimTest {
         Ring singleRegionRing = TestCluster.initialRing(4, 3, 16);
         cluster.publish(ringChangedIn("eu"));
         IntStream.range(0, 4).mapToObj(cluster::node).forEach(node -> node.publish(singleRegionRing));
-        cluster.network.tap((message, bytes) -> coordinator.publish(cluster.ring()));
+        cluster.network.setTap((message, bytes) -> coordinator.publish(cluster.ring()));
         Preconditions ifAbsent = new Preconditions(List.of(), true, false);
 
         WriteResult result =
@@ -180,7 +180,7 @@ class RelaySimTest {
 
     @Test
     void aHintAloneDoesNotAcknowledgeARelay() {
-        cluster.bucket = new BucketSettings(null, 1, null, null, null, null, null, null, null);
+        cluster.bucketSettings = new BucketSettings(null, 1, null, null, null, null, null, null, null);
         regions.owners("us").forEach(owner -> owner.logWriter.pause());
 
         regions.put(coordinator, "a", LOCAL);
@@ -353,15 +353,15 @@ class RelaySimTest {
                 (before, epoch) -> before.withOwnership(before.ownership().allChangedAt(epoch)));
     }
 
-    private io.gramme.node.cluster.transport.Outcome relay(KeyRecord record, Epoch ringEpoch) {
+    private io.gramme.node.cluster.transport.PeerOutcome relay(KeyRecord record, Epoch ringEpoch) {
         return relay(coordinator.transport, record, ringEpoch);
     }
 
-    private io.gramme.node.cluster.transport.Outcome relay(Transport from, KeyRecord record, Epoch ringEpoch) {
+    private io.gramme.node.cluster.transport.PeerOutcome relay(Transport from, KeyRecord record, Epoch ringEpoch) {
         Relay relay = new Relay(
                 cluster.ring().partition(KEY),
                 ReplicaSetVersion.exactly(ringEpoch),
-                NamedQuorum.DEFAULT,
+                RequestedQuorum.DEFAULT,
                 KEY,
                 RecordCodec.encode(record));
         return cluster.await(done -> from.request(gateway.id, relay, 2_000, done::accept));

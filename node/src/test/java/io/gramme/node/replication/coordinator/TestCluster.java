@@ -66,7 +66,7 @@ public final class TestCluster {
     public final SimLoop loop = new SimLoop();
     public final FakeNetwork network = new FakeNetwork(loop);
     public final List<TestNode> nodes = new ArrayList<>();
-    BucketSettings bucket = BucketSettings.NONE;
+    BucketSettings bucketSettings = BucketSettings.NONE;
     CoordinatorSettings settings = CoordinatorSettings.DEFAULT;
     private Ring ring;
 
@@ -122,7 +122,7 @@ public final class TestCluster {
     }
 
     public ReplicaSet replicaSet(Key key) {
-        return ring.lookup(key);
+        return ring.ownersOf(key);
     }
 
     public TestNode owner(Key key, int slot) {
@@ -146,8 +146,8 @@ public final class TestCluster {
 
     public void setFault(TestNode node, FakeNetwork.Fault fault) {
         for (TestNode other : nodes) {
-            network.fault(other.id, node.id, fault);
-            network.fault(node.id, other.id, fault);
+            network.setFault(other.id, node.id, fault);
+            network.setFault(node.id, other.id, fault);
         }
     }
 
@@ -205,7 +205,7 @@ public final class TestCluster {
                             timers,
                             transport,
                             this,
-                            name -> bucket,
+                            name -> bucketSettings,
                             new SeededRandomness(index),
                             gate,
                             CoordinatorMetrics.NONE,
@@ -273,7 +273,7 @@ public final class TestCluster {
 
         /** Like membership, treats a peer as unreachable from a failure until its next message. */
         @Override
-        public void reportPeerOutcome(NodeId peer, boolean reachable) {
+        public void reportPeerDelivery(NodeId peer, boolean reachable) {
             for (TestNode other : nodes) {
                 if (other.id.equals(peer) && view.peer(other.index).reachable() != reachable) {
                     setLiveness(other, reachable);

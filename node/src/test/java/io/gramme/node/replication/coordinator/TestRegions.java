@@ -53,7 +53,7 @@ final class TestRegions {
         ChangeResult bootstrapped =
                 InitialRing.create(RingShape.of(new ClusterId(1, 1), 16, 3), members, FeatureLevel.SUPPORTED);
         cluster = new TestCluster(((ChangeResult.Changed) bootstrapped).next());
-        cluster.network.tap((message, bytes) -> messages.add(message));
+        cluster.network.setTap((message, bytes) -> messages.add(message));
         cluster.nodes.forEach(node -> node.shard.setRelayLog(new Log()));
     }
 
@@ -113,8 +113,8 @@ final class TestRegions {
         for (TestNode inside : cluster.nodes) {
             for (TestNode outside : cluster.nodes) {
                 if (regionRing.isLocal(inside.index) && !regionRing.isLocal(outside.index)) {
-                    cluster.network.fault(inside.id, outside.id, fault);
-                    cluster.network.fault(outside.id, inside.id, fault);
+                    cluster.network.setFault(inside.id, outside.id, fault);
+                    cluster.network.setFault(outside.id, inside.id, fault);
                 }
             }
         }
@@ -141,7 +141,7 @@ final class TestRegions {
     Ring nextRing(String name, BiFunction<Region, Epoch, Region> change) {
         Ring ring = cluster.ring();
         Epoch epoch = ring.epoch().next();
-        return ring.with(epoch, ring.members(), ring.regions().with(change.apply(region(name), epoch)), ring.group());
+        return ring.with(epoch, ring.members(), ring.regions().with(change.apply(region(name), epoch)), ring.voters());
     }
 
     void setState(String region, RegionState state) {

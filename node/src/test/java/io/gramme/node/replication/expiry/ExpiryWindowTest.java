@@ -44,7 +44,7 @@ class ExpiryWindowTest {
         }
         KeyRecord record = new KeyRecord(CausalContext.EMPTY, versions, SiblingsMode.KEEP, List.of());
         records.add(record);
-        if (window.hasReached(headerOf(record))) {
+        if (window.hasExpiredByLimit(headerOf(record))) {
             window.trackHiddenExpiries(record);
         }
         return record;

@@ -18,8 +18,8 @@ class FeedCursorCodecTest {
 
         assertThat(cursor.region()).isEqualTo(region);
         assertThat(cursor.epoch()).isEqualTo(new Epoch(1, 5));
-        assertThat(cursor.completeMillis()).isEqualTo(100);
-        assertThat(cursor.horizonMillis()).isEqualTo(50);
+        assertThat(cursor.completeUntilMillis()).isEqualTo(100);
+        assertThat(cursor.purgeHorizonMillis()).isEqualTo(50);
         assertThat(cursor.positions()).containsOnlyKeys(4);
         assertThat(FeedCursorCodec.encode(cursor)).isEqualTo(bytes);
     }

@@ -20,7 +20,7 @@ class FeedProgressTest {
     /** @param passedSeconds by member, the time up to which the feed has passed its log */
     private long completeSeconds(ReplicaSet owners, int... passedSeconds) {
         progress.advance(List.of(owners), member -> passedSeconds[member] * SECOND_NANOS);
-        return progress.completeNanos() / SECOND_NANOS;
+        return progress.completeUntilNanos() / SECOND_NANOS;
     }
 
     @Test

@@ -9,8 +9,8 @@ import io.gramme.node.base.runtime.sim.SimTimers;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.cluster.membership.Liveness;
-import io.gramme.node.cluster.transport.Outcome;
 import io.gramme.node.cluster.transport.PeerAddress;
+import io.gramme.node.cluster.transport.PeerOutcome;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteAck;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteStatus;
@@ -70,13 +70,13 @@ final class HandoffNode implements ClusterViews, Transport, HandoffMetrics {
     final List<Epoch> requestedEpochs = new ArrayList<>();
     private final List<Listener> listeners = new ArrayList<>();
     /** Produces a peer's response; by default, the peer stores the record. */
-    BiFunction<Integer, ReplicaWrite, Outcome> responder = this::storeAtPeer;
+    BiFunction<Integer, ReplicaWrite, PeerOutcome> responder = this::storeAtPeer;
 
     long pendingHints;
     long pendingBytes;
-    long replayed;
-    long dropped;
-    long refused;
+    long replayedHints;
+    long droppedHints;
+    long refusedHints;
     int inFlight;
     int maxInFlight;
 
@@ -144,7 +144,7 @@ final class HandoffNode implements ClusterViews, Transport, HandoffMetrics {
         Epoch next = ring.epoch().next();
         Ownership ownership =
                 ring.ownership().with(Map.of(ring.partition(key), new Ownership.ReplicaSets(current, target)), next);
-        ring = new Ring(ring.shape(), next, ring.members(), ownership, ring.group(), ring.level());
+        ring = new Ring(ring.shape(), next, ring.members(), ownership, ring.voters(), ring.level());
         publish();
     }
 
@@ -183,7 +183,7 @@ final class HandoffNode implements ClusterViews, Transport, HandoffMetrics {
     private Key key(int ordinal, boolean owned) {
         return IntStream.range(0, 10_000)
                 .mapToObj(i -> Key.of("b", "k" + i))
-                .filter(key -> ring.lookup(key).contains(SELF) == owned)
+                .filter(key -> ring.ownersOf(key).contains(SELF) == owned)
                 .skip(ordinal)
                 .findFirst()
                 .orElseThrow();
@@ -217,7 +217,7 @@ final class HandoffNode implements ClusterViews, Transport, HandoffMetrics {
         return hints.lookup(key) instanceof HintStore.Hint hint ? hint.owners() : new int[0];
     }
 
-    private Outcome storeAtPeer(int node, ReplicaWrite write) {
+    private PeerOutcome storeAtPeer(int node, ReplicaWrite write) {
         try {
             peerRecords
                     .computeIfAbsent(node, ignored -> new HashMap<>())
@@ -235,7 +235,7 @@ final class HandoffNode implements ClusterViews, Transport, HandoffMetrics {
         inFlight++;
         maxInFlight = Math.max(maxInFlight, inFlight);
         timers.schedule(1, () -> {
-            Outcome outcome = responder.apply((int) peer.low(), write);
+            PeerOutcome outcome = responder.apply((int) peer.low(), write);
             timers.schedule(1, () -> {
                 inFlight--;
                 onOutcome.onOutcome(outcome);
@@ -279,7 +279,7 @@ final class HandoffNode implements ClusterViews, Transport, HandoffMetrics {
     }
 
     @Override
-    public void reportPeerOutcome(NodeId peer, boolean reachable) {}
+    public void reportPeerDelivery(NodeId peer, boolean reachable) {}
 
     @Override
     public void stored(long count, long bytes) {
@@ -289,21 +289,21 @@ final class HandoffNode implements ClusterViews, Transport, HandoffMetrics {
 
     @Override
     public void replayed(long count, long bytes) {
-        replayed += count;
+        replayedHints += count;
         pendingHints -= count;
         pendingBytes -= bytes;
     }
 
     @Override
     public void dropped(DropReason reason, long count, long bytes) {
-        dropped += count;
+        droppedHints += count;
         pendingHints -= count;
         pendingBytes -= bytes;
     }
 
     @Override
     public void refused() {
-        refused++;
+        refusedHints++;
     }
 
     /** Counts the stored hints by scanning the hint space. */

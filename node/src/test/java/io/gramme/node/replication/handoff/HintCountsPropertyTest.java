@@ -47,7 +47,7 @@ class HintCountsPropertyTest {
         assertThat(counts.bytes())
                 .as(description)
                 .isEqualTo(model.stream().mapToLong(Hint::bytes).sum());
-        List<HintTarget> view = counts.view(NOW_MILLIS);
+        List<HintTarget> view = counts.totalsByTarget(NOW_MILLIS);
         TreeSet<Integer> nodes = model.stream()
                 .flatMap(hint -> Arrays.stream(hint.state.owners().toArray()).boxed())
                 .collect(Collectors.toCollection(TreeSet::new));
@@ -66,7 +66,7 @@ class HintCountsPropertyTest {
                                     .min()
                                     .orElseThrow())
                     / 1000;
-            assertThat(target.oldestSeconds()).as(description).isBetween(oldestSeconds, oldestSeconds + 60);
+            assertThat(target.oldestAgeSeconds()).as(description).isBetween(oldestSeconds, oldestSeconds + 60);
             assertThat(Arrays.stream(counts.oldestFirst(target.node())).boxed())
                     .as(description)
                     .containsExactlyInAnyOrderElementsOf(

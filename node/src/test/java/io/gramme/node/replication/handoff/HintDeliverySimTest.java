@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gramme.node.base.background.Background;
 import io.gramme.node.base.metrics.BackgroundMetrics;
 import io.gramme.node.cluster.transport.Failure;
-import io.gramme.node.cluster.transport.Outcome;
+import io.gramme.node.cluster.transport.PeerOutcome;
 import io.gramme.node.cluster.transport.Refusal;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteAck;
@@ -33,7 +33,7 @@ class HintDeliverySimTest {
     private static final KeyRecord TWO = HandoffNode.record(2, "two");
 
     private static int owner(HandoffNode node, Key key, int slot) {
-        return node.ring.lookup(key).owner(slot);
+        return node.ring.ownersOf(key).owner(slot);
     }
 
     @Test
@@ -54,13 +54,15 @@ class HintDeliverySimTest {
         ReplicaWrite write = node.sent.get(0);
         assertThat(write.kind()).isEqualTo(WriteKind.HINT_DELIVERY);
         assertThat(write.isHint()).isFalse();
-        assertThat(write.setVersion().ringEpoch()).isEqualTo(node.ring.epoch());
+        assertThat(write.replicaSetVersion().ringEpoch()).isEqualTo(node.ring.epoch());
         assertThat(node.countHintsByScan()).isZero();
-        assertThat(node.replayed).isEqualTo(1);
+        assertThat(node.replayedHints).isEqualTo(1);
         assertThat(node.pendingHints).isZero();
         assertThat(node.pendingBytes).isZero();
         node.runFor(1_000);
-        assertThat(node.loop.pending()).as("timers while there is no work").isZero();
+        assertThat(node.loop.queuedEventCount())
+                .as("timers while there is no work")
+                .isZero();
     }
 
     @Test
@@ -102,7 +104,7 @@ class HintDeliverySimTest {
     void deliversToTheCurrentOwnersIfTheOwnerWasReplaced(boolean oldOwnerIsBack) {
         HandoffNode node = new HandoffNode();
         Key key = node.unownedKey(0);
-        ReplicaSet replicaSet = node.ring.lookup(key);
+        ReplicaSet replicaSet = node.ring.ownersOf(key);
         int replaced = replicaSet.owner(0);
         int successor = node.ring.fallbacks(node.ring.partition(key))[0] == HandoffNode.SELF
                 ? node.ring.fallbacks(node.ring.partition(key))[1]
@@ -127,7 +129,7 @@ class HintDeliverySimTest {
     void alsoDeliversToTheFutureOwner() {
         HandoffNode node = new HandoffNode();
         Key key = node.unownedKey(0);
-        ReplicaSet replicaSet = node.ring.lookup(key);
+        ReplicaSet replicaSet = node.ring.ownersOf(key);
         node.setReplicaSets(key, replicaSet, ReplicaSet.of(HandoffNode.SELF, replicaSet.owner(1), replicaSet.owner(2)));
         node.markAlive(replicaSet.owner(0));
         node.storeHint(key, ONE, replicaSet.owner(0));
@@ -145,9 +147,9 @@ class HintDeliverySimTest {
         Key key = node.unownedKey(0);
         int owner = owner(node, key, 0);
         node.markAlive(owner);
-        BiFunction<Integer, ReplicaWrite, Outcome> defaultResponder = node.responder;
+        BiFunction<Integer, ReplicaWrite, PeerOutcome> defaultResponder = node.responder;
         node.responder = (to, write) -> {
-            Outcome ack = defaultResponder.apply(to, write);
+            PeerOutcome ack = defaultResponder.apply(to, write);
             node.responder = defaultResponder;
             node.storeHint(key, TWO, owner);
             return ack;
@@ -166,7 +168,7 @@ class HintDeliverySimTest {
 
     @Test
     void keepsAHintUntilItIsAcknowledgedAsDurable() {
-        for (Outcome outcome : new Outcome[] {
+        for (PeerOutcome outcome : new PeerOutcome[] {
             Failure.TimedOut.TIMED_OUT,
             Failure.ConnectionLost.LOST,
             Failure.Unreachable.UNREACHABLE,
@@ -179,7 +181,7 @@ class HintDeliverySimTest {
             Key key = node.unownedKey(0);
             int owner = owner(node, key, 0);
             node.markAlive(owner);
-            BiFunction<Integer, ReplicaWrite, Outcome> defaultResponder = node.responder;
+            BiFunction<Integer, ReplicaWrite, PeerOutcome> defaultResponder = node.responder;
             node.responder = (to, write) -> outcome;
             node.storeHint(key, ONE, owner);
             node.runFor(4_100);
@@ -211,7 +213,7 @@ class HintDeliverySimTest {
         Key unreplicatedKey = node.unownedKey(1);
         int downOwner = owner(node, replicatedKey, 2);
         node.markAlive(owner(node, replicatedKey, 0), owner(node, replicatedKey, 1));
-        node.storeHint(replicatedKey, ONE, node.ring.lookup(replicatedKey).toArray());
+        node.storeHint(replicatedKey, ONE, node.ring.ownersOf(replicatedKey).toArray());
         node.runFor(5_000);
         assertThat(node.hintedOwners(replicatedKey)).containsExactly(downOwner);
         node.markDead(owner(node, unreplicatedKey, 0));
@@ -219,7 +221,7 @@ class HintDeliverySimTest {
         assertThat(node.hints.counts().bytes()).isGreaterThan(81);
         node.runFor(5_000);
         assertThat(node.hintedOwners(replicatedKey)).isEmpty();
-        assertThat(node.dropped).isEqualTo(1);
+        assertThat(node.droppedHints).isEqualTo(1);
         assertThat(node.hintedOwners(unreplicatedKey)).isNotEmpty();
         assertThat(node.pendingHints).isEqualTo(1);
     }
@@ -277,7 +279,7 @@ class HintDeliverySimTest {
         HandoffNode node = new HandoffNode();
         for (int i = 0; i < 500; i++) {
             Key key = node.unownedKey(i);
-            node.storeHint(key, ONE, node.ring.lookup(key).toArray());
+            node.storeHint(key, ONE, node.ring.ownersOf(key).toArray());
         }
         node.markAlive(0, 1, 2, 3, 4, 6);
         node.runFor(10_000);
@@ -285,7 +287,7 @@ class HintDeliverySimTest {
         assertThat(node.maxInFlight).isEqualTo(DeliveryWindow.MAX_IN_FLIGHT);
         assertThat(node.countHintsByScan()).isZero();
         assertThat(node.hints.counts().bytes()).isZero();
-        assertThat(node.hints.view()).isEmpty();
+        assertThat(node.hints.totalsByTarget()).isEmpty();
     }
 
     @Test
@@ -296,7 +298,7 @@ class HintDeliverySimTest {
         Map<Integer, Key> keys = new TreeMap<>(Comparator.reverseOrder());
         for (int i = 0; i < 300; i++) {
             Key key = node.unownedKey(i);
-            if (node.ring.lookup(key).contains(downOwner)) {
+            if (node.ring.ownersOf(key).contains(downOwner)) {
                 keys.putIfAbsent(node.ring.partition(key), key);
             }
         }
@@ -334,15 +336,15 @@ class HintDeliverySimTest {
         node.markAlive(0, 1, 2, 3, 4, 6);
         int downOwner = owner(node, replicatedKey, 2);
         node.markDead(downOwner);
-        node.storeHint(replicatedKey, ONE, node.ring.lookup(replicatedKey).toArray());
+        node.storeHint(replicatedKey, ONE, node.ring.ownersOf(replicatedKey).toArray());
         node.runFor(5_000);
         assertThat(node.hintedOwners(replicatedKey)).containsExactly(downOwner);
         node.storeHint(unreplicatedKey, ONE, downOwner);
         node.responder = (to, write) -> Failure.TimedOut.TIMED_OUT;
         node.runFor(HandoffNode.SETTINGS.maxAgeMillis() - 10_000);
-        assertThat(node.dropped).isZero();
+        assertThat(node.droppedHints).isZero();
         node.runFor(70_000);
-        assertThat(node.dropped).isEqualTo(1);
+        assertThat(node.droppedHints).isEqualTo(1);
         assertThat(node.hintedOwners(replicatedKey)).isEmpty();
         assertThat(node.duePartitions).containsExactly(node.ring.partition(replicatedKey));
         assertThat(node.hintedOwners(unreplicatedKey)).isNotEmpty();
@@ -393,9 +395,9 @@ class HintDeliverySimTest {
         node.storage.failReads(KeySpace.HINT, corrupt, new Storage.Unreadable("the checksum is wrong", true));
 
         node.runFor(5_000);
-        assertThat(node.dropped).isEqualTo(1);
+        assertThat(node.droppedHints).isEqualTo(1);
         assertThat(node.duePartitions).contains(node.ring.partition(corrupt));
-        assertThat(node.hints.view()).extracting(HintTarget::pending).containsExactly(1L);
+        assertThat(node.hints.totalsByTarget()).extracting(HintTarget::pending).containsExactly(1L);
 
         node.markAlive(downOwner);
         node.runFor(5_000);

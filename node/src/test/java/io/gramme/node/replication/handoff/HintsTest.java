@@ -28,7 +28,7 @@ class HintsTest {
         assertThat(hint.stored()).isEqualTo(StoredRecord.unmarked(KeyRecord.merge(ONE, TWO)));
         assertThat(hint.owners()).containsExactly(2, 4);
         assertThat(node.hints.counts().pending()).isEqualTo(1);
-        assertThat(node.hints.view()).extracting(HintTarget::node).containsExactly(2, 4);
+        assertThat(node.hints.totalsByTarget()).extracting(HintTarget::node).containsExactly(2, 4);
     }
 
     @Test
@@ -54,16 +54,16 @@ class HintsTest {
             node.storeHint(
                     node.unownedKey(i),
                     ONE,
-                    node.ring.lookup(node.unownedKey(i)).toArray());
+                    node.ring.ownersOf(node.unownedKey(i)).toArray());
         }
         node.runFor(7_000);
-        List<HintTarget> before = node.hints.view();
+        List<HintTarget> before = node.hints.totalsByTarget();
         long bytes = node.pendingBytes;
         node.storeHint(node.unownedKey(20), ONE, 4);
         node.restart();
         node.runFor(10);
-        assertThat(node.hints.view()).isEqualTo(before);
-        assertThat(before).allMatch(target -> target.oldestSeconds() == 7);
+        assertThat(node.hints.totalsByTarget()).isEqualTo(before);
+        assertThat(before).allMatch(target -> target.oldestAgeSeconds() == 7);
         assertThat(before.stream().mapToLong(HintTarget::pending).sum()).isEqualTo(60);
         assertThat(node.pendingHints).isEqualTo(20);
         assertThat(node.pendingBytes).isEqualTo(bytes);
@@ -84,7 +84,7 @@ class HintsTest {
         node.runFor(10);
         assertThat(node.hints.lookup(corrupt)).isEqualTo(HintStore.Missing.MISSING);
         assertThat(node.hints.lookup(unreadable)).isInstanceOf(HintStore.ReadFailed.class);
-        assertThat(node.dropped).isEqualTo(1);
+        assertThat(node.droppedHints).isEqualTo(1);
         assertThat(node.pendingHints).isZero();
         assertThat(node.duePartitions).contains(node.ring.partition(corrupt));
     }
@@ -100,7 +100,7 @@ class HintsTest {
         node.runFor(10);
         assertThat(node.hints.counts().pending()).isEqualTo(1);
         assertThat(node.pendingHints).isEqualTo(1);
-        assertThat(node.hints.view()).extracting(HintTarget::pending).containsExactly(1L, 1L);
+        assertThat(node.hints.totalsByTarget()).extracting(HintTarget::pending).containsExactly(1L, 1L);
     }
 
     @Test
@@ -113,7 +113,7 @@ class HintsTest {
         assertThat(node.storeHint(second, ONE, 4)).isEqualTo(HintStore.Full.FULL);
         assertThat(node.storeHint(first, TWO, 4)).isEqualTo(HintStore.Full.FULL);
         assertThat(node.hints.reserve(60)).isEqualTo(HintStore.Full.FULL);
-        assertThat(node.refused).isEqualTo(3);
+        assertThat(node.refusedHints).isEqualTo(3);
         assertThat(node.duePartitions).containsExactly(node.ring.partition(second), node.ring.partition(first));
         assertThat(((HintStore.Hint) node.hints.lookup(first)).stored().record())
                 .isEqualTo(ONE);

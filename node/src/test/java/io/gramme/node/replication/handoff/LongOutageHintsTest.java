@@ -20,7 +20,7 @@ class LongOutageHintsTest {
 
     private static int killAnOwner(HandoffNode node, Key key) {
         node.markAlive(0, 1, 2, 3, 4, 6);
-        ReplicaSet owners = node.ring.lookup(key);
+        ReplicaSet owners = node.ring.ownersOf(key);
         int downOwner = owners.owner(owners.owner(0) == HandoffNode.SELF ? 1 : 0);
         node.markDead(downOwner);
         return downOwner;
@@ -38,7 +38,7 @@ class LongOutageHintsTest {
 
         node.runFor(5_000);
 
-        assertThat(node.dropped).isEqualTo(1);
+        assertThat(node.droppedHints).isEqualTo(1);
         assertThat(node.countHintsByScan()).isZero();
         assertThat(node.peerRecords.keySet()).hasSize(ownsTheKey ? 1 : 2).doesNotContain(downOwner);
         assertThat(node.duePartitions).containsExactly(node.ring.partition(key));
@@ -49,7 +49,7 @@ class LongOutageHintsTest {
         HandoffNode node = new HandoffNode();
         Key key = node.unownedKey(0);
         int downOwner = killAnOwner(node, key);
-        int syncedOwner = node.ring.lookup(key).owner(1);
+        int syncedOwner = node.ring.ownersOf(key).owner(1);
         node.responder = (to, write) -> new WriteAck(WriteStatus.STORED, to == syncedOwner);
         node.storeHint(key, RECORD, downOwner);
         node.runFor(2 * MAX_AGE_MILLIS);
@@ -62,7 +62,7 @@ class LongOutageHintsTest {
         HandoffNode node = new HandoffNode();
         Key key = node.unownedKey(0);
         int downOwner = killAnOwner(node, key);
-        node.markDead(node.ring.lookup(key).owner(1));
+        node.markDead(node.ring.ownersOf(key).owner(1));
         node.storeHint(key, RECORD, downOwner);
         node.runFor(2 * MAX_AGE_MILLIS);
         assertThat(node.sent).isEmpty();
@@ -75,15 +75,15 @@ class LongOutageHintsTest {
         int downOwner = killAnOwner(node, node.unownedKey(0));
         List<Key> keys = IntStream.range(0, 10_000)
                 .mapToObj(i -> Key.of("b", "k" + i))
-                .filter(key -> node.ring.lookup(key).contains(downOwner))
+                .filter(key -> node.ring.ownersOf(key).contains(downOwner))
                 .limit(600)
                 .toList();
         for (Key key : keys) {
             node.storeHint(key, RECORD, downOwner);
             node.runFor(200);
         }
-        assertThat(node.refused).isZero();
-        assertThat(node.dropped).isGreaterThan(300);
-        assertThat(node.pendingHints + node.dropped).isEqualTo(keys.size());
+        assertThat(node.refusedHints).isZero();
+        assertThat(node.droppedHints).isGreaterThan(300);
+        assertThat(node.pendingHints + node.droppedHints).isEqualTo(keys.size());
     }
 }

@@ -154,13 +154,13 @@ class PurgeReplicaTest {
     void addsRemovedRecordsToTheLedger() {
         store(StoredRecord.unmarked(tombstone()));
         awaitSync();
-        assertThat(apply(item(tombstone(), false))).containsExactly(PurgeItemState.LISTED);
+        assertThat(apply(item(tombstone(), false))).containsExactly(PurgeItemState.PURGED);
         assertThat(storedRecord()).isNull();
         assertThat(Objects.requireNonNull(records.purgedRecord(KEY)).context())
                 .isEqualTo(tombstone().context());
-        assertThat(apply(item(tombstone(), false))).as("repeated request").containsExactly(PurgeItemState.LISTED);
+        assertThat(apply(item(tombstone(), false))).as("repeated request").containsExactly(PurgeItemState.PURGED);
         crash();
-        assertThat(evaluate(item(tombstone(), false))).isEqualTo(PurgeItemState.LISTED);
+        assertThat(evaluate(item(tombstone(), false))).isEqualTo(PurgeItemState.PURGED);
     }
 
     @Test
@@ -214,7 +214,7 @@ class PurgeReplicaTest {
         KeyRecord untrimmed = recordWithLongClock(ownMarker.actor());
         store(new StoredRecord(ownMarker, untrimmed));
         awaitSync();
-        assertThat(apply(item(untrimmed, true))).containsExactly(PurgeItemState.LISTED);
+        assertThat(apply(item(untrimmed, true))).containsExactly(PurgeItemState.PURGED);
         StoredRecord trimmed = Objects.requireNonNull(storedRecord());
         assertThat(trimmed.record().context().vector().size()).isEqualTo(1);
         assertThat(trimmed.record().siblings()).isEqualTo(untrimmed.siblings());

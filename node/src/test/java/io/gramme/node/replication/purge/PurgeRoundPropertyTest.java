@@ -45,7 +45,7 @@ class PurgeRoundPropertyTest {
                     .toList();
             double faultRate = random.nextInt(3) * 0.1;
             prepared = randomStates(faultRate, PurgeItemState.SAME);
-            applied = randomStates(faultRate, PurgeItemState.LISTED);
+            applied = randomStates(faultRate, PurgeItemState.PURGED);
             clean = randomFlags(1 - faultRate / 2);
             dropsPrepare = randomFlags(faultRate / 3);
             dropsQuery = randomFlags(faultRate / 3);
@@ -75,7 +75,7 @@ class PurgeRoundPropertyTest {
             boolean allClean = IntStream.of(members).allMatch(node -> clean[node] && !dropsQuery[node]);
             boolean agreed =
                     IntStream.of(owners).allMatch(node -> !dropsPrepare[node] && prepared[node][item].agrees());
-            boolean allApplied = IntStream.of(owners).allMatch(node -> applied[node][item] == PurgeItemState.LISTED);
+            boolean allApplied = IntStream.of(owners).allMatch(node -> applied[node][item] == PurgeItemState.PURGED);
             return allClean && agreed && allApplied && allRepliedToApply();
         }
 

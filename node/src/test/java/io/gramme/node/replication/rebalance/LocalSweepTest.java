@@ -84,7 +84,7 @@ class LocalSweepTest {
         }
 
         @Override
-        public Unreadable interruption() {
+        public Unreadable readFailure() {
             return new Unreadable("a damaged page");
         }
 

@@ -34,7 +34,7 @@ class PartitionSizesTest {
     }
 
     private void storePlainKeys(int count) {
-        for (int i = 0; tree.count() < count; i++) {
+        for (int i = 0; tree.keyCount() < count; i++) {
             Key key = Key.of("plain", "k" + i);
             if (PARTITIONS.of(key) == PARTITION) {
                 store(key, 10 + i % 3);

@@ -3,7 +3,7 @@ package io.gramme.node.replication.rebalance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.cluster.transport.TransferMessage.MovesState;
-import io.gramme.node.cluster.transport.TransferMessage.Proof;
+import io.gramme.node.cluster.transport.TransferMessage.OwnerVerification;
 import io.gramme.node.cluster.transport.TransferMessage.SourceState;
 import io.gramme.node.cluster.transport.TransferMessage.VerifiedCopy;
 import io.gramme.ring.Addresses;
@@ -50,7 +50,7 @@ class SwitchRulesTest {
                 initial.epoch().next(),
                 initial.members(),
                 ownership,
-                initial.group(),
+                initial.voters(),
                 initial.level());
     }
 
@@ -62,7 +62,7 @@ class SwitchRulesTest {
         return new SourceState(PARTITION, attempt, 5, missedWrites, sealed);
     }
 
-    private void reportNewOwner(Proof... proofs) {
+    private void reportNewOwner(OwnerVerification... proofs) {
         VerifiedCopy verified = new VerifiedCopy(PARTITION, attempt, List.of(proofs));
         states.put(3, new MovesState(ring.epoch(), true, -1, List.of(verified), List.of()));
     }
@@ -82,9 +82,9 @@ class SwitchRulesTest {
         reportThreeOwners();
         states.put(3, new MovesState(ring.epoch(), true, -1, List.of(), List.of()));
         assertThat(nextSteps(ALL).toSeal()).isEmpty();
-        reportNewOwner(new Proof(0, 5, 0), new Proof(1, 5, 0));
+        reportNewOwner(new OwnerVerification(0, 5, 0), new OwnerVerification(1, 5, 0));
         assertThat(nextSteps(ALL).toSeal()).as("one owner is missing").isEmpty();
-        reportNewOwner(new Proof(0, 5, 0), new Proof(1, 5, 0), new Proof(2, 5, 0));
+        reportNewOwner(new OwnerVerification(0, 5, 0), new OwnerVerification(1, 5, 0), new OwnerVerification(2, 5, 0));
         assertThat(nextSteps(ALL).toSeal()).containsOnlyKeys(0, 1, 2);
         assertThat(nextSteps(ALL).sealed()).as("before they have confirmed").isEmpty();
     }
@@ -92,7 +92,7 @@ class SwitchRulesTest {
     @Test
     void aWriteThatTheTargetMissedSinceTheCheckBlocksTheSwitch() {
         reportThreeOwners();
-        reportNewOwner(new Proof(0, 5, 0), new Proof(1, 5, 0), new Proof(2, 5, 0));
+        reportNewOwner(new OwnerVerification(0, 5, 0), new OwnerVerification(1, 5, 0), new OwnerVerification(2, 5, 0));
         reportOwner(1, 1, false);
         assertThat(nextSteps(ALL).toSeal()).isEmpty();
     }
@@ -100,14 +100,14 @@ class SwitchRulesTest {
     @Test
     void ignoresAProofFromBeforeAnOwnersRestart() {
         reportThreeOwners();
-        reportNewOwner(new Proof(0, 5, 0), new Proof(1, 4, 0), new Proof(2, 5, 0));
+        reportNewOwner(new OwnerVerification(0, 5, 0), new OwnerVerification(1, 4, 0), new OwnerVerification(2, 5, 0));
         assertThat(nextSteps(ALL).toSeal()).isEmpty();
     }
 
     @Test
     void anUnresponsiveLiveOwnerBlocksTheSwitchButADeadOneDoesNot() {
         reportThreeOwners();
-        reportNewOwner(new Proof(0, 5, 0), new Proof(1, 5, 0));
+        reportNewOwner(new OwnerVerification(0, 5, 0), new OwnerVerification(1, 5, 0));
         states.remove(2);
         assertThat(nextSteps(ALL).toSeal()).isEmpty();
         assertThat(nextSteps(Set.of(0, 1, 3)).toSeal()).containsOnlyKeys(0, 1);
@@ -130,7 +130,12 @@ class SwitchRulesTest {
     void ignoresReportsAboutOtherReplicaSets() {
         reportThreeOwners();
         VerifiedCopy old = new VerifiedCopy(
-                PARTITION, attempt - 1, List.of(new Proof(0, 5, 0), new Proof(1, 5, 0), new Proof(2, 5, 0)));
+                PARTITION,
+                attempt - 1,
+                List.of(
+                        new OwnerVerification(0, 5, 0),
+                        new OwnerVerification(1, 5, 0),
+                        new OwnerVerification(2, 5, 0)));
         states.put(3, new MovesState(ring.epoch(), true, -1, List.of(old), List.of()));
         assertThat(nextSteps(ALL).toSeal()).isEmpty();
     }
@@ -152,8 +157,8 @@ class SwitchRulesTest {
         reportThreeOwners();
         assertThat(SwitchRules.nextSteps(shrinking, ALL, states).toSeal()).isEmpty();
         for (int node = 0; node < 2; node++) {
-            VerifiedCopy verified =
-                    new VerifiedCopy(PARTITION, attempt, List.of(new Proof(1 - node, 5, 0), new Proof(2, 5, 0)));
+            VerifiedCopy verified = new VerifiedCopy(
+                    PARTITION, attempt, List.of(new OwnerVerification(1 - node, 5, 0), new OwnerVerification(2, 5, 0)));
             states.put(node, new MovesState(ring.epoch(), true, -1, List.of(verified), List.of(sourceState(0, false))));
         }
         assertThat(SwitchRules.nextSteps(shrinking, ALL, states).toSeal()).containsOnlyKeys(0, 1, 2);

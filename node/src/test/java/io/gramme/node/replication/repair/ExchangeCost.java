@@ -72,7 +72,7 @@ final class ExchangeCost {
             records.add(recordStore);
             repairs.add(repair);
         }
-        cluster.network.tap(this::countMessage);
+        cluster.network.setTap(this::countMessage);
     }
 
     private static Background background(TestNode node, long bytesPerSecond) {
@@ -81,7 +81,7 @@ final class ExchangeCost {
         }
         BackgroundBudget.Ports ports =
                 new BackgroundBudget.Ports(node.clock, node.executor, node.timers, BackgroundMetrics.NONE);
-        return new BackgroundBudget(ports, bytesPerSecond).port(node.executor);
+        return new BackgroundBudget(ports, bytesPerSecond).forLoop(node.executor);
     }
 
     private static Storage.Entry entry(String value) {

@@ -282,7 +282,7 @@ class ExchangeSimTest {
         fixture.storeOn(0, key, RepairFixture.record(1, 1, "one"));
         fixture.storeOn(1, key, RepairFixture.record(2, 1, "two"));
         List<ReplicaWrite> writes = new ArrayList<>();
-        fixture.cluster.network.tap((message, length) -> {
+        fixture.cluster.network.setTap((message, length) -> {
             if (message instanceof ReplicaWrite write) {
                 writes.add(write);
             }
@@ -302,6 +302,6 @@ class ExchangeSimTest {
         var next = ring.epoch().next();
         Ownership ownership =
                 ring.ownership().with(Map.of(partition, new Ownership.ReplicaSets(replicaSet, ReplicaSet.EMPTY)), next);
-        return new Ring(ring.shape(), next, ring.members(), ownership, ring.group(), ring.level());
+        return new Ring(ring.shape(), next, ring.members(), ownership, ring.voters(), ring.level());
     }
 }

@@ -97,7 +97,7 @@ class LargeLeavesTest {
     void theScrubKeepsItsIntervalWhenLeavesAreLarge() {
         PartitionTree large = PartitionTree.standalone(ONE_PARTITION.fanout(), new TreeKey(3, 4));
         for (int leaf = 0; leaf < ONE_PARTITION.leaves(); leaf++) {
-            large.correct(leaf, leaf, 512);
+            large.correctLeaf(leaf, leaf, 512);
         }
         Scrubber scrubber = new Scrubber(RepairFixture.ports(node), Duration.ofHours(10), new NoFindings());
         scrubber.open(records, new CorrectTrees(large), ONE_PARTITION, new int[] {0});

@@ -48,7 +48,7 @@ final class RepairFixture {
             repair.setPaused(true);
             repair.open(node.records, node.merkleStorage, cluster.ring().shape().partitions(), allPartitions);
         }
-        cluster.network.tap((message, length) -> {
+        cluster.network.setTap((message, length) -> {
             messages++;
             bytes.merge(message.getClass().getSimpleName(), (long) length, Long::sum);
         });

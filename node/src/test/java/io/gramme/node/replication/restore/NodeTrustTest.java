@@ -85,7 +85,7 @@ class NodeTrustTest {
         run(0);
         run(1);
         List<List<Integer>> untrustedWhenCleared = new ArrayList<>();
-        trust.onGenerationRaised(null);
+        trust.onNewGeneration(null);
         trust.whenPersisted(() -> untrustedWhenCleared.add(persistedUntrusted()));
         run(0);
         assertThat(untrustedWhenCleared).isEmpty();

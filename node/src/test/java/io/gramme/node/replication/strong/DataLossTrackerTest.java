@@ -29,13 +29,13 @@ class DataLossTrackerTest {
                 new Epoch(term, number),
                 FIRST_RING.members(),
                 FIRST_RING.ownership(),
-                FIRST_RING.group(),
+                FIRST_RING.voters(),
                 FeatureLevel.SUPPORTED.withStrongSince(strongSince));
     }
 
     private boolean isAcceptedIn(Ring ring, long restoredAt, boolean resumed) {
         tracker.onRing(ring, true);
-        return tracker.isAccepted(ring, restoredAt, resumed);
+        return tracker.isLossAccepted(ring, restoredAt, resumed);
     }
 
     @Test

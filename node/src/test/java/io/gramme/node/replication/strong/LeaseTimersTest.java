@@ -38,7 +38,7 @@ class LeaseTimersTest {
     }
 
     private long remainingMillis(int nowSeconds) {
-        return timers.remainingMillis(KEY, LEASE, () -> true, 3_600_000, nowSeconds * SECOND_NANOS);
+        return timers.millisUntilExpiry(KEY, LEASE, () -> true, 3_600_000, nowSeconds * SECOND_NANOS);
     }
 
     @Test

@@ -71,9 +71,9 @@ class PromisesTest {
         runDisk();
         Promises promises = start(1, 1);
 
-        assertThat(promises.isComplete(3, 0)).isTrue();
-        assertThat(promises.isComplete(2, 0)).isFalse();
-        assertThat(start(2, 2).isComplete(3, 0)).isFalse();
+        assertThat(promises.hasAllVotes(3, 0)).isTrue();
+        assertThat(promises.hasAllVotes(2, 0)).isFalse();
+        assertThat(start(2, 2).hasAllVotes(3, 0)).isFalse();
     }
 
     @Test
@@ -83,25 +83,25 @@ class PromisesTest {
         start(0, 1);
         Promises promises = start(1, 1);
 
-        assertThat(promises.isComplete(0, 0)).isTrue();
-        assertThat(promises.isComplete(1, 0)).isFalse();
+        assertThat(promises.hasAllVotes(0, 0)).isTrue();
+        assertThat(promises.hasAllVotes(1, 0)).isFalse();
     }
 
     @Test
     void theRightToVoteHoldsUnderOneHomeRegionAndCountsOnceDurable() throws IOException {
         Promises promises = start(0, 0);
-        assertThat(promises.isNewTo(1, 77)).isTrue();
+        assertThat(promises.neverHadVote(1, 77)).isTrue();
         promises.onRejoined(1, 77);
-        assertThat(promises.hasJoined(1, 77)).isFalse();
+        assertThat(promises.hasGainedVote(1, 77)).isFalse();
         runDisk();
 
         Promises restarted = start(0, 0);
 
-        assertThat(restarted.hasJoined(1, 77)).isTrue();
-        assertThat(restarted.isNewTo(1, 77)).isFalse();
-        assertThat(restarted.isComplete(1, 77)).isTrue();
-        assertThat(restarted.isComplete(1, 0)).isFalse();
-        assertThat(restarted.isComplete(2, 0)).isTrue();
+        assertThat(restarted.hasGainedVote(1, 77)).isTrue();
+        assertThat(restarted.neverHadVote(1, 77)).isFalse();
+        assertThat(restarted.hasAllVotes(1, 77)).isTrue();
+        assertThat(restarted.hasAllVotes(1, 0)).isFalse();
+        assertThat(restarted.hasAllVotes(2, 0)).isTrue();
     }
 
     @Test

@@ -7,10 +7,10 @@ import io.gramme.node.replication.coordinator.Preconditions;
 import io.gramme.node.replication.coordinator.StrongCommand;
 import io.gramme.node.replication.coordinator.StrongResult;
 import io.gramme.node.replication.coordinator.StrongResult.Applied;
+import io.gramme.node.replication.coordinator.StrongResult.OutsideReceiptWindow;
 import io.gramme.node.replication.coordinator.StrongResult.Read;
 import io.gramme.node.replication.coordinator.StrongResult.Refusal;
 import io.gramme.node.replication.coordinator.StrongResult.Refused;
-import io.gramme.node.replication.coordinator.StrongResult.TooLate;
 import io.gramme.node.replication.strong.ProposalOutcome.Cause;
 import io.gramme.node.replication.strong.ProposalOutcome.Decided;
 import io.gramme.node.replication.strong.ProposalOutcome.Undecided;
@@ -48,7 +48,7 @@ class ProposalBatchTest {
     /** Each batch has a new clock, as after a change of proposer. */
     private ProposalBatch batch() {
         return new ProposalBatch(
-                record, BALLOT, new HybridClock(0), nowMillis, LeaseTimers.untilExpiryMillis(record, nowMillis));
+                record, BALLOT, new HybridClock(0), nowMillis, LeaseTimers.wallMillisUntilExpiry(record, nowMillis));
     }
 
     private StrongResult run(Proposal proposal) {
@@ -135,7 +135,7 @@ class ProposalBatchTest {
         assertThat(run(add.asRepeat())).isEqualTo(result);
         assertApplied(StrongCommand.add(1, 0));
 
-        assertThat(run(add.asRepeat())).isInstanceOf(TooLate.class);
+        assertThat(run(add.asRepeat())).isInstanceOf(OutsideReceiptWindow.class);
         assertThat(value()).isEqualTo(Integer.toString(Receipts.MAX_RETAINED + 1));
     }
 
@@ -157,7 +157,7 @@ class ProposalBatchTest {
                 .isGreaterThan(futureHlc);
 
         Proposal forged = firstAttempt(put("b", 0)).withSince(Long.MAX_VALUE);
-        TooLate tooLate = (TooLate) run(forged);
+        OutsideReceiptWindow tooLate = (OutsideReceiptWindow) run(forged);
 
         assertThat(run(forged.withSince(tooLate.since()))).isInstanceOf(Applied.class);
     }
@@ -168,7 +168,7 @@ class ProposalBatchTest {
         ProposalBatch batch = new ProposalBatch(record, BALLOT, skewedClock, nowMillis, Long.MAX_VALUE);
         Proposal add = firstAttempt(StrongCommand.add(1, 0));
 
-        TooLate tooLate = (TooLate) batch.apply(add.withSince(Long.MAX_VALUE), false);
+        OutsideReceiptWindow tooLate = (OutsideReceiptWindow) batch.apply(add.withSince(Long.MAX_VALUE), false);
 
         assertThat(batch.apply(add.withSince(tooLate.since()), false)).isInstanceOf(Applied.class);
     }
@@ -176,7 +176,7 @@ class ProposalBatchTest {
     @Test
     void addAcceptsABomAndLineEndingButRefusesNonIntegers() {
         assertApplied(put("\uFEFF41\r\n", 0));
-        assertThat(assertApplied(StrongCommand.add(1, 0)).number()).isEqualTo(42);
+        assertThat(assertApplied(StrongCommand.add(1, 0)).sumOrToken()).isEqualTo(42);
         assertThat(refusalOf(StrongCommand.add(Long.MAX_VALUE, 0))).isEqualTo(Refusal.NOT_A_NUMBER);
 
         for (String nonNumber : List.of("", "1.5", "ten", "9223372036854775808")) {
@@ -189,10 +189,10 @@ class ProposalBatchTest {
     void onlyTheAddThatCreatesAKeySetsItsTtl() {
         assertApplied(StrongCommand.add(1, 1_000));
         nowMillis += 999;
-        assertThat(assertApplied(StrongCommand.add(1, 1_000)).number()).isEqualTo(2);
+        assertThat(assertApplied(StrongCommand.add(1, 1_000)).sumOrToken()).isEqualTo(2);
         nowMillis += 1;
 
-        assertThat(assertApplied(StrongCommand.add(1, 1_000)).number()).isEqualTo(1);
+        assertThat(assertApplied(StrongCommand.add(1, 1_000)).sumOrToken()).isEqualTo(1);
     }
 
     @Test
@@ -219,15 +219,16 @@ class ProposalBatchTest {
 
     @Test
     void aLeaseLastsForItsTtlAndTheGraceAndOnlyItsTokenEndsIt() {
-        long token = assertApplied(StrongCommand.acquire("a", 10_000)).number();
-        assertThat(assertApplied(StrongCommand.renew(token, 1_000)).number()).isEqualTo(token);
+        long token = assertApplied(StrongCommand.acquire("a", 10_000)).sumOrToken();
+        assertThat(assertApplied(StrongCommand.renew(token, 1_000)).sumOrToken())
+                .isEqualTo(token);
         nowMillis += 10_000 + Leases.GRACE_MILLIS - 1;
         assertThat(refusalOf(StrongCommand.acquire("b", 10_000))).isEqualTo(Refusal.LOCK_HELD);
         assertThat(refusalOf(put("x", 0))).isEqualTo(Refusal.CONFLICT);
         nowMillis += 1;
 
         assertThat(refusalOf(StrongCommand.renew(token, 10_000))).isEqualTo(Refusal.LOCK_LOST);
-        long next = assertApplied(StrongCommand.acquire("b", 10_000)).number();
+        long next = assertApplied(StrongCommand.acquire("b", 10_000)).sumOrToken();
         assertThat(next).isGreaterThan(token);
         assertThat(refusalOf(StrongCommand.release(token))).isEqualTo(Refusal.LOCK_LOST);
         assertApplied(StrongCommand.release(next));

@@ -28,14 +28,14 @@ class LwwAfterKeepTest {
     @Test
     void theNextWriteLeavesOneOfAHundredSiblings() {
         ScenarioNode node = new ScenarioNode(1);
-        for (int i = 0; i < Coordination.MAX_SIBLINGS; i++) {
+        for (int i = 0; i < WriteApplier.MAX_SIBLINGS; i++) {
             node.put("v" + i, CausalContext.EMPTY);
         }
-        WriteOutcome outcome = node.apply(write("last", CausalContext.EMPTY, SiblingsMode.LWW));
-        assertThat(outcome).isInstanceOf(WriteOutcome.Accepted.class);
-        assertThat(((WriteOutcome.Accepted) outcome).discarded()).isEqualTo(Coordination.MAX_SIBLINGS);
+        LocalWriteResult outcome = node.apply(write("last", CausalContext.EMPTY, SiblingsMode.LWW));
+        assertThat(outcome).isInstanceOf(LocalWriteResult.Accepted.class);
+        assertThat(((LocalWriteResult.Accepted) outcome).discarded()).isEqualTo(WriteApplier.MAX_SIBLINGS);
         assertThat(node.values()).containsExactly("last");
-        assertThat(((WriteOutcome.Accepted) outcome).context().size())
+        assertThat(((LocalWriteResult.Accepted) outcome).context().size())
                 .as("its writer received no other version")
                 .isEqualTo(1);
     }
@@ -98,7 +98,7 @@ class LwwAfterKeepTest {
 
     /** Three replicas, each with its own view of the setting. */
     private static final class History {
-        private static final Coordination.Limits SMALL_LIMITS = new Coordination.Limits(4, Long.MAX_VALUE);
+        private static final WriteApplier.Limits SMALL_LIMITS = new WriteApplier.Limits(4, Long.MAX_VALUE);
 
         private final Random random;
         private final int seed;
@@ -149,15 +149,15 @@ class LwwAfterKeepTest {
             ModelReplica replica = nodes.get(nodeIndex).replica;
             KeyRecord before = replica.applied.record();
             long hlc = replica.clock
-                    .nextTimestamp(NOW_MILLIS + random.nextInt(50), Coordination.timestampFloor(before, write))
+                    .nextTimestamp(NOW_MILLIS + random.nextInt(50), WriteApplier.timestampFloor(before, write))
                     .hlc();
-            WriteOutcome outcome = replica.coordination.write(replica.applied, write, hlc, SMALL_LIMITS);
+            LocalWriteResult outcome = replica.coordination.write(replica.applied, write, hlc, SMALL_LIMITS);
             if (write.mode() == SiblingsMode.LWW) {
                 assertThat(outcome)
                         .as("seed %d, step %d", seed, step)
-                        .isNotInstanceOf(WriteOutcome.TooManySiblings.class);
+                        .isNotInstanceOf(LocalWriteResult.TooManySiblings.class);
             }
-            if (outcome instanceof WriteOutcome.Accepted accepted) {
+            if (outcome instanceof LocalWriteResult.Accepted accepted) {
                 if (write.mode() == SiblingsMode.LWW) {
                     assertThat(accepted.stored().record().siblings()).hasSize(1);
                 }

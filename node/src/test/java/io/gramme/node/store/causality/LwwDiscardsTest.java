@@ -40,7 +40,7 @@ class LwwDiscardsTest {
 
     @Test
     void aMergeAtAReplicaCountsADiscardedVersionOnce() {
-        records.onDiscarded(versions -> discarded += versions);
+        records.onLwwDiscarded(versions -> discarded += versions);
         KeyRecord late = recordWrittenBy(1, 2_000);
         KeyRecord early = recordWrittenBy(2, 1_000);
         receive(late);

@@ -11,7 +11,7 @@ final class ModelReplica {
     StoredRecord applied;
     ExpectedState expected = ExpectedState.none();
     final HybridClock clock = new HybridClock(0);
-    Coordination coordination;
+    WriteApplier coordination;
     private CounterRangeAllocator counterRange;
     private long durableRangeEnd;
     Image disk;
@@ -28,7 +28,7 @@ final class ModelReplica {
     private void start(long counterRangeEnd) {
         counterRange = new CounterRangeAllocator(counterRangeEnd, 0);
         ShardActorNumbers actorNumbers = new ShardActorNumbers();
-        coordination = new Coordination(identity, actorNumbers);
+        coordination = new WriteApplier(identity, actorNumbers);
         var effect = counterRange.poll();
         durableRangeEnd = effect.end();
         counterRange.onPersisted(effect);

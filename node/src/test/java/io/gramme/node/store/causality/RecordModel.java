@@ -154,28 +154,28 @@ final class RecordModel {
 
     private void coordinate(ModelReplica replica, Write write, BitSet observed) {
         KeyRecord before = replica.applied.record();
-        long floor = Coordination.timestampFloor(before, write);
+        long floor = WriteApplier.timestampFloor(before, write);
         HybridClock.Stamp stamp = replica.clock.nextTimestamp(nowMillis, floor);
         boolean alreadyReceived = write.request() != null && histories.hasReceived(replica.expected, write.request());
-        WriteOutcome outcome = replica.coordination.write(replica.applied, write, stamp.hlc());
-        if (outcome instanceof WriteOutcome.Duplicate retry) {
+        LocalWriteResult outcome = replica.coordination.write(replica.applied, write, stamp.hlc());
+        if (outcome instanceof LocalWriteResult.Duplicate retry) {
             if (!alreadyReceived) {
                 throw new AssertionError("a first write was taken for a retry: " + write);
             }
             BitSet events = (BitSet) observed.clone();
             events.set(histories.eventOf(retry.dot()).number());
             checkPutContext(new ClientState(retry.context(), events));
-        } else if (outcome instanceof WriteOutcome.Accepted accepted) {
+        } else if (outcome instanceof LocalWriteResult.Accepted accepted) {
             if (alreadyReceived) {
                 throw new AssertionError("a retry made a new dot: " + write);
             }
             accept(replica, write, observed, accepted);
-        } else if (before.siblings().size() < Coordination.MAX_SIBLINGS) {
+        } else if (before.siblings().size() < WriteApplier.MAX_SIBLINGS) {
             throw new AssertionError("refused: " + outcome);
         }
     }
 
-    private void accept(ModelReplica replica, Write write, BitSet observed, WriteOutcome.Accepted accepted) {
+    private void accept(ModelReplica replica, Write write, BitSet observed, LocalWriteResult.Accepted accepted) {
         KeyRecord record = accepted.stored().record();
         long hlc = record.sibling(accepted.dot()).hlc();
         Event event = histories.recordWrite(observed, accepted.dot(), hlc, write.request());
@@ -195,7 +195,7 @@ final class RecordModel {
 
     /** Invariant: the context of a PUT covers exactly the observed writes and the new one. */
     private void checkPutContext(ClientState observed) {
-        if (observed.context.isolated().size() < Coordination.MAX_ISOLATED_DOTS) {
+        if (observed.context.isolated().size() < WriteApplier.MAX_ISOLATED_DOTS) {
             histories.checkCoverage(observed.context, observed.events, "context of a PUT");
         }
         retainObservation(observed);

@@ -32,26 +32,26 @@ final class ScenarioNode {
         return record().liveAt(wallMillis).context();
     }
 
-    WriteOutcome.Accepted put(String value, CausalContext context) {
-        return (WriteOutcome.Accepted) write(value, context, null);
+    LocalWriteResult.Accepted put(String value, CausalContext context) {
+        return (LocalWriteResult.Accepted) write(value, context, null);
     }
 
-    WriteOutcome write(String value, CausalContext context, @Nullable RequestId id) {
+    LocalWriteResult write(String value, CausalContext context, @Nullable RequestId id) {
         Content content = Content.value(ValueBytes.of(value), "text/plain", wallMillis);
         RequestTag request = id == null ? null : RequestTag.of(id, content);
         return apply(new Write(content, context, request, mode));
     }
 
-    WriteOutcome.Accepted delete(CausalContext context) {
-        return (WriteOutcome.Accepted) apply(new Write(Content.deletion(wallMillis), context, null, mode));
+    LocalWriteResult.Accepted delete(CausalContext context) {
+        return (LocalWriteResult.Accepted) apply(new Write(Content.deletion(wallMillis), context, null, mode));
     }
 
-    WriteOutcome apply(Write write) {
+    LocalWriteResult apply(Write write) {
         long hlc = replica.clock
-                .nextTimestamp(wallMillis, Coordination.timestampFloor(record(), write))
+                .nextTimestamp(wallMillis, WriteApplier.timestampFloor(record(), write))
                 .hlc();
-        WriteOutcome outcome = replica.coordination.write(replica.applied, write, hlc);
-        if (outcome instanceof WriteOutcome.Accepted accepted) {
+        LocalWriteResult outcome = replica.coordination.write(replica.applied, write, hlc);
+        if (outcome instanceof LocalWriteResult.Accepted accepted) {
             replica.applied = accepted.stored();
         }
         return outcome;

@@ -1,6 +1,6 @@
 package io.gramme.node.store.document;
 
-import static io.gramme.node.store.document.DocumentReplica.id;
+import static io.gramme.node.store.document.DocumentReplica.idTag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -55,9 +55,10 @@ class DocumentCodecTest {
         DocumentReplica.SharedClock clock = new DocumentReplica.SharedClock();
         clock.featureLevel = featureLevel;
         DocumentReplica first = new DocumentReplica(0, clock);
-        first.patch("{'merge':{'s':['a','b']},'inc':{'/n':300,'/m':-2}}", id(1)).fold();
+        first.patch("{'merge':{'s':['a','b']},'inc':{'/n':300,'/m':-2}}", idTag(1))
+                .fold();
         if (featureLevel >= 5) {
-            first.patch("{'merge':{'t':1}}", id(2)).merge("{'t':null}");
+            first.patch("{'merge':{'t':1}}", idTag(2)).mergePatch("{'t':null}");
         }
         return new DocumentReplica(1, clock)
                 .receive(first)
@@ -96,7 +97,7 @@ class DocumentCodecTest {
                 sibling(new Register(Collections.nCopies(65, "a"), "1")),
                 sibling(new Share(List.of(), 0, 1, 0)),
                 sibling(new Reset(DOT, 0, 1)),
-                sibling(new PatchReceipt(id(1), (1 << 20) + 1, List.of())),
+                sibling(new PatchReceipt(idTag(1), (1 << 20) + 1, List.of())),
                 new Sibling(DOT, HLC, receipt.content(), null, List.of(), value.entry()),
                 new Sibling(DOT, HLC, value.content(), null, List.of(), receipt.entry()));
     }

@@ -3,7 +3,7 @@ package io.gramme.node.store.document;
 import static io.gramme.node.store.document.DocumentReplica.ABSENT;
 import static io.gramme.node.store.document.DocumentReplica.edit;
 import static io.gramme.node.store.document.DocumentReplica.exchange;
-import static io.gramme.node.store.document.DocumentReplica.id;
+import static io.gramme.node.store.document.DocumentReplica.idTag;
 import static io.gramme.node.store.document.DocumentReplica.parse;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -76,16 +76,16 @@ class DocumentEditorTest {
         DocumentEditor withRefused = new DocumentEditor(base, 7, clock.millis, true);
         DocumentEditor withoutRefused = new DocumentEditor(base, 7, clock.millis, true);
 
-        assertThat(withRefused.apply(edit(mismatched, null, id(1)), base.hlc() + 1))
+        assertThat(withRefused.apply(edit(mismatched, null, idTag(1)), base.hlc() + 1))
                 .isInstanceOf(Refused.class);
         assertThat(withRefused.hasChanged()).isFalse();
         for (DocumentEditor editor : new DocumentEditor[] {withRefused, withoutRefused}) {
             editor.apply(operations("{'inc':{'/m':1}}"), base.hlc() + 2);
         }
-        assertThat(withRefused.apply(edit(mismatched, null, id(1)), base.hlc() + 3))
+        assertThat(withRefused.apply(edit(mismatched, null, idTag(1)), base.hlc() + 3))
                 .isInstanceOf(Refused.class);
 
-        assertThat(withRefused.containsPatch(id(1))).isFalse();
+        assertThat(withRefused.containsPatch(idTag(1))).isFalse();
         assertThat(withRefused.buildRecord()).isEqualTo(withoutRefused.buildRecord());
         assertThat(DocumentReplica.view(withRefused.buildRecord(), clock.millis))
                 .isEqualTo("{'m':1,'n':5,'s':['p'],'text':'x'}");
@@ -164,7 +164,7 @@ class DocumentEditorTest {
 
         assertThat(JsonTree.parse(convergedView())).hasSize(8_192);
         assertThat(a.assertRefused("{'merge':{'new':1}}").reason()).isEqualTo(Reason.TOO_LARGE);
-        a.merge("{'b0':null}").patch("{'inc':{'/b1':1}}");
+        a.mergePatch("{'b0':null}").patch("{'inc':{'/b1':1}}");
         assertThat(a.put("{}").get()).isEqualTo("{}");
     }
 
@@ -172,12 +172,12 @@ class DocumentEditorTest {
 
     @Test
     void theLaterTimestampWinsAFieldAndDecidesItsKind() {
-        b.merge("{'kind':{'x':1},'same':'earlier'}");
+        b.mergePatch("{'kind':{'x':1},'same':'earlier'}");
         clock.millis++;
         a.patch("{'merge':{'same':'later'},'inc':{'/kind':1}}");
 
         assertThat(convergedView()).isEqualTo("{'kind':1,'same':'later'}");
-        assertThat(c.merge("{'kind':null}").get()).isEqualTo("{'same':'later'}");
+        assertThat(c.mergePatch("{'kind':null}").get()).isEqualTo("{'same':'later'}");
     }
 
     @Test
@@ -209,16 +209,16 @@ class DocumentEditorTest {
     @Test
     void anElementStaysRemovedFromAnArrayWhenAnEarlierRemovalOfItIsDropped() {
         a.put("{'s':['x']}").patch("{'remove':{'/s':['x']}}");
-        b.merge("{'s':['x','y']}");
+        b.mergePatch("{'s':['x','y']}");
         c.receive(a).receive(b).patch("{'remove':{'/s':['x']}}");
-        a.merge("{'s':null}");
+        a.mergePatch("{'s':null}");
 
         assertThat(convergedView()).isEqualTo("{'s':['y']}");
     }
 
     @Test
     void aChangeInsideARemovedObjectSurvivesAlone() {
-        b.receive(a.put("{'o':{'old':1}}")).merge("{'o':{'new':2}}");
+        b.receive(a.put("{'o':{'old':1}}")).mergePatch("{'o':{'new':2}}");
         a.delete();
 
         assertThat(convergedView()).isEqualTo("{'o':{'new':2}}");
@@ -227,7 +227,7 @@ class DocumentEditorTest {
     @Test
     void aContextLimitsWhatAPatchRemoves() {
         CausalContext readContext = a.put("{'old':1}").record().context();
-        a.merge("{'new':2}");
+        a.mergePatch("{'new':2}");
 
         a.apply(edit(Patch.DELETE, readContext, null));
 
@@ -249,7 +249,7 @@ class DocumentEditorTest {
 
     @Test
     void removingOneCounterLeavesAnotherThatTheSamePatchCreated() {
-        b.receive(a.patch("{'inc':{'/m':100,'/n':5}}")).merge("{'m':null}");
+        b.receive(a.patch("{'inc':{'/m':100,'/n':5}}")).mergePatch("{'m':null}");
 
         assertThat(convergedView()).isEqualTo("{'n':5}");
     }
@@ -260,7 +260,7 @@ class DocumentEditorTest {
             a.patch("{'inc':{'':1}}");
         }
 
-        assertThat(a.count(Share.class)).isEqualTo(1);
+        assertThat(a.countEntries(Share.class)).isEqualTo(1);
         assertThat(a.record().siblings()).hasSize(2);
     }
 
@@ -272,7 +272,7 @@ class DocumentEditorTest {
         long startMillis = clock.millis;
         a.apply(new Edit(increment, null, null, startMillis + 1_000, 100));
         b.receive(a).apply(new Edit(increment, null, null, startMillis + 9_000, 100));
-        c.receive(b).merge("{'m':1}");
+        c.receive(b).mergePatch("{'m':1}");
 
         clock.millis = startMillis + 999;
         assertThat(convergedView()).isEqualTo("{'m':1,'n':2}");
@@ -327,7 +327,7 @@ class DocumentEditorTest {
     void anIncrementAtAStaleOwnerDoesNotRestoreTheFieldsOfAPlainValue() {
         a.putPlain("{'kept':1,'n':5,'secret':2}");
         convergedView();
-        a.merge("{'secret':null}");
+        a.mergePatch("{'secret':null}");
         b.patch("{'inc':{'/n':1}}");
 
         assertThat(convergedView()).isEqualTo("{'kept':1,'n':6}");
@@ -348,7 +348,7 @@ class DocumentEditorTest {
         a.put("{'s':[1,2],'t':[1]}").patch("{'add':{'/s':[3,4,3],'/t':[3]}}");
         a.patch("{'remove':{'/s':[1,4,1],'/t':[2]},'add':{'/s':[3]}}");
         assertThat(a.get()).isEqualTo("{'s':[2,3],'t':[1,3]}");
-        assertThat(a.count(DocumentEntry.Element.class)).isEqualTo(2);
-        assertThat(a.count(DocumentEntry.Exclusion.class)).isEqualTo(1);
+        assertThat(a.countEntries(DocumentEntry.Element.class)).isEqualTo(2);
+        assertThat(a.countEntries(DocumentEntry.Exclusion.class)).isEqualTo(1);
     }
 }

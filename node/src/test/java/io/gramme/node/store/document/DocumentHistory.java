@@ -38,7 +38,7 @@ final class DocumentHistory {
     final List<KeyRecord> records = new ArrayList<>();
 
     /** The events that had an effect. */
-    final Set<Event> occurred = EnumSet.noneOf(Event.class);
+    final Set<Event> occurredEvents = EnumSet.noneOf(Event.class);
 
     private final Random random;
     private final Set<Event> enabledEvents;
@@ -198,13 +198,13 @@ final class DocumentHistory {
      * Folding forgets which adds were copies of each other, so an older context removes only the copy that it covers.
      */
     private boolean isOutsideGuarantee(@Nullable Copy read) {
-        return read != null && read.foldCount < foldCount && occurred.contains(Event.RETRY);
+        return read != null && read.foldCount < foldCount && occurredEvents.contains(Event.RETRY);
     }
 
     private @Nullable PatchTag nextTag() {
         int roll = random.nextInt(5);
         if (roll < 2) {
-            return roll == 0 ? null : DocumentReplica.id(requestCount);
+            return roll == 0 ? null : DocumentReplica.idTag(requestCount);
         }
         PatchTag last = idleSenders.isEmpty() ? new PatchTag(requestCount, 0, 0) : idleSenders.pop();
         return new PatchTag(last.sender(), last.number() + 1, requestCount);
@@ -225,7 +225,7 @@ final class DocumentHistory {
                 || isOutsideGuarantee(each.read)
                 || (each.expiryMillis != 0 && each.expiryMillis <= clock.millis));
         if (!retryable.isEmpty() && attempt(owner, retryable.get(random.nextInt(retryable.size())), false)) {
-            occurred.add(Event.RETRY);
+            occurredEvents.add(Event.RETRY);
         }
     }
 
@@ -253,7 +253,7 @@ final class DocumentHistory {
             assertThat(refused.reason()).isEqualTo(Reason.CONFLICT);
             assertThat(read).isNotNull();
             // A doubled or folded increment changes a counter's shares, but not its value.
-            if (!occurred.contains(Event.RETRY) && !occurred.contains(Event.FOLD)) {
+            if (!occurredEvents.contains(Event.RETRY) && !occurredEvents.contains(Event.FOLD)) {
                 assertThat(request.clearedPaths)
                         .anyMatch(path -> owner.reference.hasUnseenIncrement(read.reference, path));
             }
@@ -265,7 +265,7 @@ final class DocumentHistory {
 
     private void recordIf(Event event, boolean condition) {
         if (condition) {
-            occurred.add(event);
+            occurredEvents.add(event);
         }
     }
 
@@ -352,7 +352,7 @@ final class DocumentHistory {
                 foldCount++;
                 owner.replica.fold();
                 owner.sync();
-                occurred.addAll(List.of(Event.FOLD, Event.BUSY_FOLD));
+                occurredEvents.addAll(List.of(Event.FOLD, Event.BUSY_FOLD));
             }
             applying = !confirmedOwners.isEmpty();
         } else if (digest != proposedDigest) {
@@ -374,7 +374,7 @@ final class DocumentHistory {
             if (allOwners || random.nextBoolean()) {
                 trace.add(owner.name + " " + event);
                 action.accept(owner.replica);
-                occurred.add(event);
+                occurredEvents.add(event);
             }
         }
     }
@@ -403,7 +403,7 @@ final class DocumentHistory {
         if (!view.equals(DocumentReplica.ABSENT)) {
             collect(owner.reference, "", JsonTree.parse(view), actual);
         }
-        if (occurred.contains(Event.RETRY)) {
+        if (occurredEvents.contains(Event.RETRY)) {
             // A removed counter reads as 0 if the other copy of a doubled increment arrives later.
             actual.entrySet().removeIf(field -> field.getValue().equals("0") && !expected.containsKey(field.getKey()));
         }

@@ -53,7 +53,7 @@ class DocumentModelTest {
     private static Set<Event> eventsThatOccurred(Set<Event> events) {
         Set<Event> occurred = EnumSet.noneOf(Event.class);
         for (int seed = 0; seed < SEEDS; seed++) {
-            occurred.addAll(new DocumentHistory(seed, events).run(STEPS).occurred);
+            occurred.addAll(new DocumentHistory(seed, events).run(STEPS).occurredEvents);
         }
         return occurred;
     }

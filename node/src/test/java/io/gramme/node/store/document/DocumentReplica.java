@@ -8,7 +8,6 @@ import io.gramme.node.store.causality.ActorIdentity;
 import io.gramme.node.store.causality.ActorMarker;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.Content;
-import io.gramme.node.store.causality.Coordination;
 import io.gramme.node.store.causality.CounterRangeAllocator;
 import io.gramme.node.store.causality.DocumentEntry;
 import io.gramme.node.store.causality.DocumentEntry.PatchTag;
@@ -16,6 +15,7 @@ import io.gramme.node.store.causality.HybridClock;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LedgerEntry;
 import io.gramme.node.store.causality.LiveView;
+import io.gramme.node.store.causality.LocalWriteResult;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.ShardActorNumbers;
@@ -23,7 +23,7 @@ import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.causality.StoredRecord;
 import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.node.store.causality.Write;
-import io.gramme.node.store.causality.WriteOutcome;
+import io.gramme.node.store.causality.WriteApplier;
 import io.gramme.node.store.document.DocumentEditor.Applied;
 import io.gramme.node.store.document.DocumentEditor.Edit;
 import io.gramme.node.store.document.DocumentEditor.Refused;
@@ -94,8 +94,8 @@ final class DocumentReplica {
     }
 
     /** The tag of a patch with an idempotency key. */
-    static PatchTag id(long id) {
-        return new PatchTag(id, 0, 0);
+    static PatchTag idTag(long idTag) {
+        return new PatchTag(idTag, 0, 0);
     }
 
     static KeyRecord decode(byte[] wire) {
@@ -123,7 +123,7 @@ final class DocumentReplica {
     /** @param afterReadOfAll whether this replica has just received the records of all owners */
     Result apply(Edit edit, boolean afterReadOfAll) {
         StoredRecord base = new StoredRecord(stored.marker(), record());
-        ActorMarker marker = new Coordination(identity, actorNumbers).markerFor(base, CausalContext.EMPTY);
+        ActorMarker marker = new WriteApplier(identity, actorNumbers).markerFor(base, CausalContext.EMPTY);
         DocumentEditor editor = new DocumentEditor(
                 base.record(), marker.actor(), clock.millis, clock.featureLevel >= FeatureLevel.PATCH_CONTEXTS);
         lastTimestamp = clock.nextTimestamp(skewMillis, editor.timestampFloor());
@@ -135,17 +135,17 @@ final class DocumentReplica {
             KeyRecord written = editor.buildRecord();
             boolean hasTrimmedEntry = ledgerEntry != null && ledgerEntry.kind() == LedgerEntry.Kind.TRIMMED;
             stored = new StoredRecord(marker, hasTrimmedEntry ? ledgerEntry.trim(written) : written);
-            evictedReceipts += editor.evictedCount();
+            evictedReceipts += editor.evictedReceiptCount();
         }
         return result;
     }
 
-    Result attempt(String operations, @Nullable PatchTag tag) {
+    Result tryPatch(String operations, @Nullable PatchTag tag) {
         return apply(edit(parse(Format.OPERATIONS, operations), null, tag));
     }
 
     DocumentReplica patch(String operations, @Nullable PatchTag tag) {
-        assertThat(attempt(operations, tag)).isInstanceOf(Applied.class);
+        assertThat(tryPatch(operations, tag)).isInstanceOf(Applied.class);
         return this;
     }
 
@@ -153,7 +153,7 @@ final class DocumentReplica {
         return patch(operations, null);
     }
 
-    DocumentReplica merge(String json) {
+    DocumentReplica mergePatch(String json) {
         return assertApplied(parse(Format.MERGE, json));
     }
 
@@ -164,12 +164,12 @@ final class DocumentReplica {
     /** Stores a value as a bucket without the merge setting does, beside any others. */
     DocumentReplica putPlain(String value) {
         Content content = Content.value(ValueBytes.of(value.replace('\'', '"')), "text/plain", clock.millis);
-        WriteOutcome outcome = new Coordination(identity, actorNumbers)
+        LocalWriteResult outcome = new WriteApplier(identity, actorNumbers)
                 .write(
                         stored,
                         new Write(content, CausalContext.EMPTY, null, SiblingsMode.KEEP),
                         clock.nextTimestamp(skewMillis, record().hlc()));
-        stored = ((WriteOutcome.Accepted) outcome).stored();
+        stored = ((LocalWriteResult.Accepted) outcome).stored();
         return this;
     }
 
@@ -212,7 +212,7 @@ final class DocumentReplica {
         return view(record(), clock.millis);
     }
 
-    long count(Class<? extends DocumentEntry> kind) {
+    long countEntries(Class<? extends DocumentEntry> kind) {
         return record().siblings().stream()
                 .filter(sibling -> kind.isInstance(sibling.entry()))
                 .count();

@@ -3,7 +3,7 @@ package io.gramme.node.store.document;
 import static io.gramme.node.store.document.DocumentReplica.ABSENT;
 import static io.gramme.node.store.document.DocumentReplica.edit;
 import static io.gramme.node.store.document.DocumentReplica.exchange;
-import static io.gramme.node.store.document.DocumentReplica.id;
+import static io.gramme.node.store.document.DocumentReplica.idTag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.store.causality.CausalContext;
@@ -50,10 +50,10 @@ class FoldingTest {
         addShares(40);
 
         foldBoth();
-        assertThat(a.count(Share.class)).isEqualTo(40);
+        assertThat(a.countEntries(Share.class)).isEqualTo(40);
         foldBoth();
 
-        assertThat(a.count(Share.class)).isEqualTo(1);
+        assertThat(a.countEntries(Share.class)).isEqualTo(1);
         assertThat(a.record()).isEqualTo(b.record());
         assertThat(a.get()).isEqualTo("40");
         assertThat(Folding.fold(a.record(), clock.millis)).isNull();
@@ -117,35 +117,35 @@ class FoldingTest {
 
         foldBoth();
 
-        assertThat(a.count(Reset.class)).isZero();
+        assertThat(a.countEntries(Reset.class)).isZero();
         assertThat(a.patch(INCREMENT).get()).isEqualTo("4");
     }
 
     @Test
     void aDoubledPatchKeepsOneReceiptOnceItsSharesAreClosed() {
-        a.patch(INCREMENT, id(1));
-        b.patch(INCREMENT, id(1));
+        a.patch(INCREMENT, idTag(1));
+        b.patch(INCREMENT, idTag(1));
 
         foldBoth();
-        assertThat(a.count(PatchReceipt.class)).isEqualTo(2);
+        assertThat(a.countEntries(PatchReceipt.class)).isEqualTo(2);
         foldBoth();
 
-        assertThat(a.count(PatchReceipt.class)).isEqualTo(1);
-        assertThat(a.attempt(INCREMENT, id(1))).isInstanceOf(Duplicate.class);
+        assertThat(a.countEntries(PatchReceipt.class)).isEqualTo(1);
+        assertThat(a.tryPatch(INCREMENT, idTag(1))).isInstanceOf(Duplicate.class);
         assertThat(a.get()).isEqualTo("1");
     }
 
     @Test
     void dropsOldReceiptsExceptTheNewest() {
         for (int i = 0; i < 40; i++) {
-            a.patch(INCREMENT, id(i));
+            a.patch(INCREMENT, idTag(i));
         }
 
         assertThat(Folding.fold(a.record(), clock.millis + 89_999)).isNull();
         clock.millis += 90_000;
 
         assertThat(Folding.fold(a.record(), clock.millis)).isNotNull();
-        assertThat(a.fold().count(PatchReceipt.class)).isEqualTo(1);
+        assertThat(a.fold().countEntries(PatchReceipt.class)).isEqualTo(1);
     }
 
     @Test
@@ -165,8 +165,8 @@ class FoldingTest {
     @Test
     void dropsTheHiddenCopyOfADeletedPutSoThatTheKeyCanBePurged() {
         Patch put = DocumentReplica.parse(Patch.Format.REPLACEMENT, "{'title':'Hi'}");
-        a.apply(edit(put, null, id(1)));
-        b.apply(edit(put, null, id(1)));
+        a.apply(edit(put, null, idTag(1)));
+        b.apply(edit(put, null, idTag(1)));
         assertThat(Folding.fold(KeyRecord.merge(a.record(), b.record()), clock.millis))
                 .isNull();
 

@@ -1,7 +1,7 @@
 package io.gramme.node.store.document;
 
 import static io.gramme.node.store.document.DocumentReplica.edit;
-import static io.gramme.node.store.document.DocumentReplica.id;
+import static io.gramme.node.store.document.DocumentReplica.idTag;
 import static io.gramme.node.store.document.DocumentReplica.parse;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,14 +22,14 @@ class OverwriteCyclesTest {
 
     private DocumentReplica setFieldAndElement(DocumentReplica owner, int... patchIds) {
         for (int patchId : patchIds) {
-            owner.restart().patch("{'merge':{'f':" + patchId + "},'add':{'/s':['e']}}", id(patchId));
+            owner.restart().patch("{'merge':{'f':" + patchId + "},'add':{'/s':['e']}}", idTag(patchId));
         }
         return owner;
     }
 
     private void put(DocumentReplica owner, String... documents) {
         for (String json : documents) {
-            owner.restart().apply(edit(parse(Patch.Format.REPLACEMENT, json), null, id(json.hashCode())));
+            owner.restart().apply(edit(parse(Patch.Format.REPLACEMENT, json), null, idTag(json.hashCode())));
         }
     }
 
@@ -63,8 +63,8 @@ class OverwriteCyclesTest {
 
     @Test
     void otherWritesMayComeBetweenTheCopies() {
-        setFieldAndElement(setFieldAndElement(a, 1).merge("{'f':8}"), 2);
-        setFieldAndElement(setFieldAndElement(b, 2).merge("{'f':9}"), 1);
+        setFieldAndElement(setFieldAndElement(a, 1).mergePatch("{'f':8}"), 2);
+        setFieldAndElement(setFieldAndElement(b, 2).mergePatch("{'f':9}"), 1);
         assertMerged("{'f':2,'s':['e']}");
     }
 
@@ -73,14 +73,14 @@ class OverwriteCyclesTest {
         put(a, "{'f':1,'g':1}", "{'f':2,'h':2}");
         put(b, "{'f':2,'h':2}", "{'f':1,'g':1}");
         assertThat(c.receive(a).receive(b).get()).isEqualTo("{'f':2,'h':2}");
-        c.merge("{'f':3}");
+        c.mergePatch("{'f':3}");
         assertMerged("{'f':3,'h':2}");
     }
 
     @Test
     void theValueSurvivesAFoldThatOnlyClosesShares() {
-        setFieldAndElement(a, 1, 2).patch("{'inc':{'/n':1}}", id(3));
-        setFieldAndElement(b, 2, 1).patch("{'inc':{'/n':1}}", id(3));
+        setFieldAndElement(a, 1, 2).patch("{'inc':{'/n':1}}", idTag(3));
+        setFieldAndElement(b, 2, 1).patch("{'inc':{'/n':1}}", idTag(3));
         assertMerged("{'f':2,'n':1,'s':['e']}");
     }
 
@@ -95,20 +95,20 @@ class OverwriteCyclesTest {
     void aRemovalOfTheFirstCopiesPersistsThroughLaterRemovals() {
         c.receive(setFieldAndElement(a, 1))
                 .receive(setFieldAndElement(b, 2))
-                .merge("{'f':7,'h':0}")
+                .mergePatch("{'f':7,'h':0}")
                 .patch(REMOVE);
         c.receive(setFieldAndElement(a, 2)).receive(setFieldAndElement(b, 1));
         for (int i = 0; i < 2 * Removals.MAX_REMOVALS; i++) {
-            c.merge("{'g':1}").merge("{'g':null}");
+            c.mergePatch("{'g':1}").mergePatch("{'g':null}");
         }
-        assertThat(c.count(DocumentEntry.Removal.class)).isEqualTo(Removals.MAX_REMOVALS + 1);
+        assertThat(c.countEntries(DocumentEntry.Removal.class)).isEqualTo(Removals.MAX_REMOVALS + 1);
         assertMerged("{'h':0}");
     }
 
     @Test
     void aDeletePersistsWhenItsFieldsExceedTheRemovalLimit() {
         for (int i = 0; i <= Removals.MAX_SUBJECTS; i++) {
-            c.merge("{'g" + i + "':1}");
+            c.mergePatch("{'g" + i + "':1}");
         }
         c.receive(setFieldAndElement(a, 1)).receive(setFieldAndElement(b, 2)).delete();
         setFieldAndElement(a, 2);
@@ -129,8 +129,8 @@ class OverwriteCyclesTest {
             """)
     void aRemovalPersistsIfAConcurrentPatchReplacedTheValueInItsContext(
             String first, String second, String change, String expected) {
-        DocumentEditor.Edit firstEdit = edit(parseRequest(first), null, id(1));
-        DocumentEditor.Edit secondEdit = edit(parseRequest(second), null, id(2));
+        DocumentEditor.Edit firstEdit = edit(parseRequest(first), null, idTag(1));
+        DocumentEditor.Edit secondEdit = edit(parseRequest(second), null, idTag(2));
         a.restart().apply(firstEdit);
         b.restart().apply(secondEdit);
         CausalContext contextAfterSecond = b.record().context();
@@ -152,7 +152,7 @@ class OverwriteCyclesTest {
 
     @Test
     void aLaterWriteOfTheFieldWins() {
-        c.receive(setFieldAndElement(a, 1)).receive(setFieldAndElement(b, 2)).merge("{'f':7}");
+        c.receive(setFieldAndElement(a, 1)).receive(setFieldAndElement(b, 2)).mergePatch("{'f':7}");
         setFieldAndElement(a, 2);
         setFieldAndElement(b, 1);
         assertMerged("{'f':7,'s':['e']}");
@@ -160,10 +160,10 @@ class OverwriteCyclesTest {
 
     @Test
     void removalsAreDroppedWhenTheReceiptsTheyCoverExpire() {
-        assertThat(setFieldAndElement(a, 1).patch(REMOVE).count(DocumentEntry.Removal.class))
+        assertThat(setFieldAndElement(a, 1).patch(REMOVE).countEntries(DocumentEntry.Removal.class))
                 .isEqualTo(1);
         clock.millis += PatchReceipts.RETENTION_MILLIS;
-        assertThat(a.fold().count(DocumentEntry.Removal.class)).isZero();
+        assertThat(a.fold().countEntries(DocumentEntry.Removal.class)).isZero();
     }
 
     @Test
@@ -180,8 +180,8 @@ class OverwriteCyclesTest {
     @Test
     void level4KeepsTheValueIfOneProcessAppliedBothPatches() {
         clock.featureLevel = 4;
-        a.patch("{'merge':{'f':1}}", id(1)).patch("{'merge':{'f':2}}", id(2));
-        b.patch("{'merge':{'f':2}}", id(2)).patch("{'merge':{'f':1}}", id(1));
+        a.patch("{'merge':{'f':1}}", idTag(1)).patch("{'merge':{'f':2}}", idTag(2));
+        b.patch("{'merge':{'f':2}}", idTag(2)).patch("{'merge':{'f':1}}", idTag(1));
         assertMerged("{'f':1}");
     }
 }

@@ -2,7 +2,7 @@ package io.gramme.node.store.document;
 
 import static io.gramme.node.store.document.DocumentReplica.edit;
 import static io.gramme.node.store.document.DocumentReplica.exchange;
-import static io.gramme.node.store.document.DocumentReplica.id;
+import static io.gramme.node.store.document.DocumentReplica.idTag;
 import static io.gramme.node.store.document.DocumentReplica.parse;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -35,16 +35,16 @@ class PatchReceiptsTest {
     private DocumentEditor commit(KeyRecord base, int firstId, int count) {
         DocumentEditor editor = new DocumentEditor(base, 7, clock.millis, true);
         for (int i = 0; i < count; i++) {
-            editor.apply(edit(INCREMENT_PATCH, null, id(firstId + i)), editor.timestampFloor() + 1);
+            editor.apply(edit(INCREMENT_PATCH, null, idTag(firstId + i)), editor.timestampFloor() + 1);
         }
         return editor;
     }
 
     @Test
     void anOwnerThatHasTheReceiptRecognisesARetry() {
-        b.receive(a.patch(INCREMENT, id(1)).merge("{'n':100}"));
+        b.receive(a.patch(INCREMENT, idTag(1)).mergePatch("{'n':100}"));
 
-        assertThat(b.attempt(INCREMENT, id(1))).isInstanceOf(Duplicate.class);
+        assertThat(b.tryPatch(INCREMENT, idTag(1))).isInstanceOf(Duplicate.class);
         assertThat(b.record()).isEqualTo(a.record());
     }
 
@@ -58,7 +58,7 @@ class PatchReceiptsTest {
     @Test
     void aPatchThatThreeOwnersAppliedCountsOnce() {
         for (DocumentReplica owner : new DocumentReplica[] {a, b, c}) {
-            owner.patch("{'inc':{'/n':100,'/m':-1}}", id(1)).patch(INCREMENT);
+            owner.patch("{'inc':{'/n':100,'/m':-1}}", idTag(1)).patch(INCREMENT);
         }
 
         assertThat(a.receive(b).get()).isEqualTo("{'m':-1,'n':102}");
@@ -68,8 +68,8 @@ class PatchReceiptsTest {
     @Test
     void aRemovalFromOneCopyOfAPatchPersists() {
         String patch = "{'merge':{'gone':1,'kept':1},'add':{'/s':['gone','kept']},'inc':{'/n':100}}";
-        c.receive(a.patch(patch, id(1))).patch("{'merge':{'gone':null,'n':null},'remove':{'/s':['gone']}}");
-        b.patch(INCREMENT).patch(patch, id(1));
+        c.receive(a.patch(patch, idTag(1))).patch("{'merge':{'gone':null,'n':null},'remove':{'/s':['gone']}}");
+        b.patch(INCREMENT).patch(patch, idTag(1));
 
         exchange(a, b, c);
 
@@ -80,9 +80,9 @@ class PatchReceiptsTest {
     void twoDoubledPatchesThatOverwroteEachOtherKeepTheirFieldAndElement() {
         String first = "{'merge':{'t':1},'add':{'/s':['e']}}";
         String second = "{'merge':{'t':2},'add':{'/s':['e']}}";
-        c.receive(a.patch(first, id(1))).patch(second, id(2));
+        c.receive(a.patch(first, idTag(1))).patch(second, idTag(2));
         clock.millis += 1_000;
-        b.patch(second, id(2)).patch(first, id(1));
+        b.patch(second, idTag(2)).patch(first, idTag(1));
 
         assertThat(c.receive(b).get()).isEqualTo("{'s':['e'],'t':2}");
     }
@@ -91,10 +91,10 @@ class PatchReceiptsTest {
     void aFieldIsKeptIfAPatchCameBetweenTwoDoubledPatchesThatOverwroteEachOther() {
         String first = "{'merge':{'t':1}}";
         String second = "{'merge':{'t':2}}";
-        a.patch(first, id(1)).patch(second, id(2));
-        b.patch(second, id(2)).merge("{'t':3}");
-        c.receive(a).receive(b).merge("{'other':0}");
-        b.patch(first, id(1));
+        a.patch(first, idTag(1)).patch(second, idTag(2));
+        b.patch(second, idTag(2)).mergePatch("{'t':3}");
+        c.receive(a).receive(b).mergePatch("{'other':0}");
+        b.patch(first, idTag(1));
 
         assertThat(c.receive(b).get()).isIn("{'other':0,'t':1}", "{'other':0,'t':2}");
     }
@@ -103,33 +103,33 @@ class PatchReceiptsTest {
     void aFieldThatTwoDoubledPatchesSetStaysRemoved() {
         String first = "{'merge':{'kept':0,'t':1}}";
         String second = "{'merge':{'t':2}}";
-        a.patch(first, id(1)).patch(second, id(2)).merge("{'t':null}");
-        b.patch(first, id(1));
-        c.patch(second, id(2));
+        a.patch(first, idTag(1)).patch(second, idTag(2)).mergePatch("{'t':null}");
+        b.patch(first, idTag(1));
+        c.patch(second, idTag(2));
 
         assertThat(a.receive(b).receive(c).get()).isEqualTo("{'kept':0}");
     }
 
     @Test
     void aLateRetryDoesNotOverwriteALaterWrite() {
-        a.patch("{'merge':{'t':'first'}}", id(1)).merge("{'t':'second'}");
+        a.patch("{'merge':{'t':'first'}}", idTag(1)).mergePatch("{'t':'second'}");
         clock.millis += 1_000;
-        b.patch("{'merge':{'t':'first'}}", id(1));
+        b.patch("{'merge':{'t':'first'}}", idTag(1));
 
         assertThat(a.receive(b).get()).isEqualTo("{'t':'second'}");
     }
 
     @Test
     void aPatchReleasesOnlyTheEarlierReceiptsOfItsOwnSender() {
-        a.patch(INCREMENT, sequence(2, 1)).patch(INCREMENT, id(3));
+        a.patch(INCREMENT, sequence(2, 1)).patch(INCREMENT, idTag(3));
         for (int number = 1; number <= 100; number++) {
             a.patch(INCREMENT, sequence(1, number));
         }
 
-        assertThat(a.count(PatchReceipt.class)).isEqualTo(3);
-        assertThat(a.attempt(INCREMENT, sequence(1, 100))).isInstanceOf(Duplicate.class);
-        assertThat(a.attempt(INCREMENT, sequence(2, 1))).isInstanceOf(Duplicate.class);
-        assertThat(a.attempt(INCREMENT, id(3))).isInstanceOf(Duplicate.class);
+        assertThat(a.countEntries(PatchReceipt.class)).isEqualTo(3);
+        assertThat(a.tryPatch(INCREMENT, sequence(1, 100))).isInstanceOf(Duplicate.class);
+        assertThat(a.tryPatch(INCREMENT, sequence(2, 1))).isInstanceOf(Duplicate.class);
+        assertThat(a.tryPatch(INCREMENT, idTag(3))).isInstanceOf(Duplicate.class);
     }
 
     @Test
@@ -150,10 +150,10 @@ class PatchReceiptsTest {
     @Test
     void aReadOfAllOwnersIsDueWhenSixteenReceiptsAreNinetySecondsOld() {
         for (int i = 0; i < 15; i++) {
-            a.patch(INCREMENT, id(i));
+            a.patch(INCREMENT, idTag(i));
         }
         clock.millis += 1_000;
-        a.patch(INCREMENT, id(15));
+        a.patch(INCREMENT, idTag(15));
 
         assertThat(PatchReceipts.needsCleanup(a.record(), clock.millis + 89_999))
                 .isFalse();
@@ -163,16 +163,16 @@ class PatchReceiptsTest {
 
     @Test
     void dropsOldReceiptsOnlyAfterAReadOfAllOwnersUnlessThePatchIsDoubled() {
-        a.patch(INCREMENT, id(1)).patch(INCREMENT, id(2)).receive(b.patch(INCREMENT, id(2)));
+        a.patch(INCREMENT, idTag(1)).patch(INCREMENT, idTag(2)).receive(b.patch(INCREMENT, idTag(2)));
         clock.millis++;
-        a.patch(INCREMENT, id(3));
+        a.patch(INCREMENT, idTag(3));
         clock.millis += 89_999;
 
-        assertThat(a.patch(INCREMENT).count(PatchReceipt.class)).isEqualTo(5);
+        assertThat(a.patch(INCREMENT).countEntries(PatchReceipt.class)).isEqualTo(5);
         a.apply(edit(INCREMENT_PATCH, null, null), true);
 
-        assertThat(a.count(PatchReceipt.class)).isEqualTo(4);
-        assertThat(a.attempt(INCREMENT, id(3))).isInstanceOf(Duplicate.class);
+        assertThat(a.countEntries(PatchReceipt.class)).isEqualTo(4);
+        assertThat(a.tryPatch(INCREMENT, idTag(3))).isInstanceOf(Duplicate.class);
         assertThat(a.get()).isEqualTo("{'n':5}");
     }
 
@@ -183,21 +183,21 @@ class PatchReceiptsTest {
         DocumentEditor overLimit = commit(recordAtLimit, 1_024, 1);
         DocumentEditor afterEviction = commit(overLimit.buildRecord(), 0, 0);
 
-        assertThat(full.evictedCount()).isZero();
-        assertThat(commit(recordAtLimit, 0, 0).containsPatch(id(0))).isTrue();
-        assertThat(overLimit.evictedCount()).isEqualTo(1);
-        assertThat(afterEviction.containsPatch(id(0))).isFalse();
-        assertThat(afterEviction.containsPatch(id(1))).isTrue();
+        assertThat(full.evictedReceiptCount()).isZero();
+        assertThat(commit(recordAtLimit, 0, 0).containsPatch(idTag(0))).isTrue();
+        assertThat(overLimit.evictedReceiptCount()).isEqualTo(1);
+        assertThat(afterEviction.containsPatch(idTag(0))).isFalse();
+        assertThat(afterEviction.containsPatch(idTag(1))).isTrue();
     }
 
     @Test
     void aDoubledPatchStillCountsOnceAfterNewerReceiptsWereEvicted() {
-        a.patch("{'inc':{'/n':10000}}", id(-1)).receive(b.patch("{'inc':{'/n':10000}}", id(-1)));
+        a.patch("{'inc':{'/n':10000}}", idTag(-1)).receive(b.patch("{'inc':{'/n':10000}}", idTag(-1)));
 
         DocumentEditor editor = commit(a.record(), 0, 1_100);
 
         assertThat(DocumentReplica.view(editor.buildRecord(), clock.millis)).isEqualTo("{'n':11100}");
-        assertThat(editor.evictedCount()).isEqualTo(76);
+        assertThat(editor.evictedReceiptCount()).isEqualTo(76);
     }
 
     @Test
@@ -210,11 +210,11 @@ class PatchReceiptsTest {
                         .collect(Collectors.joining(",", "{'inc':{", "}}")));
 
         for (int i = 0; i < 30; i++) {
-            a.apply(edit(large, null, id(i)));
+            a.apply(edit(large, null, idTag(i)));
         }
 
         assertThat(a.evictedReceipts).isPositive();
         assertThat(RecordCodec.encode(a.record()).length).isLessThan(2 << 20);
-        assertThat(a.apply(edit(large, null, id(29)))).isInstanceOf(Duplicate.class);
+        assertThat(a.apply(edit(large, null, idTag(29)))).isInstanceOf(Duplicate.class);
     }
 }

@@ -61,7 +61,7 @@ class PatchTest {
             {}                  | {'a':{'bb':{'ccc':null}}}  | {'a':{'bb':{}}}
             """)
     void givesTheResultsOfRfc7396AppendixA(String original, String patch, String result) {
-        owner.put(original).merge(patch);
+        owner.put(original).mergePatch(patch);
 
         assertThat(replicatedJson()).isEqualTo(result);
     }
@@ -99,14 +99,14 @@ class PatchTest {
             größe 日本 🙂 | größe 日本 🙂
             """)
     void aPointerAndAMergePatchNameTheSameField(String name, String escaped) {
-        owner.merge("{'%1$s':{'%1$s':5}}".formatted(name)).patch("{'inc':{'/%1$s/%1$s':1}}".formatted(escaped));
+        owner.mergePatch("{'%1$s':{'%1$s':5}}".formatted(name)).patch("{'inc':{'/%1$s/%1$s':1}}".formatted(escaped));
 
         assertThat(replicatedJson()).isEqualTo("{'%1$s':{'%1$s':6}}".formatted(name));
     }
 
     @Test
     void aNameWithASeparatorIsNotANestedField() {
-        owner.merge("{'a':{'b':1},'a/b':2,'a\\u0000b':3}").merge("{'a':null}");
+        owner.mergePatch("{'a':{'b':1},'a/b':2,'a\\u0000b':3}").mergePatch("{'a':null}");
 
         assertThat(replicatedJson()).isEqualTo("{'a\\u0000b':3,'a/b':2}");
     }
@@ -121,7 +121,7 @@ class PatchTest {
 
     @Test
     void acceptsAByteOrderMarkAndWindowsLineEnds() {
-        owner.merge((char) 0xFEFF + "{\r\n\t'b': [ 1, 2 ],\r\n\t'a': true\r\n}\r\n");
+        owner.mergePatch((char) 0xFEFF + "{\r\n\t'b': [ 1, 2 ],\r\n\t'a': true\r\n}\r\n");
 
         assertThat(replicatedJson()).isEqualTo("{'a':true,'b':[1,2]}");
     }
@@ -170,7 +170,7 @@ class PatchTest {
 
     @Test
     void allowsSixteenLevels() {
-        owner.merge("{'a':".repeat(16) + "1" + "}".repeat(16)).patch("{'inc':{'" + "/a".repeat(16) + "':1}}");
+        owner.mergePatch("{'a':".repeat(16) + "1" + "}".repeat(16)).patch("{'inc':{'" + "/a".repeat(16) + "':1}}");
 
         assertThat(replicatedJson()).isEqualTo("{'a':".repeat(16) + "2" + "}".repeat(16));
         String error = "'" + "/a".repeat(17) + "' is nested more than 16 levels deep";
@@ -183,7 +183,7 @@ class PatchTest {
     @Test
     void allowsPathsOf512Bytes() {
         String name = "é".repeat(254) + "x";
-        owner.merge("{'a':{'" + name + "':1}}").patch("{'inc':{'/a/" + name + "':1}}");
+        owner.mergePatch("{'a':{'" + name + "':1}}").patch("{'inc':{'/a/" + name + "':1}}");
 
         assertThat(replicatedJson()).isEqualTo("{'a':{'" + name + "':2}}");
         assertThat(errorOf(Format.MERGE, "{'ab':{'" + name + "':1}}")).contains("'/ab/éé", "513 bytes", "512");

@@ -62,7 +62,7 @@ class SequentialDocumentTest {
             expected.set("root", JsonTree.parse(json));
             return "PUT " + json;
         } else if (roll < 10) {
-            owner.merge(json);
+            owner.mergePatch(json);
             expected.set("root", mergePatch(expected.path("root"), JsonTree.parse(json)));
             return "merge " + json;
         }

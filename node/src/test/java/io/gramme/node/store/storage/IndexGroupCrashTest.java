@@ -43,14 +43,14 @@ class IndexGroupCrashTest {
 
         for (int operations = from; operations <= to; operations++) {
             SimFiles prefix = files.atPrefix(operations);
-            assertRecovers(prefix.image(Crash.syncedOnly()), manifest, before);
-            assertRecovers(prefix.image(Crash.everything()), manifest, before);
+            assertRecovers(prefix.crashImage(Crash.syncedOnly()), manifest, before);
+            assertRecovers(prefix.crashImage(Crash.everything()), manifest, before);
             for (int trial = 0; trial < 3; trial++) {
                 Crash torn = Crash.arbitrary(new SeededRandomness(operations * 31L + trial));
-                assertRecovers(prefix.image(torn), manifest, before);
+                assertRecovers(prefix.crashImage(torn), manifest, before);
             }
         }
-        assertRecovers(files.image(Crash.syncedOnly()), newManifest, durable);
+        assertRecovers(files.crashImage(Crash.syncedOnly()), newManifest, durable);
     }
 
     private void putRandomEntries(IndexGroup group, List<byte[]> keys) {

@@ -46,7 +46,7 @@ class PartitionTreePropertyTest {
                 tree.replace(leaf, key, old, version);
             }
             assertThat(tree.leaf(leaf)).isEqualTo(naiveLeaf(partitions, model, leaf));
-            assertThat(tree.count()).isEqualTo(model.size());
+            assertThat(tree.keyCount()).isEqualTo(model.size());
         }
         assertThat(tree.isConsistent()).isTrue();
         model.forEach((key, version) -> tree.remove(partitions.leaf(key), key, version));
@@ -132,7 +132,7 @@ class PartitionTreePropertyTest {
             PartitionTree loaded = PartitionTree.standalone(64, KEY);
             loaded.load(saved.flip());
             assertThat(differingLeaves(loaded, tree)).isEmpty();
-            assertThat(loaded.count()).isEqualTo(30);
+            assertThat(loaded.keyCount()).isEqualTo(30);
             assertThat(loaded.isConsistent()).isTrue();
 
             assertThat(MerkleSums.decode(tree.branches().encode())).isEqualTo(tree.branches());

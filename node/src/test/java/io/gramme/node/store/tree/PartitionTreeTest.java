@@ -11,12 +11,12 @@ class PartitionTreeTest {
     @Test
     void aTreeWithMoreRemovalsThanInsertionsCountsNoKeys() {
         tree.remove(7, 11, 13);
-        assertThat(tree.count()).isZero();
+        assertThat(tree.keyCount()).isZero();
         assertThat(tree.isEmpty()).isFalse();
         tree.add(7, 11, 13);
-        assertThat(tree.count()).isZero();
+        assertThat(tree.keyCount()).isZero();
         assertThat(tree.isEmpty()).isTrue();
         tree.add(8, 17, 19);
-        assertThat(tree.count()).isOne();
+        assertThat(tree.keyCount()).isOne();
     }
 }

@@ -46,11 +46,11 @@ final class Applications implements AutoCloseable {
     }
 
     /** Both applications' measurements for one period. */
-    record Phases(PhaseStats sdk, @Nullable PhaseStats http) {}
+    record ApplicationStats(PhaseStats sdk, @Nullable PhaseStats http) {}
 
     /** Starts a new phase, which records all later requests. */
-    Phases startPhase(String name) {
-        return new Phases(sdk.startPhase(name), http == null ? null : http.startPhase(name));
+    ApplicationStats startPhase(String name) {
+        return new ApplicationStats(sdk.startPhase(name), http == null ? null : http.startPhase(name));
     }
 
     List<WriteTracker> writes() {

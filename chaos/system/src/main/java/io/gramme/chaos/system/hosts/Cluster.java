@@ -26,8 +26,8 @@ import java.util.function.Predicate;
 import javax.net.ssl.SSLContext;
 
 /**
- * One node per host, set up like a real deployment: {@code executable init} on the first host and the printed join commands
- * on the others.
+ * One node per host, set up like a real deployment: {@code gramme init} on the first host and the printed join
+ * commands on the others.
  */
 final class Cluster {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
@@ -68,7 +68,7 @@ final class Cluster {
         return bootstrap(List.of(), onSecretsCreated);
     }
 
-    /** @param options further options of {@code executable init} */
+    /** @param options further options of {@code gramme init} */
     Duration bootstrap(List<String> options, Runnable onSecretsCreated) throws IOException {
         long startNanos = System.nanoTime();
         List<String> init = new ArrayList<>(List.of("init"));
@@ -93,7 +93,7 @@ final class Cluster {
         add(host, List.of());
     }
 
-    /** @param options further options of {@code executable init --add} */
+    /** @param options further options of {@code gramme init --add} */
     void add(Host host, List<String> options) throws IOException {
         List<String> init = new ArrayList<>(List.of("init", "--add", host.name, "-o", "json"));
         init.addAll(options);
@@ -219,7 +219,7 @@ final class Cluster {
         });
     }
 
-    /** Returns the output of {@code executable cluster status} on a host, even if partitions lack a quorum. */
+    /** Returns the output of {@code gramme cluster status} on a host, even if partitions lack a quorum. */
     String status(Host host) {
         return host.exec(environment(host), List.of(executable, "cluster", "status"), Set.of(0, EXIT_UNHEALTHY));
     }

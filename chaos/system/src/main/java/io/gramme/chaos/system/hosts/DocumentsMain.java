@@ -90,7 +90,7 @@ public final class DocumentsMain {
         int failoversBefore = failovers.count();
         Host peer = peerOf(coordinator);
         assertThat(views(read(peer))).as("the count before the faults").isEqualTo(before);
-        network.virtualSwitch.set(coordinator.number, clientHost.number, Link.CUT);
+        network.virtualSwitch.setLink(coordinator.number, clientHost.number, Link.CUT);
         CompletableFuture<Void> step = load.start(40, 30, Duration.ZERO);
         Await.until(
                 "the coordinator has replicated no increment",
@@ -160,7 +160,7 @@ public final class DocumentsMain {
         String first = client.ring().owners(Key.of(BUCKET, KEY)).get(0).name();
         Await.until("the SDK does not use the first owner, " + first, TIMEOUT, 250, () -> {
             load.patch(Patch.inc("/probes", 1));
-            return failovers.coordinator().equals(first) ? "" : "it uses " + failovers.coordinator();
+            return failovers.lastCoordinator().equals(first) ? "" : "it uses " + failovers.lastCoordinator();
         });
         awaitConvergence();
         return owners.stream().filter(host -> host.name.equals(first)).findAny().orElseThrow();

@@ -19,7 +19,7 @@ final class FailoverObserver implements ClientTracer {
     }
 
     /** Returns the host that most recently acknowledged a patch, or an empty string. */
-    String coordinator() {
+    String lastCoordinator() {
         return coordinator;
     }
 

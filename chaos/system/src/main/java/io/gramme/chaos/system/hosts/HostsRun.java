@@ -96,7 +96,7 @@ final class HostsRun {
             throws InterruptedException {
         log("%s", title);
         long endNanos = System.nanoTime() + options.seconds() * 1_000_000_000L;
-        Applications.Phases impact = applications.startPhase(title);
+        Applications.ApplicationStats impact = applications.startPhase(title);
         scenario.inject().run();
         double reportSeconds = new HealthReportCheck(cluster, scenario.expectedReports())
                 .await(System.nanoTime() + REPORT_TIMEOUT.toNanos());
@@ -128,7 +128,7 @@ final class HostsRun {
             violations.add(
                     result.title() + ": replicas did not converge within " + CONVERGENCE_TIMEOUT.toSeconds() + " s");
         }
-        if (result.reportSeconds() < 0) {
+        if (result.secondsUntilReported() < 0) {
             violations.add(result.title() + ": nodes did not report " + scenario.expectedReports());
         }
     }

@@ -75,8 +75,8 @@ final class Network {
 
     /** Sets the link between two hosts in both directions. */
     void setLink(Host host, Host other, Link link) {
-        virtualSwitch.set(host.number, other.number, link);
-        virtualSwitch.set(other.number, host.number, link);
+        virtualSwitch.setLink(host.number, other.number, link);
+        virtualSwitch.setLink(other.number, host.number, link);
     }
 
     /** Partitions the given hosts from all others. */
@@ -95,7 +95,7 @@ final class Network {
         for (Host host : hosts) {
             hosts.stream()
                     .filter(other -> other != host)
-                    .forEach(other -> virtualSwitch.set(host.number, other.number, link));
+                    .forEach(other -> virtualSwitch.setLink(host.number, other.number, link));
         }
     }
 }

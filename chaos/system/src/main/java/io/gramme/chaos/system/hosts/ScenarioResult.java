@@ -11,9 +11,10 @@ import java.util.Locale;
  *
  * @param impact the applications' measurements during the scenario
  * @param convergenceSeconds the time from healing until all replicas converged, or -1 on timeout
- * @param reportSeconds the time until the last expected report, -1 on timeout, or 0 if none is expected
+ * @param secondsUntilReported the time until the last expected report, -1 on timeout, or 0 if none is expected
  */
-record ScenarioResult(String title, Applications.Phases impact, double convergenceSeconds, double reportSeconds) {
+record ScenarioResult(
+        String title, Applications.ApplicationStats impact, double convergenceSeconds, double secondsUntilReported) {
     static final String TABLE_HEADER =
             "| | SDK: requests, failed | p50, p99 ms | plain HTTP through proxies: requests, failed |"
                     + " p50, p99 ms"
@@ -29,7 +30,7 @@ record ScenarioResult(String title, Applications.Phases impact, double convergen
                             : String.format(
                                     Locale.ROOT, "%.0f, %.0f", phase.percentileMillis(50), phase.percentileMillis(99)));
         }
-        cells.add(formatSeconds(reportSeconds));
+        cells.add(formatSeconds(secondsUntilReported));
         cells.add(formatSeconds(convergenceSeconds));
         return "| " + String.join(" | ", cells) + " |";
     }

@@ -41,7 +41,7 @@ final class Scenarios {
                 networkFault(
                         "one-way",
                         "one-way partition between two nodes",
-                        () -> network.virtualSwitch.set(second.number, first.number, Link.CUT),
+                        () -> network.virtualSwitch.setLink(second.number, first.number, Link.CUT),
                         List.of(
                                 new ExpectedReport(
                                         List.of(first), "n2 reaches other nodes, but its packets do not reach n1"),

@@ -17,9 +17,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * The entry point of {@code ./chaos/run strong}. It runs {@link StrongKeyWorkload} and {@code executable verify} while each
- * node in turn is paused, partitioned and killed, and while a fourth joins. Then it checks that {@code executable verify}
- * fails on a build with mutations. {@code chaos/strong} provides that build and the namespaces.
+ * The entry point of {@code ./chaos/run strong}. It runs {@link StrongKeyWorkload} and {@code gramme verify} while
+ * each node in turn is paused, partitioned and killed, and while a fourth joins. Then it checks that {@code gramme
+ * verify} fails on a build with mutations. {@code chaos/strong} provides that build and the namespaces.
  */
 public final class StrongMain {
     private static final int ROUNDS = 200;

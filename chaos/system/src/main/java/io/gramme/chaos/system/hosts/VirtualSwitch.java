@@ -58,7 +58,7 @@ final class VirtualSwitch {
     }
 
     /** Sets the loss and delay in one direction. */
-    void set(int from, int to, Link link) {
+    void setLink(int from, int to, Link link) {
         links.set(from * MAX_HOSTS + to, link);
     }
 

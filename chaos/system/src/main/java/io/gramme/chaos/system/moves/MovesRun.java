@@ -277,7 +277,7 @@ final class MovesRun implements AutoCloseable {
     }
 
     private MoveResult.ClientLatencies latencies(PhaseStats phase, PhaseStats next) {
-        List<StallDetector.Stall> phaseStalls = stallDetector.between(phase.startNanos(), next.startNanos());
+        List<StallDetector.Stall> phaseStalls = stallDetector.stallsBetween(phase.startNanos(), next.startNanos());
         double stalledMillis =
                 phaseStalls.stream().mapToLong(StallDetector.Stall::nanos).sum() / 1e6;
         double seconds = (next.startNanos() - phase.startNanos()) / 1e9;

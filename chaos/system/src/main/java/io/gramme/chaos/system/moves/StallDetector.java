@@ -84,7 +84,7 @@ final class StallDetector implements AutoCloseable {
     }
 
     /** Returns the stalls that affected an interval of {@link System#nanoTime()}. */
-    synchronized List<Stall> between(long fromNanos, long toNanos) {
+    synchronized List<Stall> stallsBetween(long fromNanos, long toNanos) {
         return stalls.stream()
                 .map(stall -> new Stall(stall[0], stall[1]))
                 .filter(stall -> stall.affects(fromNanos, toNanos))

@@ -16,7 +16,7 @@ final class KeyState {
     private boolean maybeDeleted;
     private int writeCount;
 
-    int nextNumber() {
+    int nextWriteNumber() {
         return ++writeCount;
     }
 

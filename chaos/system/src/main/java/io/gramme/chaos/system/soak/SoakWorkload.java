@@ -73,7 +73,7 @@ final class SoakWorkload implements Load.Workload {
 
     private CompletableFuture<WriteResult> put(int key, Context context) {
         KeyState state = states.get(key);
-        int number = state.nextNumber();
+        int number = state.nextWriteNumber();
         return writeBucket
                 .put(WriteTracker.keyName(key), values.value(key, number), context)
                 .whenComplete((result, failure) -> state.onPut(number, failure == null));

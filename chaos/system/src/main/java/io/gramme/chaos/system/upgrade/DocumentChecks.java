@@ -108,7 +108,7 @@ record DocumentChecks(RealCluster cluster, Violations violations) {
     }
 
     /** Increments the counters in turn during a change. No increment may fail, and each must count once. */
-    void countDuring(GrammeClient client, int perSecond, Runnable change) {
+    void incrementDuring(GrammeClient client, int perSecond, Runnable change) {
         AtomicLongArray acknowledged = new AtomicLongArray(COUNTERS);
         IntFunction<CompletableFuture<?>> increment = counter -> client.counters(BUCKET)
                 .async()

@@ -75,7 +75,7 @@ final class FeedChecks implements AutoCloseable {
     }
 
     /** Starts a consumer with an initial copy. It is never started again, so the SDK alone must reconnect it. */
-    void follow(String bucket) {
+    void startConsumer(String bucket) {
         copies.add(new BucketCopy(client, bucket));
     }
 
@@ -108,7 +108,7 @@ final class FeedChecks implements AutoCloseable {
     }
 
     /** Keeps only the first consumer, pauses its node, and expects new changes to arrive while that node is paused. */
-    void expectChangesDuringPause() {
+    void expectChangesWhileNodeIsPaused() {
         copies.stream().skip(1).forEach(BucketCopy::close);
         Await.until("the nodes do not serve exactly one feed", TIMEOUT, POLL_MILLIS, () -> {
             List<Integer> feedCounts =

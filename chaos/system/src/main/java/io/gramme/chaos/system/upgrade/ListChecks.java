@@ -84,7 +84,7 @@ final class ListChecks {
         return bucket.put(PagedList.key(number), VALUE, Context.none(), WriteOptions.defaults());
     }
 
-    /** Lists the bucket, and keeps a cursor of the older release for {@link #listAfterFill}. */
+    /** Lists the bucket, and keeps a cursor of the older release for {@link #listAfterIndexBuild}. */
     void listOnOlderRelease() {
         StartedList list = startList("on the older release");
         paused.add(forkHalfway(list, "from a cursor of the older release"));
@@ -96,12 +96,12 @@ final class ListChecks {
     }
 
     /** Lowers the background budget. Call before the feature level rises. */
-    void slowDownFill() {
+    void slowDownIndexBuild() {
         throttle(1);
     }
 
     /** Lists the bucket until the fill ends or runs at full speed. The first list must end before the fill does. */
-    void listDuringFill() {
+    void listDuringIndexBuild() {
         replaceSomeKeys();
         StartedList first = startList("during the fill");
         paused.add(forkHalfway(first, "from a cursor issued during the fill"));
@@ -145,7 +145,7 @@ final class ListChecks {
     }
 
     /** Ends the paused lists, and checks that a new list comes from the name index. */
-    void listAfterFill() {
+    void listAfterIndexBuild() {
         Await.until("the nodes did not fill their name indexes", FILL_TIMEOUT, POLL_MILLIS, () -> {
             List<Integer> pending = pendingPartitions();
             return isComplete(pending) ? "" : pending + " partitions are pending";

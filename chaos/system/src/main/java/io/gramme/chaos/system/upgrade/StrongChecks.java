@@ -58,7 +58,7 @@ record StrongChecks(RealCluster cluster, Violations violations) {
     }
 
     /** Adds 1 to the counters in turn during a change. No add may fail, and each must return the next sum. */
-    void countDuring(GrammeClient client, int perSecond, Runnable change) {
+    void incrementDuring(GrammeClient client, int perSecond, Runnable change) {
         StrongBucket<String, Long> bucket = client.strongBucket(BUCKET, Codec.utf8(), Codec.decimal());
         List<Queue<Long>> sums = Stream.<Queue<Long>>generate(ConcurrentLinkedQueue::new)
                 .limit(COUNTERS)

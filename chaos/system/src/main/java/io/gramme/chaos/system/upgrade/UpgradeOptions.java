@@ -7,10 +7,10 @@ import java.util.List;
  * The options of {@code ./chaos/run upgrade}, except {@code --from}, which the script handles.
  *
  * @param isShort for builds on shared machines: rolls back only one node and uses longer SDK timeouts
- * @param perSecond the total request rate of all applications
+ * @param requestsPerSecond the total request rate of all applications
  * @param keys the size of the bucket whose lists are checked
  */
-record UpgradeOptions(boolean isShort, int perSecond, int keys) {
+record UpgradeOptions(boolean isShort, int requestsPerSecond, int keys) {
     static final String USAGE =
             "usage: ./chaos/run upgrade [--from RELEASE] [--short] [--rate REQUESTS_PER_SECOND] [--keys N]";
 
@@ -22,14 +22,14 @@ record UpgradeOptions(boolean isShort, int perSecond, int keys) {
 
     static UpgradeOptions parse(List<String> arguments) {
         boolean isShort = false;
-        int perSecond = 0;
+        int requestsPerSecond = 0;
         int keys = DEFAULT_KEYS;
         for (Iterator<String> args = arguments.iterator(); args.hasNext(); ) {
             String arg = args.next();
             if (arg.equals("--short")) {
                 isShort = true;
             } else if (arg.equals("--rate") && args.hasNext()) {
-                perSecond = parseNumber(arg, args.next(), 10, 99_999);
+                requestsPerSecond = parseNumber(arg, args.next(), 10, 99_999);
             } else if (arg.equals("--keys") && args.hasNext()) {
                 keys = parseNumber(arg, args.next(), MIN_KEYS, MAX_KEYS);
             } else {
@@ -37,7 +37,7 @@ record UpgradeOptions(boolean isShort, int perSecond, int keys) {
             }
         }
         int defaultRate = isShort ? 100 : 500;
-        return new UpgradeOptions(isShort, perSecond == 0 ? defaultRate : perSecond, keys);
+        return new UpgradeOptions(isShort, requestsPerSecond == 0 ? defaultRate : requestsPerSecond, keys);
     }
 
     private static int parseNumber(String option, String text, int min, int max) {

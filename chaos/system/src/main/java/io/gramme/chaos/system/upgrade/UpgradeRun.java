@@ -79,7 +79,7 @@ final class UpgradeRun implements AutoCloseable {
             if (proxy == null) {
                 System.err.println("SKIPPED: HAProxy is not installed; nothing goes through a proxy");
             } else {
-                apps.addProxyApplication(proxy, options.perSecond());
+                apps.addProxyApplication(proxy, options.requestsPerSecond());
             }
             run(apps);
         } finally {
@@ -119,7 +119,7 @@ final class UpgradeRun implements AutoCloseable {
         raiseLevel(olderLevel < COLLECTIONS_LEVEL);
         measureStep("patches of older values", () -> documents.expectPatches(apps.olderClient()));
         measureStep("initial copy of the listed keys", () -> {
-            feeds.follow(PagedList.BUCKET);
+            feeds.startConsumer(PagedList.BUCKET);
             feeds.replaceSomeKeys(PagedList.BUCKET);
             feeds.awaitInitialCopies();
         });
@@ -129,7 +129,7 @@ final class UpgradeRun implements AutoCloseable {
             log("both releases have feature level %d, so the cluster does not reject older nodes", olderLevel);
         }
         restartWithCounters(apps);
-        if (!apps.olderUsesStreams()) {
+        if (!apps.olderSdkUsesStreams()) {
             failedChecks.add("the SDK of the older release uses no client streams");
         }
         List<String> lost = apps.findLostWrites();
@@ -139,7 +139,7 @@ final class UpgradeRun implements AutoCloseable {
         log("read every acknowledged write from all replicas through each node: %d lost", lost.size());
         apps.stop();
         feeds.expectEqualCopies();
-        feeds.expectChangesDuringPause();
+        feeds.expectChangesWhileNodeIsPaused();
     }
 
     private void restartWithCounters(Applications apps) {
@@ -148,11 +148,11 @@ final class UpgradeRun implements AutoCloseable {
             log("  %s", cli.run("cluster", "enable", "strong", "--yes").strip());
             strong.awaitEnabled();
         });
-        int rate = options.perSecond() / 2;
-        Runnable restart = () -> documents.countDuring(apps.client(), rate, () -> cli.restartAll(node -> {}));
+        int rate = options.requestsPerSecond() / 2;
+        Runnable restart = () -> documents.incrementDuring(apps.client(), rate, () -> cli.restartAll(node -> {}));
         measureStep(
                 "full restart with gramme cluster restart --rolling",
-                () -> strong.countDuring(apps.client(), rate, restart));
+                () -> strong.incrementDuring(apps.client(), rate, restart));
     }
 
     /**
@@ -164,19 +164,19 @@ final class UpgradeRun implements AutoCloseable {
             strong.expectRefusals("older-members");
             documents.expectRefusals();
             feeds.expectRefusals();
-            lists.slowDownFill();
+            lists.slowDownIndexBuild();
         }
         measureStep("feature level raised", () -> {
             log("  %s", cli.run("cluster", "upgrade", "--yes").strip());
             Threads.sleep(3_000);
         });
         expectLevel(FeatureLevel.NEWEST);
-        feeds.follow(Applications.OLDER_BUCKET);
+        feeds.startConsumer(Applications.OLDER_BUCKET);
         items.expectCollection("first");
         if (addsCollections) {
-            measureStep("lists while the name index is filled", lists::listDuringFill);
+            measureStep("lists while the name index is filled", lists::listDuringIndexBuild);
         }
-        measureStep("lists from the name index", lists::listAfterFill);
+        measureStep("lists from the name index", lists::listAfterIndexBuild);
         items.expectCollection("second");
     }
 

@@ -82,7 +82,9 @@ final class AbsentMembers {
     private String remedyIfLost(Member member) {
         String name = member.name();
         return isRegionLeaving()
-                        || countPartitions(p -> ring.ownership().intended(p).contains(member.index())) == 0
+                        || countPartitions(
+                                        p -> ring.ownership().targetOrCurrent(p).contains(member.index()))
+                                == 0
                 ? WAIT_COMMAND
                 : "gramme plan replace " + name + " NEW or gramme plan leave " + name + ", then gramme plan commit";
     }
@@ -126,7 +128,7 @@ final class AbsentMembers {
         long upCount =
                 active.stream().filter(member -> owners.isUp(member.index())).count();
         return owners.hasVotingMajority()
-                || (!ring.group().hasMajorityWithout(view.abstainingMembers()) && upCount > active.size() / 2);
+                || (!ring.voters().hasMajorityWithout(view.abstainingMembers()) && upCount > active.size() / 2);
     }
 
     private boolean isRegionLeaving() {
@@ -134,7 +136,7 @@ final class AbsentMembers {
     }
 
     private boolean hasUnreachableRegion() {
-        return !RegionHealth.unreachable(view, ring).isEmpty();
+        return !RegionHealth.unreachableRegions(view, ring).isEmpty();
     }
 
     private String recoverCommand(Predicate<Member> included) {

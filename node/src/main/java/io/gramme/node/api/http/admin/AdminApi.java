@@ -89,7 +89,7 @@ public final class AdminApi {
     public void handle(HttpServerRequest request) {
         HttpExchange exchange = new HttpExchange(request, requestIds.next(), metrics, services.clock());
         exchange.setHeader(Headers.NODE, forwarder.localName());
-        exchange.epoch(services.views().current().epoch());
+        exchange.setEpoch(services.views().current().epoch());
         RouteTable.Entry entry = routes.find(exchange.path());
         if (entry != null) {
             auditTrail.observe(exchange, entry.pattern());
@@ -116,10 +116,10 @@ public final class AdminApi {
         String id = call.header(Headers.REQUEST_ID);
         HttpExchange exchange = new HttpExchange(call, id == null ? requestIds.next() : id, metrics, services.clock());
         AdminForwarder.applyCallerIdentity(exchange, call);
-        exchange.epoch(services.views().current().epoch());
+        exchange.setEpoch(services.views().current().epoch());
         if (!OperatorRoutes.ADMIN_ONLY_PATHS.contains(exchange.path())
                 || AccessControl.permits(exchange, Permission.ADMIN, null)) {
-            exchange.guard(this::route).accept(exchange);
+            exchange.withErrorResponse(this::route).accept(exchange);
         }
     }
 
@@ -238,7 +238,7 @@ public final class AdminApi {
 
     /** Responds with a body that is built off the control loop. */
     static void respond(Worker worker, HttpExchange exchange, CharSequence type, Supplier<byte[]> body) {
-        worker.run(body, exchange.guard(built -> {
+        worker.run(body, exchange.withErrorResponse(built -> {
             byte[] bytes = built.get();
             exchange.setHeader(HttpHeaders.CONTENT_TYPE, type);
             exchange.send(200, bytes);
@@ -261,7 +261,7 @@ public final class AdminApi {
                             + services.unmetConditions().get().get(0).text()));
             return;
         }
-        exchange.epoch(ring.epoch());
+        exchange.setEpoch(ring.epoch());
         route.serve(view, ring);
     }
 
@@ -334,7 +334,7 @@ public final class AdminApi {
                     .put("node", view.name(target.node()))
                     .put("pending", target.pending())
                     .put("bytes", target.bytes())
-                    .put("oldestSeconds", target.oldestSeconds());
+                    .put("oldestSeconds", target.oldestAgeSeconds());
         }
         json.put("pending", pending).put("bytes", bytes).set("targets", targets);
         exchange.json(200, json);

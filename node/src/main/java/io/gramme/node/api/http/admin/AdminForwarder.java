@@ -1,7 +1,7 @@
 package io.gramme.node.api.http.admin;
 
+import io.gramme.node.api.http.admin.ForwardedCall.ForwardedRequestHead;
 import io.gramme.node.api.http.admin.ForwardedCall.ForwardedResponseHead;
-import io.gramme.node.api.http.admin.ForwardedCall.Head;
 import io.gramme.node.api.http.exchange.AuthenticatedCaller;
 import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.HttpExchange;
@@ -67,7 +67,7 @@ public final class AdminForwarder {
     /** Starts serving requests that other nodes forward. */
     void serve(Consumer<ForwardedCall> routes) {
         peers.handle(ForwardedAdminRequest.class, (request, responder) -> {
-            Head head = Head.decode(request.head());
+            ForwardedRequestHead head = ForwardedRequestHead.decode(request.head());
             if (head == null) {
                 responder.refuse(new NotServed(Refusal.Reason.MALFORMED));
             } else {
@@ -144,7 +144,7 @@ public final class AdminForwarder {
                 target.id(),
                 request,
                 timeoutMillis,
-                outcome -> exchange.guard(ignored -> {
+                outcome -> exchange.withErrorResponse(ignored -> {
                             if (outcome instanceof ForwardedAdminReply reply) {
                                 onReply(exchange, target, reply);
                             } else {
@@ -162,8 +162,8 @@ public final class AdminForwarder {
         boolean isAdmin = call.header(ADMIN_PERMISSION_HEADER) != null;
         boolean mayRead =
                 call.header(READ_PERMISSION_HEADER) != null || exchange.path().startsWith("/v1/admin/");
-        exchange.remoteAddress(callerAddress == null ? "another node" : callerAddress);
-        exchange.caller(new AuthenticatedCaller() {
+        exchange.setRemoteAddress(callerAddress == null ? "another node" : callerAddress);
+        exchange.setCaller(new AuthenticatedCaller() {
             @Override
             public Grant grant() {
                 return isAdmin ? Grant.EVERYTHING : mayRead ? READ_GRANT : EMPTY_GRANT;
@@ -176,7 +176,7 @@ public final class AdminForwarder {
         });
     }
 
-    private static Head forwardedHead(HttpExchange exchange) {
+    private static ForwardedRequestHead forwardedHead(HttpExchange exchange) {
         MultiMap headers = MultiMap.caseInsensitiveMultiMap();
         for (CharSequence name : FORWARDED_HEADERS) {
             String value = exchange.header(name);
@@ -193,7 +193,7 @@ public final class AdminForwarder {
         }
         String query = exchange.query();
         String method = exchange.isHead() ? "GET" : exchange.method().name();
-        return new Head(method, exchange.path() + (query == null ? "" : '?' + query), headers);
+        return new ForwardedRequestHead(method, exchange.path() + (query == null ? "" : '?' + query), headers);
     }
 
     private void onReply(HttpExchange exchange, Target target, ForwardedAdminReply reply) {

@@ -49,7 +49,7 @@ public final class AuditRoutes implements AdminRoutes {
                 line -> !eventTime(line).isBefore(from),
                 MAX_ENTRIES,
                 lines -> control.execute(
-                        () -> exchange.guard(responder(exchange)).accept(lines)));
+                        () -> exchange.withErrorResponse(responder(exchange)).accept(lines)));
     }
 
     private static Consumer<List<String>> responder(HttpExchange exchange) {

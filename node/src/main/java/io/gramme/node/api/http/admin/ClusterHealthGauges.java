@@ -20,7 +20,7 @@ public final class ClusterHealthGauges {
     public static ClusterHealthSample sample(
             ClusterView view, List<String> unjoinedWithKeys, List<HintTarget> hints, ReplicationLag lag) {
         long oldestHintSeconds =
-                hints.stream().mapToLong(HintTarget::oldestSeconds).max().orElse(0);
+                hints.stream().mapToLong(HintTarget::oldestAgeSeconds).max().orElse(0);
         Ring ring = view.ring();
         if (ring == null) {
             return new ClusterHealthSample(0, 0, 0, List.of(), oldestHintSeconds);

@@ -63,7 +63,7 @@ public final class EventRoutes implements AdminRoutes {
             return;
         }
         ArrayNode eventArray = Json.array();
-        events.since(afterSequence).forEach(event -> eventArray.add(document(event)));
+        events.eventsAfter(afterSequence).forEach(event -> eventArray.add(document(event)));
         ObjectNode json = Json.object();
         json.set("events", eventArray);
         exchange.json(200, json);
@@ -131,7 +131,7 @@ public final class EventRoutes implements AdminRoutes {
         response.setChunked(true).putHeader(HttpHeaders.CONTENT_TYPE, EVENT_STREAM_TYPE);
         response.putHeader(HttpHeaders.CACHE_CONTROL, "no-store");
         StringBuilder backlog = new StringBuilder(": events\n\n");
-        events.since(afterSequence).forEach(event -> backlog.append(formatEvent(event)));
+        events.eventsAfter(afterSequence).forEach(event -> backlog.append(formatEvent(event)));
         response.write(Buffer.buffer(backlog.toString().getBytes(StandardCharsets.UTF_8)));
     }
 

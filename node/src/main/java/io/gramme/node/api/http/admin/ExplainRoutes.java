@@ -78,7 +78,7 @@ public final class ExplainRoutes implements AdminRoutes {
             int budgetMillis =
                     timeoutMillis == null ? services.settings().requestTimeoutMillis() : timeoutMillis.intValue();
             activeCoordinator.explain(
-                    key, budgetMillis, exchange.guard(explanation -> respond(exchange, key, explanation)));
+                    key, budgetMillis, exchange.withErrorResponse(explanation -> respond(exchange, key, explanation)));
         }
     }
 
@@ -87,7 +87,7 @@ public final class ExplainRoutes implements AdminRoutes {
             exchange.problem(Problem.noRing());
             return;
         }
-        exchange.epoch(explanation.epoch());
+        exchange.setEpoch(explanation.epoch());
         ClusterView view = services.views().current();
         ObjectNode json = Json.object();
         Json.putBytes(json, "bucket", key.bucket());
@@ -114,7 +114,8 @@ public final class ExplainRoutes implements AdminRoutes {
                 continue;
             }
             boolean conclusive = state != null
-                    && (state.vote() == KeyReplicaState.ReadAuthority.FULL || state.copyIn(KeySpace.LIVE) != null);
+                    && (state.readAuthority() == KeyReplicaState.ReadAuthority.FULL
+                            || state.copyIn(KeySpace.LIVE) != null);
             if (state == null || !state.unreadable().isEmpty() || !conclusive) {
                 unknown = true;
             } else {
@@ -143,13 +144,13 @@ public final class ExplainRoutes implements AdminRoutes {
         if (!state.unreadable().isEmpty()) {
             state.unreadable().forEach(json.putArray("unreadable")::add);
         }
-        if (state.vote() != KeyReplicaState.ReadAuthority.FULL) {
-            json.put("vote", state.vote() == KeyReplicaState.ReadAuthority.NONE ? "none" : "no-absence");
+        if (state.readAuthority() != KeyReplicaState.ReadAuthority.FULL) {
+            json.put("vote", state.readAuthority() == KeyReplicaState.ReadAuthority.NONE ? "none" : "no-absence");
         }
         KeyReplicaState.Acceptor acceptor = state.acceptor();
         if (acceptor != null) {
             json.put("promise", format(acceptor.promise()));
-            json.put("voting", acceptor.votes());
+            json.put("voting", acceptor.isVoting());
         }
         json.put("lastRepair", formatInstant(state.lastRepairMillis()));
         if (live != null) {
@@ -191,9 +192,9 @@ public final class ExplainRoutes implements AdminRoutes {
             json.put("ballot", format(strong.ballot()));
             json.put("heldAs", strong.isVote() ? "vote" : "copy");
             copy.versions().forEach(version -> json.put("version", Long.toString(version.hlc())));
-            json.put("fence", strong.fence() == 0 ? null : Long.toString(strong.fence()));
-            json.put("receipts", strong.receipts());
-            json.put("horizon", Long.toString(strong.horizon()));
+            json.put("fence", strong.highestFencingToken() == 0 ? null : Long.toString(strong.highestFencingToken()));
+            json.put("receipts", strong.receiptCount());
+            json.put("horizon", Long.toString(strong.receiptHorizon()));
         }
         ObjectNode vector = json.putObject("vector");
         VersionVector versions = copy.context().vector();
@@ -217,8 +218,8 @@ public final class ExplainRoutes implements AdminRoutes {
         return Json.object()
                 .put("registers", counts.registers())
                 .put("elements", counts.elements())
-                .put("shares", counts.shares())
-                .put("resets", counts.resets())
+                .put("shares", counts.counterShares())
+                .put("resets", counts.counterResets())
                 .put("receipts", counts.receipts())
                 .put("doubledPatches", counts.doubledPatches())
                 .put("plainValues", counts.plainValues())
@@ -243,8 +244,8 @@ public final class ExplainRoutes implements AdminRoutes {
             json.put("expiresAt", formatInstant(version.expiryMillis()));
             json.put("expired", version.expiryMillis() <= services.clock().wallMillis());
         }
-        if (version.aliases() > 0) {
-            json.put("aliases", version.aliases());
+        if (version.duplicateDotCount() > 0) {
+            json.put("aliases", version.duplicateDotCount());
         }
         return json;
     }

@@ -26,7 +26,7 @@ public final class ForwardedCall implements Call {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.http");
     private static final int INTERNAL_ERROR = 500;
 
-    private final Head head;
+    private final ForwardedRequestHead head;
     private final byte[] body;
     private final Consumer<ForwardedAdminReply> onReply;
     private final MultiMap responseHeaders = MultiMap.caseInsensitiveMultiMap();
@@ -37,7 +37,7 @@ public final class ForwardedCall implements Call {
      *
      * @param target the raw path and query
      */
-    public record Head(String method, String target, MultiMap headers) {
+    public record ForwardedRequestHead(String method, String target, MultiMap headers) {
         byte[] encode() {
             ObjectNode json = Json.object().put("method", method).put("target", target);
             json.set("headers", document(headers));
@@ -45,13 +45,13 @@ public final class ForwardedCall implements Call {
         }
 
         /** Decodes the output of {@link #encode} of any release; returns {@code null} if it is malformed. */
-        static @Nullable Head decode(byte[] encoded) {
+        static @Nullable ForwardedRequestHead decode(byte[] encoded) {
             JsonNode json = Json.parse(encoded);
             String method = json == null ? "" : json.path("method").asText();
             String target = json == null ? "" : json.path("target").asText();
             return json == null || method.isEmpty() || !target.startsWith("/")
                     ? null
-                    : new Head(method, target, parseHeaders(json.path("headers")));
+                    : new ForwardedRequestHead(method, target, parseHeaders(json.path("headers")));
         }
     }
 
@@ -86,7 +86,8 @@ public final class ForwardedCall implements Call {
         return headers;
     }
 
-    public ForwardedCall(Head head, ForwardedAdminRequest request, Consumer<ForwardedAdminReply> onReply) {
+    public ForwardedCall(
+            ForwardedRequestHead head, ForwardedAdminRequest request, Consumer<ForwardedAdminReply> onReply) {
         this.head = head;
         this.body = request.body();
         this.onReply = onReply;
@@ -125,7 +126,7 @@ public final class ForwardedCall implements Call {
     }
 
     @Override
-    public void parseHeaders(BodyReader reader) {
+    public void readBody(BodyReader reader) {
         reader.onFullBody(body);
     }
 

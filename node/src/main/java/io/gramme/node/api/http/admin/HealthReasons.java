@@ -81,7 +81,7 @@ final class HealthReasons {
     }
 
     private static void addOtherClusters(List<HealthReason> reasons, ClusterView view, Ring ring) {
-        OtherClusterEvidence.Caller caller = view.otherClusters().conflictingCaller();
+        OtherClusterEvidence.Caller caller = view.otherClusterEvidence().conflictingCaller();
         if (caller != null) {
             add(
                     reasons,
@@ -96,7 +96,7 @@ final class HealthReasons {
             String address = member.addresses().peer();
             if (member.index() != view.selfIndex()
                     && view.peer(member.index()).liveness() != Liveness.ALIVE
-                    && view.otherClusters().foreignAddresses().contains(address)) {
+                    && view.otherClusterEvidence().foreignAddresses().contains(address)) {
                 add(
                         reasons,
                         member.name(),
@@ -152,7 +152,7 @@ final class HealthReasons {
                 "nc -vz " + peerAddress.replaceFirst(":([0-9]+)$", " $1") + " on the machine of " + selfName;
             case NO_DATAGRAMS -> "open UDP as well as TCP to " + peerAddress;
             case LOSSY -> "ping -c 100 " + peerAddress.replaceFirst(":[0-9]+$", "") + " on the machine of " + selfName;
-            case UNHEARD, DEAF ->
+            case INBOUND_BLOCKED, OUTBOUND_BLOCKED ->
                 "open UDP and TCP between " + selfName + " and " + peerAddress + ", in both directions";
         };
     }

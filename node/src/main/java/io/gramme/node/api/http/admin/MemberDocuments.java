@@ -64,7 +64,7 @@ final class MemberDocuments {
                 .put("state", region.state().text())
                 .put("n", region.replicas())
                 .put("home", region.id() == ring.regions().home().id())
-                .put("moving", region.ownership().pendingCount());
+                .put("moving", region.ownership().movingCount());
     }
 
     private static void describe(ObjectNode json, JoiningNode node) {

@@ -85,14 +85,14 @@ public final class OperatorRoutes implements AdminRoutes {
     }
 
     /** Returns the error for requests that arrive before the store is open. */
-    static Problem storeNotOpen() {
+    static Problem storeNotOpenProblem() {
         return Problem.of(503, "starting", "this node has not opened its store yet");
     }
 
     private void compact(HttpExchange exchange) {
         Engine engine = ports.engine().get();
         if (engine == null) {
-            exchange.problem(storeNotOpen());
+            exchange.problem(storeNotOpenProblem());
             return;
         }
         Task task = beginTask("compact", "");

@@ -63,16 +63,16 @@ public final class PlanRoutes implements AdminRoutes {
         addStageRoute(routes, "weight", json -> {
             String node = text(json, "node");
             double weight = json.path("weight").asDouble(0);
-            return node == null || weight <= 0 ? null : new PlanEdit.Weight(node, (int) Math.round(weight * 100));
+            return node == null || weight <= 0 ? null : new PlanEdit.SetWeight(node, (int) Math.round(weight * 100));
         });
         addStageRoute(routes, "zone", json -> {
             String node = text(json, "node");
             String zone = text(json, "zone");
-            return node == null || zone == null ? null : new PlanEdit.Zone(node, zone);
+            return node == null || zone == null ? null : new PlanEdit.SetZone(node, zone);
         });
         addRegionStageRoute(routes, "add", RegionEdits::add);
-        addRegionStageRoute(routes, "set", RegionEdits::set);
-        addRegionStageRoute(routes, "remove", (json, regions) -> RegionEdits.remove(json));
+        addRegionStageRoute(routes, "set", RegionEdits::parseSet);
+        addRegionStageRoute(routes, "remove", (json, regions) -> RegionEdits.parseRemove(json));
         routes.on("GET", PLAN, exchange -> plans.show(result -> respond(exchange, result)));
         routes.on("DELETE", PLAN, this::delete);
         routes.on("POST", PLAN + "/commit", this::commit);
@@ -223,7 +223,7 @@ public final class PlanRoutes implements AdminRoutes {
 
     /** Sets the response's epoch, and returns its body. */
     private static ObjectNode decidedDocument(HttpExchange exchange, PlanResult.Decided decided) {
-        exchange.epoch(decided.epoch());
+        exchange.setEpoch(decided.epoch());
         return Json.object().put("epoch", HttpExchange.formatEpoch(decided.epoch()));
     }
 

@@ -25,7 +25,7 @@ final class RegionEdits {
     }
 
     /** The body may omit the region if there is only one. */
-    static List<PlanEdit> set(JsonNode json, Regions regions) {
+    static List<PlanEdit> parseSet(JsonNode json, Regions regions) {
         allowOnly(json, "region", "n", "name", "home");
         if (!json.has("region") && regions.isMultiRegion()) {
             throw new IllegalArgumentException("region is missing; name one of " + regions.names());
@@ -34,10 +34,10 @@ final class RegionEdits {
                 json.has("region") ? name(json, "region") : regions.local().name();
         List<PlanEdit> edits = new ArrayList<>();
         if (json.has("n")) {
-            edits.add(new PlanEdit.Replicas(region, replicas(json)));
+            edits.add(new PlanEdit.SetReplicas(region, replicas(json)));
         }
         if (flag(json, "home")) {
-            edits.add(new PlanEdit.Home(region));
+            edits.add(new PlanEdit.SetHome(region));
         }
         if (json.has("name")) {
             edits.add(new PlanEdit.RenameRegion(region, name(json, "name")));
@@ -48,7 +48,7 @@ final class RegionEdits {
         return edits;
     }
 
-    static List<PlanEdit> remove(JsonNode json) {
+    static List<PlanEdit> parseRemove(JsonNode json) {
         allowOnly(json, "region", "lost");
         return List.of(new PlanEdit.RemoveRegion(name(json, "region"), flag(json, "lost")));
     }

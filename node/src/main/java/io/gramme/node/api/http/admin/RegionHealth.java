@@ -29,13 +29,13 @@ final class RegionHealth {
         this.view = view;
         this.ring = ring;
         this.lag = lag;
-        this.unreachable = unreachable(view, ring);
+        this.unreachable = unreachableRegions(view, ring);
         this.allPartitionsServed = IntStream.range(0, ring.shape().partitions().count())
                 .allMatch(p -> ClusterHealth.isServed(view, ring, p));
     }
 
     /** Returns the other regions of which no member is up. */
-    static List<Region> unreachable(ClusterView view, Ring ring) {
+    static List<Region> unreachableRegions(ClusterView view, Ring ring) {
         OwnerLiveness liveness = new OwnerLiveness(view, ring);
         return ring.regions().others().stream()
                 .filter(region -> ring.members().inRegion(region.id()).stream()

@@ -70,7 +70,7 @@ public final class RegionRoutes implements AdminRoutes {
                 .put("home", region.id() == ring.regions().home().id())
                 .put("nodes", members.size())
                 .put("nodesAlive", members.stream().filter(liveness::isUp).count())
-                .put("voters", members.stream().filter(ring.group()::contains).count());
+                .put("voters", members.stream().filter(ring.voters()::contains).count());
     }
 
     private static void putProgress(ObjectNode json, @Nullable RegionProgress progress) {

@@ -62,17 +62,17 @@ public final class RepairRoutes implements AdminRoutes {
 
     private ObjectNode document(RepairView view) {
         ObjectNode json = Json.object();
-        json.put("due", view.due());
+        json.put("due", view.duePairs());
         json.putObject("totals")
                 .put("rounds", view.totals().rounds())
                 .put("failed", view.totals().failed())
                 .put("keysRepaired", view.totals().repaired())
                 .put("bytes", view.totals().bytes());
         json.putObject("audit")
-                .put("rounds", view.audit().passes())
-                .put("partitionsDone", view.audit().partitionsDone())
-                .put("partitions", view.audit().partitions())
-                .put("recordsRead", view.audit().records());
+                .put("rounds", view.scrub().passes())
+                .put("partitionsDone", view.scrub().partitionsDone())
+                .put("partitions", view.scrub().partitions())
+                .put("recordsRead", view.scrub().records());
         ArrayNode untrusted = json.putArray("untrusted");
         view.untrusted().forEach(untrusted::add);
         json.put("damagedRecords", view.damagedRecords());
@@ -88,10 +88,10 @@ public final class RepairRoutes implements AdminRoutes {
         json.put("partition", pair.partition());
         json.put("peer", cluster.name(pair.peer()));
         json.put("state", pair.running() ? "running" : pair.due() ? "due" : "idle");
-        if (pair.secondsAgo() >= 0) {
-            json.put("lastRoundSecondsAgo", pair.secondsAgo());
+        if (pair.lastExchangeSecondsAgo() >= 0) {
+            json.put("lastRoundSecondsAgo", pair.lastExchangeSecondsAgo());
         }
-        ExchangeResult last = pair.last();
+        ExchangeResult last = pair.lastResult();
         if (last != null) {
             ObjectNode exchange = json.putObject("lastExchange")
                     .put("pulled", last.pulled())

@@ -24,7 +24,7 @@ final class ReplicaSetHealth {
                 ring.regions().all().stream().filter(Region::isServing).toList()) {
             String name = region.name();
             int size = fullSize(ring, region);
-            long stalled = countBelow(ring, size, region.ownership()::intended);
+            long stalled = countBelow(ring, size, region.ownership()::targetOrCurrent);
             long undersized = countBelow(ring, size, region::current);
             String shortfallText = " partitions with fewer than " + size + " owners";
             if (stalled > 0) {

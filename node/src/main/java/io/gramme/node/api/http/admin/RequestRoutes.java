@@ -13,9 +13,9 @@ import io.gramme.node.base.requests.Counts.Count;
 import io.gramme.node.base.requests.ErrorBudget;
 import io.gramme.node.base.requests.NodeRequests;
 import io.gramme.node.base.requests.NodeRequests.ShardResults;
-import io.gramme.node.base.requests.Phases;
-import io.gramme.node.base.requests.Phases.Replica;
 import io.gramme.node.base.requests.RecentRequests.Top;
+import io.gramme.node.base.requests.RequestTimeline;
+import io.gramme.node.base.requests.RequestTimeline.Replica;
 import io.gramme.node.base.requests.ServiceLevel;
 import io.gramme.node.base.requests.SlowRequest;
 import io.gramme.node.base.requests.SlowSyncs;
@@ -55,7 +55,7 @@ public final class RequestRoutes implements AdminRoutes {
             return;
         }
         int max = limit == null ? DEFAULT_LIMIT : limit;
-        requests.collectSlowRequests(exchange.guard(slow -> {
+        requests.collectSlowRequests(exchange.withErrorResponse(slow -> {
             ObjectNode json = document(slow);
             ArrayNode entries = json.putArray("requests");
             slow.value().stream().limit(max).forEach(request -> entries.add(document(request)));
@@ -107,11 +107,11 @@ public final class RequestRoutes implements AdminRoutes {
     }
 
     private static void putPhases(ObjectNode json, SlowRequest request) {
-        Phases times = request.phases();
+        RequestTimeline times = request.phases();
         ObjectNode phases = json.putObject("phases");
         ArrayNode replicas = json.putArray("replicas");
         phases.put("receive", millis(times.dispatchedNanos() - times.arrivedNanos()));
-        if (times.decidedNanos() == Phases.NOT_YET) {
+        if (times.decidedNanos() == RequestTimeline.NOT_YET) {
             return;
         }
         phases.put("queue", millis(times.startedNanos() - times.dispatchedNanos()));
@@ -122,7 +122,7 @@ public final class RequestRoutes implements AdminRoutes {
                     .put("node", replica.node())
                     .put("phase", replica.action().text())
                     .put("after", millis(replica.sentNanos() - times.startedNanos()));
-            if (replica.repliedNanos() != Phases.NOT_YET) {
+            if (replica.repliedNanos() != RequestTimeline.NOT_YET) {
                 replicaJson.put("millis", millis(replica.repliedNanos() - replica.sentNanos()));
             }
             if (replica.failure() != null) {
@@ -176,17 +176,18 @@ public final class RequestRoutes implements AdminRoutes {
     private void listTopKeys(HttpExchange exchange) {
         TopQuery topQuery = parseTopQuery(exchange);
         if (topQuery != null) {
-            requests.collectTopKeys(exchange.guard(top -> respond(exchange, topQuery, "keys", top, (key, json) -> {
-                Json.putBytes(json, "bucket", key.bucket());
-                Json.putKeyAndKind(json, key);
-            })));
+            requests.collectTopKeys(exchange.withErrorResponse(top ->
+                    respond(exchange, topQuery, "keys", top, (key, json) -> {
+                        Json.putBytes(json, "bucket", key.bucket());
+                        Json.putKeyAndKind(json, key);
+                    })));
         }
     }
 
     private void listTopBuckets(HttpExchange exchange) {
         TopQuery topQuery = parseTopQuery(exchange);
         if (topQuery != null) {
-            requests.collectTopBuckets(exchange.guard(top -> respond(
+            requests.collectTopBuckets(exchange.withErrorResponse(top -> respond(
                     exchange,
                     topQuery,
                     "buckets",
@@ -226,7 +227,7 @@ public final class RequestRoutes implements AdminRoutes {
             exchange.problem(query.problem());
             return;
         }
-        requests.collectObjectives(exchange.guard(results -> {
+        requests.collectObjectives(exchange.withErrorResponse(results -> {
             ObjectNode json = document(results);
             json.put("seconds", Math.round(results.value().periodNanos() / 1e9));
             ArrayNode entries = json.putArray("objectives");

@@ -54,7 +54,7 @@ public final class SnapshotRoutes implements AdminRoutes {
     private boolean checkReady(HttpExchange exchange) {
         boolean ready = snapshots.isReady();
         if (!ready) {
-            exchange.problem(OperatorRoutes.storeNotOpen());
+            exchange.problem(OperatorRoutes.storeNotOpenProblem());
         }
         return ready;
     }

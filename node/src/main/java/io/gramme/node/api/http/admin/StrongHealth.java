@@ -85,7 +85,7 @@ final class StrongHealth {
 
     /** The new owners need each other, and the former ones unless their region is lost. */
     private HealthReason handoverReason() {
-        int from = ring.regions().homeChange().from();
+        int from = ring.regions().homeChange().formerHomeId();
         List<Member> down = members(node -> isAwaited(node)
                 && (ring.isLocal(node) || ring.seenBy(node).region().id() == from));
         boolean needsRecovery =

@@ -40,7 +40,7 @@ record TargetNodeParameter(
             return new TargetNodeParameter(null, remainingQuery, null);
         }
         byte[] bytes = KvPath.decode(found, 0, found.length());
-        String name = bytes == null ? null : Json.text(bytes);
+        String name = bytes == null ? null : Json.decodeUtf8(bytes);
         return name == null || name.isEmpty()
                 ? new TargetNodeParameter(
                         null, remainingQuery, Problem.invalidParameter("node=" + found + " is not a valid node name"))

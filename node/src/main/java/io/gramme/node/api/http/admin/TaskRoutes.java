@@ -82,12 +82,12 @@ public final class TaskRoutes implements AdminRoutes {
         }
         if (!task.unit().isEmpty()) {
             json.put("unit", task.unit());
-            json.put("done", task.markDone());
+            json.put("done", task.doneCount());
             if (task.total() > 0) {
                 json.put("total", task.total());
-                json.put("progress", Math.min(1.0, (double) task.markDone() / task.total()));
+                json.put("progress", Math.min(1.0, (double) task.doneCount() / task.total()));
             }
-            json.put("rate", Math.round(task.rate() * 10) / 10.0);
+            json.put("rate", Math.round(task.unitsPerSecond() * 10) / 10.0);
         }
         if (task.etaSeconds() >= 0) {
             json.put("etaSeconds", task.etaSeconds());

@@ -79,7 +79,7 @@ public final class TokenRoutes implements AdminRoutes {
 
     private static String state(AccessTokenStatus status) {
         return switch (status) {
-            case GOOD -> "active";
+            case VALID -> "active";
             case REPLACED -> "replaced";
             case EXPIRED -> "expired";
             case REVOKED -> "revoked";
@@ -116,7 +116,7 @@ public final class TokenRoutes implements AdminRoutes {
                 request.lifetimeMillis(),
                 new AccessTokenCreator(
                         exchange.callerName(), () -> exchange.caller().isValid()),
-                exchange.guard(result -> {
+                exchange.withErrorResponse(result -> {
                     if (result instanceof Applied applied) {
                         ObjectNode json = Json.object().put("token", token);
                         describe(json, request.spec(), applied.expiresMillis());
@@ -143,7 +143,7 @@ public final class TokenRoutes implements AdminRoutes {
             return;
         }
         String name = exchange.path().substring(TOKENS.length() + 1);
-        tokens.revoke(name, force, exchange.guard(result -> {
+        tokens.revoke(name, force, exchange.withErrorResponse(result -> {
             if (result instanceof Applied applied) {
                 exchange.json(200, putPropagation(Json.object().put("revoked", name), applied));
             } else {
@@ -178,7 +178,7 @@ public final class TokenRoutes implements AdminRoutes {
             case CONFLICT -> Problem.of(409, "conflict", refused.message());
             case NO_ADMIN_LEFT -> Problem.of(409, "no-admin-left", refused.message());
             case NO_MAJORITY -> Problem.of(503, "node-unreachable", refused.message());
-            case NO_ROOM -> Problem.of(507, "disk-full", refused.message());
+            case DISK_FULL -> Problem.of(507, "disk-full", refused.message());
             case UNKNOWN -> Problem.of(404, "no-such-token", refused.message());
         };
     }

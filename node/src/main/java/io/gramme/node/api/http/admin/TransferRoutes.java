@@ -25,7 +25,7 @@ public final class TransferRoutes implements AdminRoutes {
     private static ObjectNode document(TransferStatus transfers) {
         ObjectNode json = Json.object();
         json.put("pending", transfers.pending());
-        json.put("arrived", transfers.arrived());
+        json.put("arrived", transfers.receivedPartitions());
         json.put("arrivedBytes", transfers.arrivedBytes());
         json.put("bytesPerSecond", transfers.bytesPerSecond());
         if (transfers.etaSeconds() >= 0) {
@@ -44,8 +44,8 @@ public final class TransferRoutes implements AdminRoutes {
             if (transfer.receivedBytes() > 0) {
                 json.put("receivedBytes", transfer.receivedBytes());
             }
-            if (transfer.copied() > 0) {
-                json.put("copiedPercent", (int) (transfer.copied() * 100));
+            if (transfer.copiedFraction() > 0) {
+                json.put("copiedPercent", (int) (transfer.copiedFraction() * 100));
             }
         }
     }

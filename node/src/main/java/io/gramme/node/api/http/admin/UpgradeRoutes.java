@@ -30,7 +30,7 @@ public final class UpgradeRoutes implements AdminRoutes {
                 UPGRADE,
                 exchange -> levels.raise(result -> {
                     if (result instanceof PlanResult.Decided decided) {
-                        exchange.epoch(decided.epoch());
+                        exchange.setEpoch(decided.epoch());
                         respond(exchange, levels.status());
                     } else {
                         exchange.problem(PlanRoutes.problem(result));

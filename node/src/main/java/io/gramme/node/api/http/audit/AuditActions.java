@@ -143,7 +143,7 @@ final class AuditActions {
 
         String decodedSuffix() {
             byte[] decoded = KvPath.decode(pathSuffix, 0, pathSuffix.length());
-            String text = decoded == null ? null : Json.text(decoded);
+            String text = decoded == null ? null : Json.decodeUtf8(decoded);
             return text == null ? pathSuffix : text;
         }
 

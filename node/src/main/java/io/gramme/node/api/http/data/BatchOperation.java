@@ -11,14 +11,14 @@ import io.gramme.node.api.http.exchange.RepeatHeader;
 import io.gramme.node.api.http.exchange.RequestIds;
 import io.gramme.node.api.http.exchange.VerbatimJson;
 import io.gramme.node.base.config.GrammeConfig.Permission;
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.cluster.access.Grant;
 import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.StrongCommand;
 import io.gramme.node.replication.coordinator.StrongRequest;
 import io.gramme.node.replication.coordinator.WriteRequest;
-import io.gramme.node.replication.coordinator.WriteRequest.Attempt;
+import io.gramme.node.replication.coordinator.WriteRequest.RetryStatus;
 import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.EncodedContexts;
 import io.gramme.node.store.causality.RequestId;
@@ -54,7 +54,7 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Action act
             Mutation mutation,
             WriteOptions writeOptions,
             @Nullable RequestId id) implements Action {
-        WriteRequest request(Key key, int budgetMillis, String requestId, Phases phases) {
+        WriteRequest request(Key key, int budgetMillis, String requestId, RequestTimeline phases) {
             return new WriteRequest(
                     key, mutation, writeOptions.context(), id, writeOptions.options(), budgetMillis, requestId, phases);
         }
@@ -102,7 +102,7 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Action act
     static BatchOperation parse(JsonNode json, BatchContext batch) {
         String name = json.path("op").asText("");
         boolean isGet = name.equals("get");
-        boolean repeat = !isGet && attempt(json, batch) != Attempt.FIRST;
+        boolean repeat = !isGet && retryStatus(json, batch) != RetryStatus.FIRST;
         Key key = null;
         try {
             if (!json.isObject() || !NAMES.contains(name)) {
@@ -122,8 +122,8 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Action act
         }
     }
 
-    private static Attempt attempt(JsonNode json, BatchContext batch) {
-        return RepeatHeader.attempt(json.path("repeat").asText(batch.repeat));
+    private static RetryStatus retryStatus(JsonNode json, BatchContext batch) {
+        return RepeatHeader.retryStatus(json.path("repeat").asText(batch.repeat));
     }
 
     private static boolean isStrong(JsonNode json, String name) throws InvalidException {
@@ -199,7 +199,7 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Action act
         }
         boolean isPut = name.equals("put");
         WriteOptions writeOptions = WriteOptions.parse(
-                parameters(json, isPut || isPatch), context, conditions, attempt(json, batch), batch.nowMillis);
+                parameters(json, isPut || isPatch), context, conditions, retryStatus(json, batch), batch.nowMillis);
         check(writeOptions.problem());
         if (isPatch) {
             return patchParameters(json).parse(writeOptions, batch.nowMillis);
@@ -273,7 +273,7 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Action act
         }
     }
 
-    /** Converts a write's members to the query parameters of the same names. A delete ignores {@code ttlMillis}. */
+    /** Converts a write's members to the query parameters of the same names. A delete ignores {@code ttl}. */
     private static Query parameters(JsonNode json, boolean acceptsTtl) throws InvalidException {
         Map<String, String> parameters = quorumParameters(json, "w", "pw");
         parameters.put("siblings", json.has("siblings") ? text(json, "siblings") : "keep");

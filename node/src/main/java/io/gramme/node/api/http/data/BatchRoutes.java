@@ -10,7 +10,7 @@ import io.gramme.node.api.http.exchange.JsonLines;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.Query;
 import io.gramme.node.api.http.exchange.VerbatimJson;
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.requests.SlowRequest;
 import io.gramme.node.base.requests.SpanNames;
 import io.gramme.node.cluster.buckets.BucketSettings;
@@ -128,7 +128,7 @@ public final class BatchRoutes {
         private final String responseType;
         private final BatchOperation.BatchContext batchContext;
         private final ObjectNode[] results;
-        private final Phases[] phases;
+        private final RequestTimeline[] phases;
         private final Set<Key> keysInFlight = new HashSet<>();
         private final long deadlineNanos;
         private long resultBytes;
@@ -146,7 +146,7 @@ public final class BatchRoutes {
                     services.clock().wallMillis(),
                     exchange.header(Headers.REPEAT));
             this.results = new ObjectNode[operations.size()];
-            this.phases = new Phases[operations.size()];
+            this.phases = new RequestTimeline[operations.size()];
             this.deadlineNanos = services.clock().monotonicNanos() + budgetMillis * 1_000_000L;
         }
 
@@ -247,7 +247,8 @@ public final class BatchRoutes {
             services.coordinator()
                     .execute(
                             request,
-                            exchange.guard(result -> complete(index, request.key(), toDocument.apply(result))));
+                            exchange.withErrorResponse(
+                                    result -> complete(index, request.key(), toDocument.apply(result))));
         }
 
         private int remainingMillis() {
@@ -263,7 +264,7 @@ public final class BatchRoutes {
         }
 
         /** Records each operation separately, because a large batch is expected to be slow as a whole. */
-        private void recordMetrics(Phases times, Key key, ObjectNode result) {
+        private void recordMetrics(RequestTimeline times, Key key, ObjectNode result) {
             long now = services.clock().monotonicNanos();
             long elapsedNanos = now - times.dispatchedNanos();
             boolean available = result.path("status").asInt() < 500;
@@ -301,14 +302,14 @@ public final class BatchRoutes {
 
         private ObjectNode readDocument(BatchOperation operation, Key key, ReadResult result) {
             if (result instanceof ReadResult.Found found) {
-                return withRegions(valueDocument(key, found.view()), found.achieved());
+                return withRegions(valueDocument(key, found.view()), found.achievedQuorum());
             }
             if (result instanceof ReadResult.NotFound notFound) {
                 ObjectNode json = failureDocument(operation, ReadResponses.NOT_FOUND);
                 if (notFound.context() != null) {
                     json.put("context", services.responses().contexts().encode(key, notFound.context()));
                 }
-                return withRegions(json, notFound.achieved());
+                return withRegions(json, notFound.achievedQuorum());
             }
             return failureDocument(operation, Problem.of((RequestFailure) result));
         }
@@ -329,15 +330,15 @@ public final class BatchRoutes {
             json.put("status", 204);
             json.put("context", services.responses().contexts().encode(key, written.context()));
             json.put("etag", written.etag());
-            json.put("durable", written.achieved().durable());
-            json.put("owners", written.achieved().owners());
-            json.put("hinted", written.achieved().hinted());
-            return withRegions(json, written.achieved());
+            json.put("durable", written.achievedQuorum().durable());
+            json.put("owners", written.achievedQuorum().owners());
+            json.put("hinted", written.achievedQuorum().hinted());
+            return withRegions(json, written.achievedQuorum());
         }
 
         private static ObjectNode withRegions(ObjectNode json, AchievedQuorum achieved) {
             AchievedRegions regions = achieved.regions();
-            return regions == null ? json : json.put("regions", ValueResponses.text(regions));
+            return regions == null ? json : json.put("regions", ValueResponses.formatRegions(regions));
         }
 
         private ObjectNode strongDocument(BatchOperation operation, StrongRequest request, StrongResult result) {
@@ -353,7 +354,7 @@ public final class BatchRoutes {
                 StrongCommand.Kind kind = request.command().kind();
                 ObjectNode json = baseDocument(operation).put("status", kind == StrongCommand.Kind.ADD ? 200 : 204);
                 if (kind == StrongCommand.Kind.ADD) {
-                    json.put("sum", Long.toString(applied.number()));
+                    json.put("sum", Long.toString(applied.sumOrToken()));
                 }
                 if (kind != StrongCommand.Kind.DELETE) {
                     json.put("etag", applied.etag());

@@ -63,7 +63,8 @@ public final class BucketRoutes {
                 exchange.json(200, document(bucket, services.buckets().settings(bucket)));
             case "PUT" -> change(exchange, bucket, false);
             case "PATCH" -> change(exchange, bucket, true);
-            case "DELETE" -> editor.reset(bucket, exchange.guard(result -> respondDeleted(exchange, result)));
+            case "DELETE" ->
+                editor.reset(bucket, exchange.withErrorResponse(result -> respondDeleted(exchange, result)));
             default -> exchange.methodNotAllowed("GET, HEAD, PUT, PATCH, DELETE");
         }
     }
@@ -96,7 +97,7 @@ public final class BucketRoutes {
                 return;
             }
             int replicas = ring.regions().maxReplicas();
-            BucketDocument document = BucketDocument.apply(BucketSettings.NONE, json, replicas);
+            BucketSettingsJson document = BucketSettingsJson.apply(BucketSettings.NONE, json, replicas);
             if (document.problem() != null) {
                 exchange.problem(Problem.invalidParameter(document.problem()));
                 return;
@@ -104,13 +105,14 @@ public final class BucketRoutes {
             editor.change(
                     bucket,
                     BucketSetting.matching(setting -> !patch || json.has(setting.text())),
-                    before ->
-                            patch ? BucketDocument.apply(before, json, replicas).settings() : document.settings(),
-                    exchange.guard(result -> changed(exchange, bucket, result)));
+                    before -> patch
+                            ? BucketSettingsJson.apply(before, json, replicas).settings()
+                            : document.settings(),
+                    exchange.withErrorResponse(result -> respondChanged(exchange, bucket, result)));
         });
     }
 
-    private void changed(HttpExchange exchange, byte[] bucket, EditResult result) {
+    private void respondChanged(HttpExchange exchange, byte[] bucket, EditResult result) {
         if (result instanceof BucketEditor.Saved saved) {
             ObjectNode json = document(bucket, saved.settings());
             ArrayNode pending = json.putArray("pendingNodes");
@@ -152,7 +154,7 @@ public final class BucketRoutes {
     private ObjectNode document(byte[] bucket, BucketSettings settings) {
         ObjectNode json = Json.object();
         Json.putBytes(json, "bucket", bucket);
-        BucketDocument.write(json, settings);
+        BucketSettingsJson.write(json, settings);
         Ring ring = services.views().current().ring();
         if (ring != null) {
             json.put("n", ring.shape().replicas());

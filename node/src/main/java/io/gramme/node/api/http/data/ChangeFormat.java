@@ -21,11 +21,11 @@ final class ChangeFormat {
     private static final String EVENT_STREAM = "text/event-stream";
 
     private final ValueResponses values;
-    private final ChangeCursor cursors;
+    private final FeedCursorTextCodec cursors;
     private final boolean eventStream;
 
     /** @param accept the request's {@code Accept} header; server-sent events are used only if it names them */
-    ChangeFormat(ValueResponses values, ChangeCursor cursors, @Nullable String accept) {
+    ChangeFormat(ValueResponses values, FeedCursorTextCodec cursors, @Nullable String accept) {
         this.values = values;
         this.cursors = cursors;
         this.eventStream = accept != null
@@ -47,7 +47,7 @@ final class ChangeFormat {
             for (Change change : page.changes()) {
                 writeChange(out, change);
             }
-            if (page.synced()) {
+            if (page.endsInitialCopy()) {
                 beginEvent(out, "synced");
                 endEvent(out);
             }
@@ -86,7 +86,7 @@ final class ChangeFormat {
         beginEvent(out, "cursor");
         out.writeStringField("cursor", cursor);
         out.writeNumberField("behindMillis", page.behindMillis());
-        out.writeNumberField("slowestBehindMillis", page.slowestBehindMillis());
+        out.writeNumberField("slowestBehindMillis", page.maxMemberLagMillis());
         out.writeNumberField("elapsedMillis", elapsedMillis);
         out.writeBooleanField("caughtUp", page.caughtUp());
         out.writeBooleanField("copying", page.cursor().isCopying());

@@ -104,7 +104,7 @@ final class ChangeResponse implements FeedSink {
     @Override
     public void onPage(FeedPage page) {
         if (!stopped && checkAuthorized()) {
-            exchange.<FeedPage>guard(this::sendOrAbort).accept(page);
+            exchange.<FeedPage>withErrorResponse(this::sendOrAbort).accept(page);
         }
     }
 
@@ -141,7 +141,7 @@ final class ChangeResponse implements FeedSink {
 
     @Override
     public void onFailure(RequestFailure failure) {
-        exchange.epoch(failure.epoch());
+        exchange.setEpoch(failure.epoch());
         fail(Problem.of(failure));
     }
 
@@ -169,7 +169,7 @@ final class ChangeResponse implements FeedSink {
         if (lines == null && !AccessControl.revalidate(exchange)) {
             stop();
         } else if (!exchange.caller().isValid()) {
-            fail(AccessControl.revoked());
+            fail(AccessControl.revokedProblem());
         }
         return !stopped;
     }

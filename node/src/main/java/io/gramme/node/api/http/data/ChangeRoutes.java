@@ -71,7 +71,7 @@ public final class ChangeRoutes {
         }
         Query query = new Query(exchange.query(), PARAMETERS, BINARY_PARAMETERS);
         Part part = parsePart(query, ring.shape().partitions().count());
-        FeedStart.Fresh from = parseFrom(query);
+        FeedStart.Initial from = parseFrom(query);
         Long heartbeat = query.millis("heartbeat", MIN_HEARTBEAT_MILLIS, MAX_HEARTBEAT_MILLIS);
         boolean follow = !query.has("follow") || query.flag("follow");
         Problem problem =
@@ -81,7 +81,8 @@ public final class ChangeRoutes {
             return;
         }
         FeedSelection selection = new FeedSelection(bucket, query.bytes("prefix"), part.number(), part.count());
-        ChangeCursor cursors = new ChangeCursor(signer, ring.shape().cluster(), selection);
+        FeedCursorTextCodec cursors =
+                new FeedCursorTextCodec(signer, ring.shape().cluster(), selection);
         FeedStart start = parseStart(exchange, query, cursors, from);
         if (start != null) {
             ChangeFormat format = new ChangeFormat(services.responses(), cursors, exchange.header(HttpHeaders.ACCEPT));
@@ -114,7 +115,7 @@ public final class ChangeRoutes {
         return new Part(number, count);
     }
 
-    private static FeedStart.Fresh parseFrom(Query query) {
+    private static FeedStart.Initial parseFrom(Query query) {
         String text = query.text("from", null);
         String mode = text == null ? "now" : text.toLowerCase(Locale.ROOT);
         if (!mode.equals("now") && !mode.equals("start")) {
@@ -122,12 +123,12 @@ public final class ChangeRoutes {
         } else if (text != null && query.has("cursor")) {
             query.recordError("from and cursor cannot be combined; omit from to resume, or cursor to start again");
         }
-        return mode.equals("start") ? FeedStart.Fresh.COPY : FeedStart.Fresh.NOW;
+        return mode.equals("start") ? FeedStart.Initial.COPY : FeedStart.Initial.NOW;
     }
 
     /** Returns where the feed starts, or {@code null} after rejecting its cursor. */
     private static @Nullable FeedStart parseStart(
-            HttpExchange exchange, Query query, ChangeCursor cursors, FeedStart.Fresh from) {
+            HttpExchange exchange, Query query, FeedCursorTextCodec cursors, FeedStart.Initial from) {
         // A browser reconnects with the original URL and adds this header, which must therefore take precedence.
         String header = exchange.header("Last-Event-ID");
         boolean inHeader = header != null && !header.isBlank();
@@ -143,7 +144,7 @@ public final class ChangeRoutes {
         return cursor;
     }
 
-    private static Problem rejection(String name, String text, ChangeCursor cursors) {
+    private static Problem rejection(String name, String text, FeedCursorTextCodec cursors) {
         if (text.isEmpty()) {
             return Problem.invalidParameter("cursor is empty; to start without one, use from=now or from=start");
         }

@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DataApi {
     private static final List<String> DATA_PATHS = List.of(
-            KvPath.VALUES,
-            KvPath.ITEMS,
-            KvPath.STRONG,
-            KvPath.LOCKS,
+            KvPath.KV_PREFIX,
+            KvPath.ITEMS_PREFIX,
+            KvPath.STRONG_PREFIX,
+            KvPath.LOCKS_PREFIX,
             SweepRoutes.COUNT,
             SweepRoutes.CLEAR,
             ChangeRoutes.PATH,
@@ -64,7 +64,7 @@ public final class DataApi {
         this.services = services;
         this.metrics = metrics;
         this.requestIds = new RequestIds(services.randomness());
-        ListCursor cursors = new ListCursor(services.contextKeys());
+        ListCursorCodec cursors = new ListCursorCodec(services.contextKeys());
         Watches watches = new Watches(services.timers(), services.clock());
         this.values = new KvRoutes(services, cursors, watches);
         this.strong = new StrongRoutes(services, cursors, watches);
@@ -94,7 +94,7 @@ public final class DataApi {
 
     private HttpExchange newExchange(Call call) {
         HttpExchange exchange = new HttpExchange(call, requestIds.next(), metrics, services.clock());
-        exchange.epoch(services.views().current().epoch());
+        exchange.setEpoch(services.views().current().epoch());
         exchange.timing().setRecentRequests(services.recentRequests());
         if (services.tracer().isEnabled()) {
             exchange.timing()
@@ -119,13 +119,13 @@ public final class DataApi {
         if (!access.authenticate(exchange) || rejectIfNotServing(exchange, path)) {
             return;
         }
-        if (path.startsWith(KvPath.VALUES)) {
+        if (path.startsWith(KvPath.KV_PREFIX)) {
             values.handle(exchange);
-        } else if (path.startsWith(KvPath.ITEMS)) {
+        } else if (path.startsWith(KvPath.ITEMS_PREFIX)) {
             values.handleItems(exchange);
-        } else if (path.startsWith(KvPath.STRONG)) {
+        } else if (path.startsWith(KvPath.STRONG_PREFIX)) {
             strong.handle(exchange);
-        } else if (path.startsWith(KvPath.LOCKS)) {
+        } else if (path.startsWith(KvPath.LOCKS_PREFIX)) {
             locks.handle(exchange);
         } else if (path.startsWith(SweepRoutes.COUNT)) {
             sweeps.count(exchange);

@@ -80,8 +80,8 @@ public record DataServices(
     }
 
     /** Responds with a failure, including its context and the current ETag if it has them. */
-    void fail(HttpExchange exchange, Key key, RequestFailure failure) {
-        exchange.epoch(failure.epoch());
+    void respondFailure(HttpExchange exchange, Key key, RequestFailure failure) {
+        exchange.setEpoch(failure.epoch());
         if (failure.context() != null) {
             responses.putContext(exchange, key, failure.context());
         }

@@ -7,7 +7,7 @@ import io.gramme.node.api.http.exchange.KvPath;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.Query;
 import io.gramme.node.base.config.GrammeConfig.Permission;
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.ReadResult;
@@ -35,7 +35,7 @@ public final class KvRoutes {
     private final Watches watches;
     private final ReadResponses reads;
 
-    KvRoutes(DataServices services, ListCursor cursors, Watches watches) {
+    KvRoutes(DataServices services, ListCursorCodec cursors, Watches watches) {
         this.services = services;
         this.writes = new KvWrites(services);
         this.lists = new ListRoutes(services, cursors);
@@ -44,9 +44,9 @@ public final class KvRoutes {
         this.reads = new ReadResponses(services);
     }
 
-    /** Serves a request whose path starts with {@link KvPath#VALUES}. */
+    /** Serves a request whose path starts with {@link KvPath#KV_PREFIX}. */
     void handle(HttpExchange exchange) {
-        KvPath path = KvPath.parse(exchange.path(), KvPath.VALUES);
+        KvPath path = KvPath.parse(exchange.path(), KvPath.KV_PREFIX);
         if (path instanceof KvPath.Invalid invalid) {
             exchange.setRoute("/v1/kv", exchange.method().name().toLowerCase(Locale.ROOT));
             exchange.problem(invalid.problem());
@@ -57,7 +57,7 @@ public final class KvRoutes {
         }
     }
 
-    /** Serves a request whose path starts with {@link KvPath#ITEMS}. */
+    /** Serves a request whose path starts with {@link KvPath#ITEMS_PREFIX}. */
     void handleItems(HttpExchange exchange) {
         KvPath path = KvPath.parseItem(exchange.path());
         exchange.setRoute("/v1/items", exchange.method().name().toLowerCase(Locale.ROOT));
@@ -90,7 +90,7 @@ public final class KvRoutes {
             case "DELETE" -> writes.delete(exchange, key);
             case "PATCH" -> writes.patch(exchange, key);
             default -> {
-                PatchHeaders.advertise(exchange);
+                PatchHeaders.setAcceptPatch(exchange);
                 exchange.methodNotAllowed("GET, HEAD, PUT, PATCH, DELETE");
             }
         }
@@ -158,7 +158,8 @@ public final class KvRoutes {
                 regions);
         Watches.Watch watch = sibling == null ? watches.register(exchange) : null;
         if (watch == null) {
-            services.coordinator().execute(request, exchange.guard(result -> respond(exchange, key, sibling, result)));
+            services.coordinator()
+                    .execute(request, exchange.withErrorResponse(result -> respond(exchange, key, sibling, result)));
         } else {
             watch(exchange, request, watch);
         }
@@ -178,20 +179,20 @@ public final class KvRoutes {
         return RegionQuorum.LOCAL;
     }
 
-    private static Phases phases(HttpExchange exchange, Key key) {
-        return exchange.timing().dispatched(key.bucket(), key);
+    private static RequestTimeline phases(HttpExchange exchange, Key key) {
+        return exchange.timing().markDispatched(key.bucket(), key);
     }
 
     /** Repeats the read until the client's ETag is no longer current or the wait expires. */
     private void watch(HttpExchange exchange, ReadRequest request, Watches.Watch watch) {
-        services.coordinator().execute(request, exchange.guard(result -> {
+        services.coordinator().execute(request, exchange.withErrorResponse(result -> {
             boolean unchanged =
                     (result instanceof ReadResult.Found found && ReadResponses.isUnchanged(exchange, found.view()))
-                            || (result instanceof ReadResult.NotFound && ReadResponses.isKnownAbsent(exchange));
+                            || (result instanceof ReadResult.NotFound && ReadResponses.hasAbsentEtag(exchange));
             if (!unchanged
                     || !watch.scheduleNext(nextWatch ->
-                            watch(exchange, request.withPhases(phases(exchange, request.key())), nextWatch))) {
-                watch.leave();
+                            watch(exchange, request.withTimeline(phases(exchange, request.key())), nextWatch))) {
+                watch.unregister();
                 respond(exchange, request.key(), null, result);
             }
         }));
@@ -204,7 +205,7 @@ public final class KvRoutes {
 
     private void respond(HttpExchange exchange, Key key, @Nullable Dot sibling, ReadResult result) {
         if (result instanceof RequestFailure failure) {
-            services.fail(exchange, key, failure);
+            services.respondFailure(exchange, key, failure);
         } else if (result instanceof ReadResult.NotFound notFound) {
             respondNotFound(exchange, key, notFound);
         } else {
@@ -213,7 +214,7 @@ public final class KvRoutes {
     }
 
     private void respondNotFound(HttpExchange exchange, Key key, ReadResult.NotFound notFound) {
-        services.responses().putQuorumHeaders(exchange, notFound.achieved(), false);
+        services.responses().putQuorumHeaders(exchange, notFound.achievedQuorum(), false);
         CausalContext context = notFound.context();
         if (context != null) {
             services.responses().putContext(exchange, key, context);
@@ -223,7 +224,7 @@ public final class KvRoutes {
 
     private void respondFound(HttpExchange exchange, Key key, @Nullable Dot tag, ReadResult.Found found) {
         LiveView view = found.view();
-        services.responses().putQuorumHeaders(exchange, found.achieved(), false);
+        services.responses().putQuorumHeaders(exchange, found.achievedQuorum(), false);
         if (tag == null) {
             reads.respondFound(exchange, key, view);
         } else {

@@ -121,10 +121,10 @@ final class KvWrites {
             return;
         }
         WriteRequest request = write.request(
-                key, budgetMillis, exchange.requestId(), exchange.timing().dispatched(key.bucket(), key));
-        services.coordinator().execute(request, exchange.guard(result -> {
+                key, budgetMillis, exchange.requestId(), exchange.timing().markDispatched(key.bucket(), key));
+        services.coordinator().execute(request, exchange.withErrorResponse(result -> {
             if (result instanceof RequestFailure failure) {
-                services.fail(exchange, request.key(), failure);
+                services.respondFailure(exchange, request.key(), failure);
             } else {
                 respondWritten(exchange, request, (WriteResult.Written) result, keyGenerated);
             }
@@ -134,11 +134,12 @@ final class KvWrites {
     private void respondWritten(
             HttpExchange exchange, WriteRequest request, WriteResult.Written written, boolean keyGenerated) {
         Key key = request.key();
-        services.responses().putQuorumHeaders(exchange, written.achieved(), true);
+        services.responses().putQuorumHeaders(exchange, written.achievedQuorum(), true);
         if (keyGenerated) {
             exchange.setHeader(
                     HttpHeaders.LOCATION,
-                    KvPath.VALUES + PercentEncoding.segment(key.bucket()) + "/" + PercentEncoding.segment(key.name()));
+                    KvPath.KV_PREFIX + PercentEncoding.segment(key.bucket()) + "/"
+                            + PercentEncoding.segment(key.name()));
         }
         if (written.view() != null && !keyGenerated && !written.view().isNotFound()) {
             // The write has already happened, so it can no longer be rejected with 406.
@@ -161,7 +162,7 @@ final class KvWrites {
                 ContextHeader.of(services.responses().contexts(), key, exchange.header(Headers.CONTEXT));
         ConditionalHeaders conditions = ConditionalHeaders.ofWrite(
                 exchange.header(HttpHeaders.IF_MATCH), exchange.header(HttpHeaders.IF_NONE_MATCH));
-        WriteRequest.Attempt attempt = RepeatHeader.attempt(exchange.header(Headers.REPEAT));
+        WriteRequest.RetryStatus attempt = RepeatHeader.retryStatus(exchange.header(Headers.REPEAT));
         return WriteOptions.parse(
                 query, context, conditions, attempt, services.clock().wallMillis());
     }

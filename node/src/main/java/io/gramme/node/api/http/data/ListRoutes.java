@@ -13,7 +13,7 @@ import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.Query;
 import io.gramme.node.api.http.exchange.RepeatHeader;
 import io.gramme.node.base.config.GrammeConfig.Permission;
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.replication.coordinator.Leases;
 import io.gramme.node.replication.coordinator.ListPosition;
 import io.gramme.node.replication.coordinator.ListRequest;
@@ -48,9 +48,9 @@ final class ListRoutes {
     private static final List<String> PAGE_AND_STREAM_TYPES = List.of(Headers.JSON.toString(), JsonLines.TYPE);
 
     private final DataServices services;
-    private final ListCursor cursors;
+    private final ListCursorCodec cursors;
 
-    ListRoutes(DataServices services, ListCursor cursors) {
+    ListRoutes(DataServices services, ListCursorCodec cursors) {
         this.services = services;
         this.cursors = cursors;
     }
@@ -93,7 +93,8 @@ final class ListRoutes {
         if (StrongCalls.rejectIfInvalid(exchange, parameters.problem(), StrongOptions.checkNoContext(exchange))) {
             return;
         }
-        ListRequest request = parameters.request(exchange, PageParameters.DEFAULT_LIMIT, Detail.VALUES, new Phases());
+        ListRequest request =
+                parameters.request(exchange, PageParameters.DEFAULT_LIMIT, Detail.VALUES, new RequestTimeline());
         respondPage(exchange, request, (json, page) -> {
             ArrayNode locks = json.putArray("locks");
             for (ListedKey listed : page.keys()) {
@@ -120,7 +121,8 @@ final class ListRoutes {
             exchange.problem(Problem.of(406, "not-acceptable", "offered: " + String.join(", ", offered)));
         } else {
             exchange.setHeader(HttpHeaders.VARY, Headers.VARY_ACCEPT);
-            ListRequest request = parameters.request(exchange, PageParameters.DEFAULT_LIMIT, detail, new Phases());
+            ListRequest request =
+                    parameters.request(exchange, PageParameters.DEFAULT_LIMIT, detail, new RequestTimeline());
             if (type.equals(JsonLines.TYPE) && !exchange.isHead()) {
                 new Stream(exchange, request, parameters.limit()).requestPage(request.from());
             } else {
@@ -144,10 +146,10 @@ final class ListRoutes {
     /** @param entryWriter adds the page's entries and its cursor to the response */
     private void respondPage(HttpExchange exchange, ListRequest request, BiConsumer<ObjectNode, Page> entryWriter) {
         byte[] bucket = request.selection().bucket();
-        exchange.timing().dispatched(bucket, null);
-        services.coordinator().list(request, exchange.guard(result -> {
+        exchange.timing().markDispatched(bucket, null);
+        services.coordinator().list(request, exchange.withErrorResponse(result -> {
             if (result instanceof Page page) {
-                exchange.epoch(page.epoch());
+                exchange.setEpoch(page.epoch());
                 exchange.setHeader(COVERAGE, page.omissions() == 0 ? "full" : "partial");
                 ObjectNode json = Json.object();
                 Json.putBytes(json, "bucket", bucket);
@@ -155,7 +157,7 @@ final class ListRoutes {
                 exchange.json(200, json);
             } else {
                 RequestFailure failure = (RequestFailure) result;
-                exchange.epoch(failure.epoch());
+                exchange.setEpoch(failure.epoch());
                 exchange.problem(Problem.of(failure));
             }
         }));
@@ -207,13 +209,13 @@ final class ListRoutes {
             services.coordinator()
                     .list(
                             request.forPage(from, pageLimit, request.budgetMillis()),
-                            exchange.guard(result -> onPage(from, result)));
+                            exchange.withErrorResponse(result -> onPage(from, result)));
         }
 
         private void onPage(ListPosition from, ListResult result) {
             JsonLines output = lines;
             if (result instanceof RequestFailure failure) {
-                exchange.epoch(failure.epoch());
+                exchange.setEpoch(failure.epoch());
                 if (output == null) {
                     exchange.problem(Problem.of(failure));
                 } else {
@@ -226,7 +228,7 @@ final class ListRoutes {
             }
             Page page = (Page) result;
             if (output == null) {
-                exchange.epoch(page.epoch());
+                exchange.setEpoch(page.epoch());
                 exchange.setHeader("Trailer", COVERAGE);
                 output = new JsonLines(exchange);
                 lines = output;

@@ -40,15 +40,15 @@ final class LockRoutes {
     private final StrongCalls calls;
     private final ListRoutes lists;
 
-    LockRoutes(DataServices services, ListCursor cursors, Watches watches) {
+    LockRoutes(DataServices services, ListCursorCodec cursors, Watches watches) {
         this.services = services;
         this.calls = new StrongCalls(services, watches);
         this.lists = new ListRoutes(services, cursors);
     }
 
-    /** Serves a request whose path starts with {@link KvPath#LOCKS}. */
+    /** Serves a request whose path starts with {@link KvPath#LOCKS_PREFIX}. */
     void handle(HttpExchange exchange) {
-        KvPath path = KvPath.parse(exchange.path(), KvPath.LOCKS);
+        KvPath path = KvPath.parse(exchange.path(), KvPath.LOCKS_PREFIX);
         if (path instanceof KvPath.OfKey keyPath) {
             onLock(exchange, keyPath.key().strong());
         } else if (path instanceof KvPath.OfBucket bucket) {
@@ -93,7 +93,7 @@ final class LockRoutes {
 
     private static boolean isUnchanged(HttpExchange exchange, StrongResult.Read read) {
         if (leaseOf(read) == null) {
-            return ReadResponses.isKnownAbsent(exchange);
+            return ReadResponses.hasAbsentEtag(exchange);
         }
         String ifNoneMatch = exchange.header(HttpHeaders.IF_NONE_MATCH);
         return ifNoneMatch != null && Etags.matchesWeakly(ifNoneMatch, ValueResponses.etag(read.view(), false));
@@ -140,7 +140,7 @@ final class LockRoutes {
         }
         long ttlMillis = ttlMillis(query);
         change(exchange, key, query, StrongCommand.acquire(owner, ttlMillis), applied -> {
-            exchange.json(201, document(key, owner, applied.number()).put("ttlMillis", ttlMillis));
+            exchange.json(201, document(key, owner, applied.sumOrToken()).put("ttlMillis", ttlMillis));
         });
     }
 

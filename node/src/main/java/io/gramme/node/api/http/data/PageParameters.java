@@ -4,7 +4,7 @@ import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.KvPath;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.Query;
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.replication.coordinator.ListPosition;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.ListRequest.Detail;
@@ -44,7 +44,8 @@ record PageParameters(
         return new Query(exchange.query(), allowedNames, BINARY_PARAMETERS);
     }
 
-    static PageParameters ofBucket(DataServices services, ListCursor cursors, Query query, Selection.OfBucket bucket) {
+    static PageParameters ofBucket(
+            DataServices services, ListCursorCodec cursors, Query query, Selection.OfBucket bucket) {
         return parse(services, cursors, query, bucket, checkKeyPrefix(bucket.prefix()));
     }
 
@@ -54,7 +55,7 @@ record PageParameters(
                 : null;
     }
 
-    static PageParameters ofCollection(DataServices services, ListCursor cursors, Query query, Key collection) {
+    static PageParameters ofCollection(DataServices services, ListCursorCodec cursors, Query query, Key collection) {
         NameRange range =
                 NameRange.ofCollection(collection, query.bytes("prefix"), query.bytes("from"), query.bytes("to"));
         Selection selection = new Selection.OfCollection(collection, query.flag("reverse") ? range.reversed() : range);
@@ -80,7 +81,7 @@ record PageParameters(
 
     private static PageParameters parse(
             DataServices services,
-            ListCursor cursors,
+            ListCursorCodec cursors,
             Query query,
             Selection selection,
             @Nullable Problem selectionProblem) {
@@ -100,7 +101,7 @@ record PageParameters(
     }
 
     /** The request for the first page. */
-    ListRequest request(HttpExchange exchange, int defaultLimit, Detail detail, Phases phases) {
+    ListRequest request(HttpExchange exchange, int defaultLimit, Detail detail, RequestTimeline phases) {
         int pageLimit = limit == null ? defaultLimit : limit;
         return new ListRequest(selection, from, pageLimit, detail, r, budgetMillis, exchange.requestId(), phases);
     }

@@ -32,14 +32,14 @@ final class PatchHeaders {
     }
 
     /** Lists the formats in the response. */
-    static void advertise(HttpExchange exchange) {
+    static void setAcceptPatch(HttpExchange exchange) {
         exchange.setHeader("Accept-Patch", ACCEPT_PATCH);
     }
 
     /** Responds to a request without a {@link #format}. */
     static void rejectFormat(HttpExchange exchange) {
         String contentType = exchange.header(HttpHeaders.CONTENT_TYPE);
-        advertise(exchange);
+        setAcceptPatch(exchange);
         exchange.problem(Problem.of(
                 415,
                 "unsupported-header",

@@ -33,9 +33,9 @@ final class RangeRoutes {
     private static final List<String> OFFERED_TYPES = List.of(Headers.JSON.toString());
 
     private final DataServices services;
-    private final ListCursor cursors;
+    private final ListCursorCodec cursors;
 
-    RangeRoutes(DataServices services, ListCursor cursors) {
+    RangeRoutes(DataServices services, ListCursorCodec cursors) {
         this.services = services;
         this.cursors = cursors;
     }
@@ -68,10 +68,10 @@ final class RangeRoutes {
                 exchange,
                 PageParameters.DEFAULT_LIMIT,
                 detail,
-                exchange.timing().dispatched(collection.bucket(), collection));
-        services.coordinator().list(request, exchange.guard(result -> {
+                exchange.timing().markDispatched(collection.bucket(), collection));
+        services.coordinator().list(request, exchange.withErrorResponse(result -> {
             if (result instanceof RequestFailure failure) {
-                services.fail(exchange, collection, failure);
+                services.respondFailure(exchange, collection, failure);
                 return;
             }
             Page page = (Page) result;
@@ -84,7 +84,7 @@ final class RangeRoutes {
                         "Link",
                         "<" + exchange.path() + "?" + nextPageQuery(query, request) + cursor + ">; rel=\"next\"");
             }
-            exchange.epoch(page.epoch());
+            exchange.setEpoch(page.epoch());
             exchange.json(200, json);
         }));
     }

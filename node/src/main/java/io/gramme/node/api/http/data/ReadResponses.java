@@ -32,7 +32,7 @@ final class ReadResponses {
     }
 
     /** Whether the client sent the ETag of a 404 response, so it has already seen that the key is absent. */
-    static boolean isKnownAbsent(HttpExchange exchange) {
+    static boolean hasAbsentEtag(HttpExchange exchange) {
         String ifNoneMatch = exchange.header(HttpHeaders.IF_NONE_MATCH);
         return ifNoneMatch != null && Etags.versions(ifNoneMatch).contains(ABSENT_ETAG);
     }

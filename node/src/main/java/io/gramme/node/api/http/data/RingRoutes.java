@@ -61,7 +61,7 @@ public final class RingRoutes {
             exchange.problem(Problem.noRing());
             return;
         }
-        exchange.epoch(ring.epoch());
+        exchange.setEpoch(ring.epoch());
         if (view.selfIndex() != ClusterView.NOT_JOINED) {
             exchange.setHeader(Headers.NODE, view.name(view.selfIndex()));
         }
@@ -93,8 +93,8 @@ public final class RingRoutes {
     }
 
     /**
-     * Describes the ring. {@code members} and {@code replicaSets} are those of this node's region, so that clients without
-     * support for regions stay in it.
+     * Describes the ring. {@code members} and {@code rows} are those of this node's region, so that clients
+     * without support for regions stay in it.
      */
     public static ObjectNode document(ClusterView view, Ring ring, LagSource lagSource, String scheme) {
         ObjectNode json = Json.object();
@@ -234,7 +234,7 @@ public final class RingRoutes {
             return;
         }
         int partition = ring.partition(key);
-        exchange.epoch(ring.epoch());
+        exchange.setEpoch(ring.epoch());
         ObjectNode json = Json.object();
         if (key.isItem()) {
             Json.putBytes(json, "sort", key.sort());

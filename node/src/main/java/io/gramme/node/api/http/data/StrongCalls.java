@@ -6,7 +6,7 @@ import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.RepeatHeader;
 import io.gramme.node.base.config.GrammeConfig.Permission;
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.replication.coordinator.StrongCommand;
 import io.gramme.node.replication.coordinator.StrongRequest;
 import io.gramme.node.replication.coordinator.StrongRequest.Attempt;
@@ -52,14 +52,14 @@ final class StrongCalls {
     }
 
     private void poll(HttpExchange exchange, StrongRequest request, Reader reader, Watches.@Nullable Watch watch) {
-        services.coordinator().execute(request, exchange.guard(result -> {
+        services.coordinator().execute(request, exchange.withErrorResponse(result -> {
             if (watch != null) {
                 boolean unchanged = result instanceof StrongResult.Read read && reader.isUnchanged.test(read);
                 if (unchanged
                         && watch.scheduleNext(next -> poll(exchange, repeatRequest(exchange, request), reader, next))) {
                     return;
                 }
-                watch.leave();
+                watch.unregister();
             }
             if (result instanceof StrongResult.Read read) {
                 reader.respond.accept(read);
@@ -75,7 +75,7 @@ final class StrongCalls {
 
     /** Executes a change. If it is applied, sets the version header and leaves the rest to the callback. */
     void change(HttpExchange exchange, StrongRequest request, Consumer<StrongResult.Applied> onApplied) {
-        services.coordinator().execute(request, exchange.guard(result -> {
+        services.coordinator().execute(request, exchange.withErrorResponse(result -> {
             if (result instanceof StrongResult.Applied applied) {
                 exchange.setHeader(Headers.VERSION, Long.toString(applied.version()));
                 StrongCommand.Kind kind = request.command().kind();
@@ -91,7 +91,7 @@ final class StrongCalls {
 
     static StrongRequest request(
             HttpExchange exchange, Key key, StrongCommand command, Attempt attempt, int budgetMillis) {
-        Phases phases = exchange.timing().dispatched(key.bucket(), key);
+        RequestTimeline phases = exchange.timing().markDispatched(key.bucket(), key);
         return new StrongRequest(key, command, attempt, budgetMillis, exchange.requestId(), phases);
     }
 }

@@ -38,7 +38,7 @@ record StrongFailure(
                             LiveView.etagOf(current.dot()),
                             current.dot().counter());
         }
-        if (result instanceof StrongResult.TooLate tooLate) {
+        if (result instanceof StrongResult.OutsideReceiptWindow tooLate) {
             String detail = tooLate.outcome() == Outcome.NONE
                     ? "the key's receipts do not cover the request's Gramme-Since; the change was not applied, so send it"
                             + " as a new request with Gramme-Since: " + tooLate.since()
@@ -60,14 +60,14 @@ record StrongFailure(
                                 ? "the condition is not met: the key already exists"
                                 : "the key's ETag does not match; read the key again";
             case FENCED ->
-                "the key has accepted a write with a fencing token above " + command.fence()
+                "the key has accepted a write with a fencing token above " + command.fencingToken()
                         + "; the lock has a newer holder, so stop working under this lease";
             case NOT_A_NUMBER ->
-                "cannot add " + command.number()
+                "cannot add " + command.amountOrToken()
                         + ": the key's value is not a decimal 64-bit integer, or the sum would overflow";
             case LOCK_HELD -> "the lock is held" + holderSuffix(current) + "; retry later, or watch it with its ETag";
             case LOCK_LOST ->
-                "the token " + command.number()
+                "the token " + command.amountOrToken()
                         + " does not hold the lock: its lease has expired, or was released or broken";
             case CONFLICT ->
                 command.kind() == StrongCommand.Kind.ACQUIRE
@@ -85,7 +85,7 @@ record StrongFailure(
     void send(HttpExchange exchange) {
         RequestFailure failure = problem.failure();
         if (failure != null) {
-            exchange.epoch(failure.epoch());
+            exchange.setEpoch(failure.epoch());
         }
         if (etag != null) {
             exchange.setHeader(HttpHeaders.ETAG, '"' + etag + '"');

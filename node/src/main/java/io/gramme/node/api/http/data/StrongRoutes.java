@@ -32,16 +32,16 @@ final class StrongRoutes {
     private final ReadResponses reads;
     private final ListRoutes lists;
 
-    StrongRoutes(DataServices services, ListCursor cursors, Watches watches) {
+    StrongRoutes(DataServices services, ListCursorCodec cursors, Watches watches) {
         this.services = services;
         this.calls = new StrongCalls(services, watches);
         this.reads = new ReadResponses(services);
         this.lists = new ListRoutes(services, cursors);
     }
 
-    /** Serves a request whose path starts with {@link KvPath#STRONG}. */
+    /** Serves a request whose path starts with {@link KvPath#STRONG_PREFIX}. */
     void handle(HttpExchange exchange) {
-        KvPath path = KvPath.parse(exchange.path(), KvPath.STRONG);
+        KvPath path = KvPath.parse(exchange.path(), KvPath.STRONG_PREFIX);
         if (path instanceof KvPath.OfKey keyPath) {
             onKey(exchange, keyPath.key().strong());
         } else if (path instanceof KvPath.OfBucket bucket) {
@@ -84,7 +84,7 @@ final class StrongRoutes {
 
     private static boolean isUnchanged(HttpExchange exchange, StrongResult.Read read) {
         return read.value() == null
-                ? ReadResponses.isKnownAbsent(exchange)
+                ? ReadResponses.hasAbsentEtag(exchange)
                 : ReadResponses.isUnchanged(exchange, read.view());
     }
 
@@ -145,7 +145,7 @@ final class StrongRoutes {
         calls.change(exchange, request, applied -> {
             if (command.kind() == StrongCommand.Kind.ADD) {
                 exchange.setHeader(HttpHeaders.CONTENT_TYPE, TEXT_PLAIN);
-                exchange.send(200, Long.toString(applied.number()).getBytes(StandardCharsets.US_ASCII));
+                exchange.send(200, Long.toString(applied.sumOrToken()).getBytes(StandardCharsets.US_ASCII));
             } else {
                 exchange.empty(204);
             }

@@ -44,10 +44,10 @@ public final class SweepRoutes {
             Set.of("prefix", "cursor", "limit", "r", "w", "regions", "timeout");
 
     private final DataServices services;
-    private final ListCursor cursors;
+    private final ListCursorCodec cursors;
     private final Sweep.Ports ports;
 
-    SweepRoutes(DataServices services, ListCursor cursors) {
+    SweepRoutes(DataServices services, ListCursorCodec cursors) {
         this.services = services;
         this.cursors = cursors;
         this.ports = new Sweep.Ports(services.coordinator(), services.clock(), services.timers());
@@ -153,7 +153,7 @@ public final class SweepRoutes {
                     exchange,
                     PageParameters.MAX_LIMIT,
                     detail,
-                    exchange.timing().dispatched(bucket, null));
+                    exchange.timing().markDispatched(bucket, null));
         }
         return null;
     }
@@ -177,9 +177,9 @@ public final class SweepRoutes {
 
     private Consumer<SweepResult> responder(
             HttpExchange exchange, ListRequest request, Function<Step, ObjectNode> toDocument) {
-        return exchange.guard(result -> {
+        return exchange.withErrorResponse(result -> {
             if (result instanceof RequestFailure failure) {
-                exchange.epoch(failure.epoch());
+                exchange.setEpoch(failure.epoch());
                 exchange.problem(Problem.of(failure));
                 return;
             }
@@ -189,7 +189,7 @@ public final class SweepRoutes {
             if (next != null) {
                 json.put("next", cursors.encode(request.selection(), next));
             }
-            exchange.epoch(step.epoch());
+            exchange.setEpoch(step.epoch());
             exchange.json(200, json);
         });
     }

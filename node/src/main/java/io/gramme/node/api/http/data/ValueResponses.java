@@ -39,11 +39,11 @@ public final class ValueResponses {
 
     /** Sets the headers that report how many replicas a read or write reached. */
     void putQuorumHeaders(HttpExchange exchange, AchievedQuorum achieved, boolean isWrite) {
-        exchange.epoch(achieved.epoch());
+        exchange.setEpoch(achieved.epoch());
         exchange.setHeader(Headers.REPLIES, achieved.replies() + "/" + achieved.contacted());
         AchievedRegions regions = achieved.regions();
         if (regions != null) {
-            exchange.setHeader(Headers.REGIONS, text(regions));
+            exchange.setHeader(Headers.REGIONS, formatRegions(regions));
         }
         if (isWrite) {
             exchange.setHeader(
@@ -53,7 +53,7 @@ public final class ValueResponses {
     }
 
     /** Formats the regions that a request reached, as in {@code 1/2; local=eu}. */
-    static String text(AchievedRegions regions) {
+    static String formatRegions(AchievedRegions regions) {
         return regions.reached().size() + "/" + regions.total() + "; local=" + regions.local();
     }
 

@@ -87,7 +87,7 @@ public final class Watches {
             }
             timers.schedule(Math.min(remainingMillis, POLL_BACKOFF.delay(polls++)), () -> {
                 if (exchange.isFinished() || !AccessControl.revalidate(exchange)) {
-                    leave();
+                    unregister();
                 } else {
                     task.accept(this);
                 }
@@ -96,7 +96,7 @@ public final class Watches {
         }
 
         /** Unregisters the watch. Idempotent. */
-        void leave() {
+        void unregister() {
             if (!released) {
                 released = true;
                 activeWatches--;

@@ -24,7 +24,7 @@ record WriteOptions(
         WriteRequest.Options options,
         @Nullable CausalContext context,
         long expiryMillis,
-        boolean force,
+        boolean deleteWithoutContext,
         @Nullable Problem problem) {
     static final int MAX_CONTENT_TYPE_BYTES = 255;
     private static final int MAX_METADATA_BYTES = 8 << 10;
@@ -34,7 +34,7 @@ record WriteOptions(
             Query query,
             ContextHeader context,
             ConditionalHeaders conditions,
-            WriteRequest.Attempt attempt,
+            WriteRequest.RetryStatus retryStatus,
             long nowMillis) {
         Integer w = query.number("w", 1, DataServices.MAX_QUORUM);
         Integer pw = query.number("pw", 0, DataServices.MAX_QUORUM);
@@ -44,8 +44,8 @@ record WriteOptions(
         Preconditions preconditions =
                 new Preconditions(conditions.ifMatch(), conditions.ifNoneMatchAny(), rejectSiblings);
         WriteRequest.Options options =
-                new WriteRequest.Options(w, pw, preconditions, query.flag("returnbody"), query.regions(), attempt);
-        boolean force = query.flag("force");
+                new WriteRequest.Options(w, pw, preconditions, query.flag("returnbody"), query.regions(), retryStatus);
+        boolean deleteWithoutContext = query.flag("force");
         Problem problem = query.problem() != null ? query.problem() : context.problem();
         if (problem == null) {
             problem = conditions.problem();
@@ -54,7 +54,11 @@ record WriteOptions(
             problem = Problem.invalidParameter("siblings=" + siblings + " is neither keep nor reject");
         }
         return new WriteOptions(
-                options, context.context(), ttlMillis == null ? 0 : nowMillis + ttlMillis, force, problem);
+                options,
+                context.context(),
+                ttlMillis == null ? 0 : nowMillis + ttlMillis,
+                deleteWithoutContext,
+                problem);
     }
 
     /** Returns the error for metadata that is too large, otherwise {@code null}. */
@@ -70,7 +74,7 @@ record WriteOptions(
 
     /** Returns these options with a request for the key's state after the write. */
     WriteOptions returningBody() {
-        return new WriteOptions(options.returningBody(), context, expiryMillis, force, problem);
+        return new WriteOptions(options.returningBody(), context, expiryMillis, deleteWithoutContext, problem);
     }
 
     Mutation put(Content value) {
@@ -78,6 +82,6 @@ record WriteOptions(
     }
 
     Mutation delete(long nowMillis) {
-        return new Mutation.Delete(nowMillis, force);
+        return new Mutation.Delete(nowMillis, deleteWithoutContext);
     }
 }

@@ -43,7 +43,7 @@ public final class AccessControl {
 
         @Override
         public boolean isValid() {
-            return tables.get().isOpen();
+            return tables.get().allowsAnonymous();
         }
     };
 
@@ -77,7 +77,7 @@ public final class AccessControl {
         public boolean isValid() {
             AccessTokenStatus status =
                     tables.get().check(hash, clock.wallMillis()).status();
-            return status == AccessTokenStatus.GOOD || status == AccessTokenStatus.NOT_YET_KNOWN;
+            return status == AccessTokenStatus.VALID || status == AccessTokenStatus.NOT_YET_KNOWN;
         }
 
         @Override
@@ -98,8 +98,8 @@ public final class AccessControl {
      */
     public boolean authenticate(HttpExchange exchange) {
         AccessTokenTable table = tables.get();
-        if (table.isOpen()) {
-            exchange.caller(anonymous);
+        if (table.allowsAnonymous()) {
+            exchange.setCaller(anonymous);
             return true;
         }
         String header = exchange.header(HttpHeaders.AUTHORIZATION);
@@ -114,8 +114,8 @@ public final class AccessControl {
         AccessTokenHash hash = hash(header, bearerToken == null ? "" : bearerToken);
         LookupResult lookup = table.check(hash, clock.wallMillis());
         AccessTokenState token = lookup.token();
-        if (token != null && lookup.status() == AccessTokenStatus.GOOD) {
-            exchange.caller(new TokenCaller(hash, token));
+        if (token != null && lookup.status() == AccessTokenStatus.VALID) {
+            exchange.setCaller(new TokenCaller(hash, token));
             return checkRateLimit(exchange, token);
         }
         if (lookup.status() == AccessTokenStatus.NOT_YET_KNOWN) {
@@ -149,7 +149,7 @@ public final class AccessControl {
             case REVOKED -> "the token" + name + " was revoked";
             case EXPIRED -> "the token" + name + " has expired";
             case REPLACED -> "a different token" + name + " is configured on this node";
-            case GOOD, UNKNOWN, NOT_YET_KNOWN -> "the token is unknown to this node";
+            case VALID, UNKNOWN, NOT_YET_KNOWN -> "the token is unknown to this node";
         };
     }
 
@@ -199,12 +199,12 @@ public final class AccessControl {
             return true;
         }
         exchange.setHeader("WWW-Authenticate", CHALLENGE + ", error=\"invalid_token\"");
-        exchange.problem(revoked());
+        exchange.problem(revokedProblem());
         return false;
     }
 
     /** Returns the problem that ends a long-running request whose access token is no longer valid. */
-    public static Problem revoked() {
+    public static Problem revokedProblem() {
         return Problem.of(401, "unauthorized", "the token was revoked or expired during the request");
     }
 

@@ -44,7 +44,7 @@ public interface Call {
     boolean expectsContinueAbove(long bytes);
 
     /** Reads the body. The reader is notified once, of either its end or a failure. */
-    void parseHeaders(BodyReader reader);
+    void readBody(BodyReader reader);
 
     /** Receives a request body. */
     interface BodyReader {

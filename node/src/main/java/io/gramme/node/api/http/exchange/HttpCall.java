@@ -88,7 +88,7 @@ public record HttpCall(HttpServerRequest request) implements Call {
     }
 
     @Override
-    public void parseHeaders(BodyReader reader) {
+    public void readBody(BodyReader reader) {
         if (expectsContinue()) {
             response().writeContinue();
         }

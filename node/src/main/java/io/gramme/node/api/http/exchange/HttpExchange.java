@@ -63,7 +63,7 @@ public final class HttpExchange {
 
     /** Rejects a request that has no exchange, and closes its connection. */
     public static void reject(HttpServerRequest request, Problem problem, String requestId) {
-        Problem reported = RepeatHeader.adapt(problem, request.method(), request.getHeader(Headers.REPEAT));
+        Problem reported = RepeatHeader.adjustOutcome(problem, request.method(), request.getHeader(Headers.REPEAT));
         if (problem.status() == 503) {
             request.response().putHeader(HttpHeaders.RETRY_AFTER, "1");
         }
@@ -102,7 +102,7 @@ public final class HttpExchange {
      * Wraps a callback that responds to this exchange. If it throws, the client receives an internal error and the
      * event loop continues, unless the exception is a broken invariant.
      */
-    public <T extends @Nullable Object> Consumer<T> guard(Consumer<T> callback) {
+    public <T extends @Nullable Object> Consumer<T> withErrorResponse(Consumer<T> callback) {
         return result -> {
             try {
                 callback.accept(result);
@@ -151,7 +151,7 @@ public final class HttpExchange {
         return caller;
     }
 
-    public void caller(AuthenticatedCaller authenticated) {
+    public void setCaller(AuthenticatedCaller authenticated) {
         caller = authenticated;
     }
 
@@ -177,7 +177,7 @@ public final class HttpExchange {
     }
 
     /** @param address the client's address, as reported by the forwarding node */
-    public void remoteAddress(String address) {
+    public void setRemoteAddress(String address) {
         remoteAddress = address;
     }
 
@@ -267,7 +267,7 @@ public final class HttpExchange {
     }
 
     /** Sets the ring version reported in the response. By default it is the newest known version. */
-    public void epoch(Epoch version) {
+    public void setEpoch(Epoch version) {
         if (!version.equals(Epoch.NONE)) {
             epoch = version;
         }
@@ -315,7 +315,7 @@ public final class HttpExchange {
             call.setHeader(HttpHeaders.RETRY_AFTER, "1");
         }
         call.setHeader(HttpHeaders.CONTENT_TYPE, Headers.PROBLEM_JSON);
-        Problem reported = RepeatHeader.adapt(problem, method(), header(Headers.REPEAT));
+        Problem reported = RepeatHeader.adjustOutcome(problem, method(), header(Headers.REPEAT));
         send(problem.status(), Json.bytes(reported.document(operation(), path(), requestId)), problem);
     }
 

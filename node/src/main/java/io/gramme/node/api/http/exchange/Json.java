@@ -97,7 +97,7 @@ public final class Json {
     }
 
     /** Decodes UTF-8; returns {@code null} if the bytes are not valid UTF-8. */
-    public static @Nullable String text(byte[] bytes) {
+    public static @Nullable String decodeUtf8(byte[] bytes) {
         if (isAscii(bytes)) {
             return new String(bytes, StandardCharsets.US_ASCII);
         }
@@ -118,7 +118,7 @@ public final class Json {
 
     /** Adds bytes as {@code name} if they are valid UTF-8, otherwise as {@code nameBase64}. */
     public static void putBytes(ObjectNode json, String name, byte[] bytes) {
-        String text = text(bytes);
+        String text = decodeUtf8(bytes);
         if (text != null) {
             json.put(name, text);
         } else {
@@ -186,7 +186,7 @@ public final class Json {
 
     /** Like {@link #putBytes}. */
     public static void writeBytes(JsonGenerator out, String name, byte[] bytes) throws IOException {
-        String text = text(bytes);
+        String text = decodeUtf8(bytes);
         if (text != null) {
             out.writeStringField(name, text);
         } else {
@@ -207,7 +207,7 @@ public final class Json {
      */
     public static void writeValue(JsonGenerator out, String contentType, byte[] bytes) throws IOException {
         boolean hasJsonType = isJson(contentType);
-        String text = hasJsonType || isText(contentType) ? text(bytes) : null;
+        String text = hasJsonType || isText(contentType) ? decodeUtf8(bytes) : null;
         if (text != null && hasJsonType && isValidJson(text)) {
             String line = text.replace('\n', ' ').replace('\r', ' ').strip();
             out.writeFieldName("value");

@@ -10,16 +10,16 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface KvPath {
     /** The prefix of {@code /v1/kv/{bucket}/{key}}. */
-    String VALUES = "/v1/kv/";
+    String KV_PREFIX = "/v1/kv/";
 
     /** The prefix of {@code /v1/items/{bucket}/{key}/{sort}}. */
-    String ITEMS = "/v1/items/";
+    String ITEMS_PREFIX = "/v1/items/";
 
     /** The prefix of {@code /v1/strong/{bucket}/{key}}. */
-    String STRONG = "/v1/strong/";
+    String STRONG_PREFIX = "/v1/strong/";
 
     /** The prefix of {@code /v1/locks/{bucket}/{name}}. */
-    String LOCKS = "/v1/locks/";
+    String LOCKS_PREFIX = "/v1/locks/";
 
     /** A bucket and a key, or an item. */
     record OfKey(Key key) implements KvPath {}
@@ -73,11 +73,11 @@ public sealed interface KvPath {
         return new OfKey(Key.of(bucket, name));
     }
 
-    /** Parses a path under {@link #ITEMS}. A path without a sort key yields the plain key of the collection. */
+    /** Parses a path under {@link #ITEMS_PREFIX}. A path without a sort key yields the plain key of the collection. */
     static KvPath parseItem(String path) {
-        int afterBucket = path.indexOf('/', ITEMS.length());
+        int afterBucket = path.indexOf('/', ITEMS_PREFIX.length());
         int afterKey = afterBucket < 0 ? -1 : path.indexOf('/', afterBucket + 1);
-        KvPath collection = parse(afterKey < 0 ? path : path.substring(0, afterKey), ITEMS);
+        KvPath collection = parse(afterKey < 0 ? path : path.substring(0, afterKey), ITEMS_PREFIX);
         if (afterKey < 0 || !(collection instanceof OfKey keyPath)) {
             return collection;
         }

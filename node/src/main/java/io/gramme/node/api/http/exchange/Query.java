@@ -97,7 +97,7 @@ public final class Query {
             return raw;
         }
         byte[] bytes = KvPath.decode(raw.replace('+', ' '), 0, raw.length());
-        return bytes == null ? null : Json.text(bytes);
+        return bytes == null ? null : Json.decodeUtf8(bytes);
     }
 
     /** Whether the text needs no decoding, which is the common case. */

@@ -1,6 +1,6 @@
 package io.gramme.node.api.http.exchange;
 
-import io.gramme.node.replication.coordinator.WriteRequest.Attempt;
+import io.gramme.node.replication.coordinator.WriteRequest.RetryStatus;
 import io.vertx.core.http.HttpMethod;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -33,11 +33,11 @@ public final class RepeatHeader {
     }
 
     /** Returns the attempt that a header marks. */
-    public static Attempt attempt(@Nullable String header) {
+    public static RetryStatus retryStatus(@Nullable String header) {
         if (header == null || !isRepeat(header)) {
-            return Attempt.FIRST;
+            return RetryStatus.FIRST;
         }
-        return header.strip().equalsIgnoreCase("late") ? Attempt.LATE : Attempt.REPEAT;
+        return header.strip().equalsIgnoreCase("late") ? RetryStatus.LATE : RetryStatus.REPEAT;
     }
 
     /** Whether a request with this method may change data. */
@@ -46,7 +46,7 @@ public final class RepeatHeader {
     }
 
     /** Adapts the outcome of a problem to a request with this method and {@code Gramme-Repeat} header. */
-    static Problem adapt(Problem problem, HttpMethod method, @Nullable String header) {
+    static Problem adjustOutcome(Problem problem, HttpMethod method, @Nullable String header) {
         return isRepeat(header) && isMutating(method) ? problem.forRepeat() : problem;
     }
 }

@@ -42,7 +42,7 @@ final class RequestBody implements Call.BodyReader {
             rejectTooLarge(call.header(HttpHeaders.CONTENT_LENGTH) + " bytes");
             call.closeAfterLinger();
         } else {
-            call.parseHeaders(this);
+            call.readBody(this);
         }
     }
 

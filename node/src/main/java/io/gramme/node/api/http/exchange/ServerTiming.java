@@ -1,7 +1,7 @@
 package io.gramme.node.api.http.exchange;
 
-import io.gramme.node.base.requests.Phases;
-import io.gramme.node.base.requests.Phases.Replica;
+import io.gramme.node.base.requests.RequestTimeline;
+import io.gramme.node.base.requests.RequestTimeline.Replica;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -15,9 +15,9 @@ final class ServerTiming {
     private ServerTiming() {}
 
     /** @param phases {@code null} if the request never reached the coordinator */
-    static String of(long arrivedNanos, @Nullable Phases phases, long nowNanos) {
+    static String of(long arrivedNanos, @Nullable RequestTimeline phases, long nowNanos) {
         ServerTiming timing = new ServerTiming();
-        if (phases != null && phases.decidedNanos() != Phases.NOT_YET) {
+        if (phases != null && phases.decidedNanos() != RequestTimeline.NOT_YET) {
             timing.add("receive", null, phases.dispatchedNanos() - phases.arrivedNanos());
             timing.add("queue", null, phases.startedNanos() - phases.dispatchedNanos());
             timing.add("replicas", null, phases.decidedNanos() - phases.startedNanos());
@@ -31,7 +31,7 @@ final class ServerTiming {
     }
 
     private void add(Replica replica, long reachedNanos) {
-        boolean pending = replica.repliedNanos() == Phases.NOT_YET;
+        boolean pending = replica.repliedNanos() == RequestTimeline.NOT_YET;
         String suffix = pending ? ": no answer yet" : replica.failure() == null ? "" : ": " + replica.failure();
         long endNanos = pending ? reachedNanos : replica.repliedNanos();
         add(replica.action().text(), replica.node() + suffix, endNanos - replica.sentNanos());

@@ -1,7 +1,7 @@
 package io.gramme.node.api.http.exchange;
 
-import io.gramme.node.base.requests.Phases;
 import io.gramme.node.base.requests.RecentRequests;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.requests.SlowRequest;
 import io.gramme.node.base.requests.SpanNames;
 import io.gramme.node.base.runtime.Clock;
@@ -22,7 +22,7 @@ public final class TimedRequest {
     private final long arrivedNanos;
     private @Nullable RecentRequests recentRequests;
     private @Nullable OpenSpan span;
-    private @Nullable Phases phases;
+    private @Nullable RequestTimeline phases;
     private byte[] bucket = NO_BUCKET;
     private @Nullable Key key;
     private long bytes;
@@ -52,8 +52,8 @@ public final class TimedRequest {
     }
 
     /** Starts timing one of several operations of this request. */
-    public Phases startOperation(long nowNanos) {
-        return new Phases(nowNanos, nowNanos, childSpan());
+    public RequestTimeline startOperation(long nowNanos) {
+        return new RequestTimeline(nowNanos, nowNanos, childSpan());
     }
 
     private @Nullable OpenSpan childSpan() {
@@ -67,12 +67,12 @@ public final class TimedRequest {
      *
      * @param requestKey the key, or {@code null} if the request concerns the whole bucket
      */
-    public Phases dispatched(byte[] requestBucket, @Nullable Key requestKey) {
-        Phases previous = phases;
+    public RequestTimeline markDispatched(byte[] requestBucket, @Nullable Key requestKey) {
+        RequestTimeline previous = phases;
         if (previous != null) {
             SpanNames.endCoordinatorSpan(previous, "get", bucket, null);
         }
-        Phases next = new Phases(arrivedNanos, clock.monotonicNanos(), childSpan());
+        RequestTimeline next = new RequestTimeline(arrivedNanos, clock.monotonicNanos(), childSpan());
         phases = next;
         bucket = requestBucket;
         key = requestKey;
@@ -96,7 +96,7 @@ public final class TimedRequest {
     /** Ends the span, even if the client has gone. Later calls do nothing. */
     void endSpan(HttpExchange exchange, int status, @Nullable Problem problem) {
         OpenSpan requestSpan = span;
-        Phases requestPhases = phases;
+        RequestTimeline requestPhases = phases;
         if (requestSpan == null) {
             return;
         }
@@ -116,7 +116,7 @@ public final class TimedRequest {
     /** Counts the request towards its bucket's objectives, even if the client has gone. */
     void recordObjectives(int status) {
         RecentRequests requests = recentRequests;
-        Phases requestPhases = phases;
+        RequestTimeline requestPhases = phases;
         if (requests != null && requestPhases != null && !objectivesRecorded) {
             objectivesRecorded = true;
             long nowNanos = clock.monotonicNanos();
@@ -130,7 +130,7 @@ public final class TimedRequest {
 
     void recordIfSlow(HttpExchange exchange, int status, long nowNanos) {
         RecentRequests requests = recentRequests;
-        Phases requestPhases = phases;
+        RequestTimeline requestPhases = phases;
         if (requests != null
                 && requestPhases != null
                 && requests.isSlow(nowNanos - requestPhases.dispatchedNanos(), nowNanos)) {

@@ -91,7 +91,7 @@ final class StreamCall implements Call {
     }
 
     @Override
-    public void parseHeaders(BodyReader reader) {
+    public void readBody(BodyReader reader) {
         reader.onFullBody(request.body());
     }
 

@@ -122,11 +122,11 @@ public final class StreamSession {
         call.index = inFlight.size();
         inFlight.add(call);
         try {
-            Problem problem = inFlight.size() > Streams.LIMITS.requests()
+            Problem problem = inFlight.size() > Streams.LIMITS.maxRequests()
                     ? Problem.of(
                             503,
                             "overloaded",
-                            Streams.LIMITS.requests()
+                            Streams.LIMITS.maxRequests()
                                     + " requests are already in flight on this stream, which is the limit")
                     : draining
                             ? Problem.of(503, "draining", "this node is stopping; use another node")

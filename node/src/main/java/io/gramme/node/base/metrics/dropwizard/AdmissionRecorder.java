@@ -31,7 +31,7 @@ final class AdmissionRecorder implements AdmissionMetrics {
     }
 
     @Override
-    public void limit(int requests) {
+    public void inFlightLimit(int requests) {
         limit.set(requests);
     }
 }

@@ -55,7 +55,7 @@ public final class DropwizardMetrics {
     }
 
     /** @param supplier supplies the cluster's health; called on each scrape, on the scraping thread */
-    public void clusterHealth(Supplier<ClusterHealthSample> supplier) {
+    public void setClusterHealthSource(Supplier<ClusterHealthSample> supplier) {
         clusterHealth = supplier;
     }
 

@@ -49,7 +49,7 @@ public final class CollectorClient {
     /**
      * Returns the body of a successful response, or as much of it as arrived in time and within the size limit.
      *
-     * @throws SpanSender.Busy if the request may be repeated later
+     * @throws SpanSender.BusyException if the request may be repeated later
      * @throws IOException if the collector did not accept the request
      */
     public byte[] post(String contentType, byte[] content) throws IOException {
@@ -61,7 +61,7 @@ public final class CollectorClient {
         HttpResponse.ResponseInfo head = exchange(request.build(), body);
         String reason = "it responded with status " + head.statusCode();
         if (RETRYABLE.contains(head.statusCode())) {
-            throw new SpanSender.Busy(reason, retryAfterMillis(head.headers()));
+            throw new SpanSender.BusyException(reason, retryAfterMillis(head.headers()));
         }
         if (head.statusCode() / 100 != 2) {
             throw new IOException(reason);

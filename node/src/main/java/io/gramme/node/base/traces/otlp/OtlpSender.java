@@ -41,7 +41,7 @@ public final class OtlpSender implements SpanSender {
     }
 
     @Override
-    public Receipt send(List<Span> spans) throws IOException {
+    public CollectorResponse send(List<Span> spans) throws IOException {
         List<SpanData> batch = spans.stream()
                 .<SpanData>map(span -> new OtlpSpan(span, resource))
                 .toList();
@@ -51,13 +51,13 @@ public final class OtlpSender implements SpanSender {
     }
 
     /** Reads the partial success, which is the response's only field. Any other body means full acceptance. */
-    private Receipt parseReceipt(byte[] response, int sent) {
+    private CollectorResponse parseReceipt(byte[] response, int sent) {
         int rejected = 0;
         String message = "";
         try {
             CodedInputStream in = CodedInputStream.newInstance(response);
             if (in.readTag() != PARTIAL_SUCCESS) {
-                return Receipt.ACCEPTED;
+                return CollectorResponse.ACCEPTED;
             }
             in.readRawVarint32();
             for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
@@ -70,6 +70,6 @@ public final class OtlpSender implements SpanSender {
         } catch (IOException | RuntimeException e) {
             // The status reported success, so the fields that were readable apply.
         }
-        return new Receipt(Math.max(0, Math.min(sent, rejected)), collector.sanitize(message));
+        return new CollectorResponse(Math.max(0, Math.min(sent, rejected)), collector.sanitize(message));
     }
 }

@@ -24,8 +24,8 @@ public final class ZipkinSender implements SpanSender {
     }
 
     @Override
-    public Receipt send(List<Span> spans) throws IOException {
+    public CollectorResponse send(List<Span> spans) throws IOException {
         collector.post("application/json", ZipkinJson.of(spans, service, node).getBytes(StandardCharsets.UTF_8));
-        return Receipt.ACCEPTED;
+        return CollectorResponse.ACCEPTED;
     }
 }

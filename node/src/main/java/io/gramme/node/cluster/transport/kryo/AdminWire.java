@@ -44,13 +44,13 @@ final class AdminWire {
 
     static void writeScanNames(Output output, ScanNames scan) {
         output.writeVarInt(scan.partition(), true);
-        BoundedInput.writeEpoch(output, scan.setVersion().ringEpoch());
+        BoundedInput.writeEpoch(output, scan.replicaSetVersion().ringEpoch());
         BoundedInput.writeBytes(output, scan.from());
         BoundedInput.writeBytes(output, scan.to());
         output.writeBoolean(scan.reverse());
         output.writeVarInt(scan.limit(), true);
         output.writeBoolean(scan.includeRecords());
-        BoundedInput.writeSetAge(output, scan.setVersion());
+        BoundedInput.writeReplicaSetAge(output, scan.replicaSetVersion());
     }
 
     static ScanNames readScanNames(Input input) {
@@ -62,7 +62,7 @@ final class AdminWire {
         int limit = input.readVarInt(true);
         boolean includeRecords = BoundedInput.readFlag(input);
         return new ScanNames(
-                partition, BoundedInput.readSetVersion(input, ring), from, to, reverse, limit, includeRecords);
+                partition, BoundedInput.readReplicaSetVersion(input, ring), from, to, reverse, limit, includeRecords);
     }
 
     static void writeScanReply(Output output, ScanReply reply) {

@@ -116,7 +116,7 @@ final class AntiEntropyWire {
             BoundedInput.writeKey(output, record.key());
             BoundedInput.writeBytes(output, record.record());
         }
-        output.writeVarInt(list.covered(), true);
+        output.writeVarInt(list.hashesCovered(), true);
         output.writeVarInt(list.unreadable(), true);
     }
 

@@ -60,7 +60,7 @@ final class BoundedInput {
     }
 
     /** Reads the optional trailing age of the replica sets. Without it, they date from the message's ring. */
-    static ReplicaSetVersion readSetVersion(Input input, Epoch ring) {
+    static ReplicaSetVersion readReplicaSetVersion(Input input, Epoch ring) {
         if (input.position() == input.limit()) {
             return ReplicaSetVersion.exactly(ring);
         }
@@ -73,8 +73,9 @@ final class BoundedInput {
     }
 
     /** Writes how many ring versions older than the sender's ring the replica sets are; nothing if that is zero. */
-    static void writeSetAge(Output output, ReplicaSetVersion setVersion) {
-        long age = setVersion.ringEpoch().number() - setVersion.since().number();
+    static void writeReplicaSetAge(Output output, ReplicaSetVersion replicaSetVersion) {
+        long age = replicaSetVersion.ringEpoch().number()
+                - replicaSetVersion.since().number();
         if (age > 0) {
             output.writeVarLong(age, true);
         }

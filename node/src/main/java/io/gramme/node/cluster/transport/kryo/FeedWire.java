@@ -70,9 +70,9 @@ final class FeedWire {
             output.writeVarInt(notice.bytes(), true);
         }
         writePosition(output, reply.next());
-        output.writeLong(reply.end());
+        output.writeLong(reply.logEnd());
         output.writeVarInt(reply.endAfterMillis(), true);
-        output.writeVarLong(reply.horizonMillis(), true);
+        output.writeVarLong(reply.purgeHorizonMillis(), true);
         output.writeVarLong(reply.retentionMillis(), true);
     }
 

@@ -188,7 +188,7 @@ final class PurgeWire {
 
     static void writeWitnessReport(Output output, WitnessReport message) {
         output.writeByte(message.state().code());
-        output.writeLong(message.horizon());
+        output.writeLong(message.purgeHorizon());
         output.writeBoolean(message.due());
     }
 

@@ -27,14 +27,14 @@ final class ReplicaWire {
 
     static void writeWrite(Output output, ReplicaWrite write) {
         output.writeVarInt(write.partition(), true);
-        BoundedInput.writeEpoch(output, write.setVersion().ringEpoch());
+        BoundedInput.writeEpoch(output, write.replicaSetVersion().ringEpoch());
         output.writeByte(write.kind().code());
         writeHintedFor(output, write.hintedFor());
         output.writeVarInt(write.writeQuorum(), true);
         output.writeBoolean(write.targetMissed());
         BoundedInput.writeKey(output, write.key());
         BoundedInput.writeBytes(output, write.record());
-        BoundedInput.writeSetAge(output, write.setVersion());
+        BoundedInput.writeReplicaSetAge(output, write.replicaSetVersion());
     }
 
     static ReplicaWrite readWrite(Input input) {
@@ -46,7 +46,7 @@ final class ReplicaWire {
         boolean targetMissed = BoundedInput.readFlag(input);
         Key key = BoundedInput.readKey(input);
         byte[] record = BoundedInput.readBody(input);
-        ReplicaSetVersion setVersion = BoundedInput.readSetVersion(input, ring);
+        ReplicaSetVersion setVersion = BoundedInput.readReplicaSetVersion(input, ring);
         return new ReplicaWrite(partition, setVersion, kind, hintedFor, writeQuorum, targetMissed, key, record);
     }
 
@@ -77,13 +77,13 @@ final class ReplicaWire {
 
     static void writeRead(Output output, ReplicaRead read) {
         output.writeVarInt(read.partition(), true);
-        BoundedInput.writeEpoch(output, read.setVersion().ringEpoch());
+        BoundedInput.writeEpoch(output, read.replicaSetVersion().ringEpoch());
         output.writeByte(read.mode().code());
         if (read.mode() == ReadMode.UNLESS_KNOWN) {
             output.writeLong(read.knownHash());
         }
         BoundedInput.writeKey(output, read.key());
-        BoundedInput.writeSetAge(output, read.setVersion());
+        BoundedInput.writeReplicaSetAge(output, read.replicaSetVersion());
     }
 
     static ReplicaRead readRead(Input input) {
@@ -92,7 +92,7 @@ final class ReplicaWire {
         ReadMode mode = BoundedInput.readEnum(input, MODES);
         long knownHash = mode == ReadMode.UNLESS_KNOWN ? input.readLong() : 0;
         Key key = BoundedInput.readKey(input);
-        return new ReplicaRead(partition, BoundedInput.readSetVersion(input, ring), mode, knownHash, key);
+        return new ReplicaRead(partition, BoundedInput.readReplicaSetVersion(input, ring), mode, knownHash, key);
     }
 
     static void writeRecord(Output output, ReadRecord reply) {

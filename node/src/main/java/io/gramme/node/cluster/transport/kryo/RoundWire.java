@@ -85,7 +85,7 @@ final class RoundWire {
     }
 
     static void writeAck(Output output, RoundAck ack) {
-        output.writeVarInt(ack.refused(), true);
+        output.writeVarInt(ack.refusedCount(), true);
     }
 
     static RoundAck readAck(Input input) {
@@ -112,7 +112,7 @@ final class RoundWire {
     static void writeReport(Output output, LagReport report) {
         BoundedInput.writeEpoch(output, report.epoch());
         output.writeLong(report.processId());
-        output.writeBoolean(report.settled());
+        output.writeBoolean(report.readyForTransition());
         output.writeVarInt(report.lags().size(), true);
         for (Lag lag : report.lags()) {
             output.writeVarInt(lag.region(), true);
@@ -120,7 +120,7 @@ final class RoundWire {
             output.writeBoolean(lag.bounded());
             BoundedInput.writeBytes(output, lag.due().toByteArray());
         }
-        BoundedInput.writeBytes(output, report.down().toByteArray());
+        BoundedInput.writeBytes(output, report.downMembers().toByteArray());
     }
 
     static LagReport readReport(Input input) {

@@ -29,7 +29,7 @@ final class StrongWire {
 
     private static void writeHeader(Output output, OwnerRequest request) {
         output.writeVarInt(request.partition(), true);
-        BoundedInput.writeEpoch(output, request.setVersion().ringEpoch());
+        BoundedInput.writeEpoch(output, request.replicaSetVersion().ringEpoch());
     }
 
     static void writePrepare(Output output, Prepare prepare) {
@@ -40,7 +40,7 @@ final class StrongWire {
         if (key != null) {
             BoundedInput.writeKey(output, key);
         }
-        BoundedInput.writeSetAge(output, prepare.setVersion());
+        BoundedInput.writeReplicaSetAge(output, prepare.replicaSetVersion());
     }
 
     static Prepare readPrepare(Input input) {
@@ -48,12 +48,12 @@ final class StrongWire {
         Epoch ring = BoundedInput.readEpoch(input);
         StrongBallot ballot = readBallot(input);
         Key key = BoundedInput.readFlag(input) ? BoundedInput.readKey(input) : null;
-        return new Prepare(partition, BoundedInput.readSetVersion(input, ring), ballot, key);
+        return new Prepare(partition, BoundedInput.readReplicaSetVersion(input, ring), ballot, key);
     }
 
     static void writePromise(Output output, Promise promise) {
-        output.writeBoolean(promise.votes());
-        output.writeVarLong(promise.horizon(), true);
+        output.writeBoolean(promise.isVoting());
+        output.writeVarLong(promise.purgeHorizon(), true);
         BoundedInput.writeBytes(output, promise.record());
     }
 
@@ -66,7 +66,7 @@ final class StrongWire {
         BoundedInput.writeKey(output, accept.key());
         BoundedInput.writeBytes(output, accept.record());
         output.writeBoolean(accept.addsNoData());
-        BoundedInput.writeSetAge(output, accept.setVersion());
+        BoundedInput.writeReplicaSetAge(output, accept.replicaSetVersion());
     }
 
     static Accept readAccept(Input input) {
@@ -75,7 +75,7 @@ final class StrongWire {
         Key key = BoundedInput.readKey(input);
         byte[] record = BoundedInput.readBody(input);
         boolean addsNoData = BoundedInput.readFlag(input);
-        return new Accept(partition, BoundedInput.readSetVersion(input, ring), key, record, addsNoData);
+        return new Accept(partition, BoundedInput.readReplicaSetVersion(input, ring), key, record, addsNoData);
     }
 
     static void writeRejected(Output output, BallotRejected rejected) {
@@ -90,7 +90,7 @@ final class StrongWire {
         writeHeader(output, check);
         BoundedInput.writeKey(output, check.key());
         output.writeLong(check.versionHash());
-        BoundedInput.writeSetAge(output, check.setVersion());
+        BoundedInput.writeReplicaSetAge(output, check.replicaSetVersion());
     }
 
     static VoteCheck readVoteCheck(Input input) {
@@ -98,7 +98,7 @@ final class StrongWire {
         Epoch ring = BoundedInput.readEpoch(input);
         Key key = BoundedInput.readKey(input);
         long versionHash = input.readLong();
-        return new VoteCheck(partition, BoundedInput.readSetVersion(input, ring), key, versionHash);
+        return new VoteCheck(partition, BoundedInput.readReplicaSetVersion(input, ring), key, versionHash);
     }
 
     static void writeCheckReply(Output output, VoteCheckReply reply) {
@@ -114,7 +114,7 @@ final class StrongWire {
         BoundedInput.writeKey(output, propose.key());
         BoundedInput.writeBytes(output, propose.body());
         output.writeBoolean(propose.relayed());
-        BoundedInput.writeSetAge(output, propose.setVersion());
+        BoundedInput.writeReplicaSetAge(output, propose.replicaSetVersion());
     }
 
     static Propose readPropose(Input input) {
@@ -123,7 +123,7 @@ final class StrongWire {
         Key key = BoundedInput.readKey(input);
         byte[] body = BoundedInput.readBody(input);
         boolean relayed = BoundedInput.readFlag(input);
-        return new Propose(partition, BoundedInput.readSetVersion(input, ring), key, body, relayed);
+        return new Propose(partition, BoundedInput.readReplicaSetVersion(input, ring), key, body, relayed);
     }
 
     static void writeList(Output output, ListAtHome list) {

@@ -3,14 +3,14 @@ package io.gramme.node.cluster.transport.kryo;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import io.gramme.node.cluster.transport.TransferMessage;
-import io.gramme.node.cluster.transport.TransferMessage.Item;
 import io.gramme.node.cluster.transport.TransferMessage.MovesRequest;
 import io.gramme.node.cluster.transport.TransferMessage.MovesState;
 import io.gramme.node.cluster.transport.TransferMessage.Offer;
 import io.gramme.node.cluster.transport.TransferMessage.OfferReply;
+import io.gramme.node.cluster.transport.TransferMessage.OwnerVerification;
 import io.gramme.node.cluster.transport.TransferMessage.Page;
+import io.gramme.node.cluster.transport.TransferMessage.PageEntry;
 import io.gramme.node.cluster.transport.TransferMessage.PageKind;
-import io.gramme.node.cluster.transport.TransferMessage.Proof;
 import io.gramme.node.cluster.transport.TransferMessage.SealReply;
 import io.gramme.node.cluster.transport.TransferMessage.SealRequest;
 import io.gramme.node.cluster.transport.TransferMessage.SourceState;
@@ -47,7 +47,7 @@ final class TransferWire {
 
     static void writeMovesState(Output output, MovesState state) {
         BoundedInput.writeEpoch(output, state.epoch());
-        output.writeBoolean(state.settled());
+        output.writeBoolean(state.handoffComplete());
         output.writeLong(state.freeBytes());
         writeList(output, state.verified(), TransferWire::writeVerifiedCopy);
         writeList(output, state.sources(), TransferWire::writeSourceState);
@@ -63,8 +63,8 @@ final class TransferWire {
 
     private static void writeVerifiedCopy(Output output, VerifiedCopy copy) {
         output.writeVarInt(copy.partition(), true);
-        output.writeVarLong(copy.attempt(), true);
-        writeList(output, copy.proofs(), (out, proof) -> {
+        output.writeVarLong(copy.targetEpoch(), true);
+        writeList(output, copy.verifications(), (out, proof) -> {
             out.writeVarInt(proof.source(), true);
             out.writeVarLong(proof.bootCounter(), true);
             out.writeVarLong(proof.missedWrites(), true);
@@ -74,17 +74,17 @@ final class TransferWire {
     private static VerifiedCopy readVerifiedCopy(Input input) {
         int partition = input.readVarInt(true);
         long attempt = input.readVarLong(true);
-        List<Proof> proofs = readList(
+        List<OwnerVerification> proofs = readList(
                 input,
                 WireLimits.MAX_HINTED_FOR,
                 MIN_PROOF_BYTES,
-                in -> new Proof(in.readVarInt(true), in.readVarLong(true), in.readVarLong(true)));
+                in -> new OwnerVerification(in.readVarInt(true), in.readVarLong(true), in.readVarLong(true)));
         return new VerifiedCopy(partition, attempt, proofs);
     }
 
     private static void writeSourceState(Output output, SourceState source) {
         output.writeVarInt(source.partition(), true);
-        output.writeVarLong(source.attempt(), true);
+        output.writeVarLong(source.targetEpoch(), true);
         output.writeVarLong(source.bootCounter(), true);
         output.writeVarLong(source.missedWrites(), true);
         output.writeBoolean(source.sealed());
@@ -162,16 +162,16 @@ final class TransferWire {
     }
 
     static void writePage(Output output, Page page) {
-        writeItems(output, page.items());
+        writeItems(output, page.entries());
         output.writeBoolean(page.last());
     }
 
     static Page readPage(Input input) {
-        List<Item> items = readItems(input);
+        List<PageEntry> items = readItems(input);
         return new Page(items, BoundedInput.readFlag(input));
     }
 
-    private static void writeItems(Output output, List<Item> items) {
+    private static void writeItems(Output output, List<PageEntry> items) {
         writeList(output, items, (out, item) -> {
             BoundedInput.writeKey(out, item.key());
             out.writeLong(item.versionHash());
@@ -179,18 +179,18 @@ final class TransferWire {
         });
     }
 
-    private static List<Item> readItems(Input input) {
-        return readList(input, TransferMessage.MAX_ITEMS, MIN_ITEM_BYTES, in -> {
+    private static List<PageEntry> readItems(Input input) {
+        return readList(input, TransferMessage.MAX_ENTRIES, MIN_ITEM_BYTES, in -> {
             Key key = BoundedInput.readKey(in);
             long hash = in.readLong();
-            return new Item(key, hash, BoundedInput.readBody(in));
+            return new PageEntry(key, hash, BoundedInput.readBody(in));
         });
     }
 
     static void writeOffer(Output output, Offer offer) {
         output.writeVarInt(offer.partition(), true);
         BoundedInput.writeEpoch(output, offer.epoch());
-        writeItems(output, offer.items());
+        writeItems(output, offer.entries());
     }
 
     static Offer readOffer(Input input) {
@@ -204,7 +204,7 @@ final class TransferWire {
     }
 
     static OfferReply readOfferReply(Input input) {
-        return new OfferReply(readList(input, TransferMessage.MAX_ITEMS, 1, in -> in.readVarInt(true)));
+        return new OfferReply(readList(input, TransferMessage.MAX_ENTRIES, 1, in -> in.readVarInt(true)));
     }
 
     private static <T> void writeList(Output output, List<T> elements, BiConsumer<Output, T> writer) {

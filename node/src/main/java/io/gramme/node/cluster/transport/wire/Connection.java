@@ -301,7 +301,7 @@ final class Connection implements Pipe.Events {
                     .put(send.body(), 0, send.body().length)
                     .end();
             scheduleFlush();
-            if (send.opens()) {
+            if (send.opensConnection()) {
                 open();
             }
         } else if (step instanceof Handshake.Step.Open) {

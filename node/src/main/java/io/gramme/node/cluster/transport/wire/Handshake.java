@@ -33,8 +33,8 @@ final class Handshake {
 
     /** The next action for the connection. */
     sealed interface Step {
-        /** Send a frame. If {@code opens}, the connection is then open. */
-        record Send(byte kind, byte[] body, boolean opens) implements Step {}
+        /** Send a frame. If {@code opensConnection}, the connection is then open. */
+        record Send(byte kind, byte[] body, boolean opensConnection) implements Step {}
 
         /** Pass the authenticated peer to the policy, then call {@link Handshake#onVerdict}. */
         record CheckPolicy(Hello peer) implements Step {}

@@ -46,7 +46,7 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
     private final PeerAddress address;
     private final @Nullable NodeId node;
     private final Deque<QueuedRequest> waiting = new ArrayDeque<>();
-    private final StreamKind kind = new StreamKind();
+    private final TlsFallback kind = new TlsFallback();
     private State state = State.IDLE;
     private @Nullable Connection connection;
     private Timers.@Nullable Timer redialTimer;
@@ -191,7 +191,7 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
      *
      * @param forceConnect whether to connect even if the link is not in use
      */
-    void onProcess(long bootCounter, boolean forceConnect) {
+    void onPeerProcess(long bootCounter, boolean forceConnect) {
         if (bootCounter <= peerBootCounter) {
             return;
         }

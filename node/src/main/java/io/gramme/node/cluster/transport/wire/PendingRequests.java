@@ -1,7 +1,7 @@
 package io.gramme.node.cluster.transport.wire;
 
 import io.gramme.node.cluster.transport.Failure;
-import io.gramme.node.cluster.transport.Outcome;
+import io.gramme.node.cluster.transport.PeerOutcome;
 import io.gramme.node.cluster.transport.Transport.OnOutcome;
 import java.util.Arrays;
 import java.util.Objects;
@@ -124,7 +124,7 @@ final class PendingRequests {
     }
 
     /** Completes the request with this id if it is still pending. */
-    boolean complete(long id, Outcome outcome) {
+    boolean complete(long id, PeerOutcome outcome) {
         int slot = (int) id & (MAX_REQUESTS - 1);
         Pending pending = slot < usedSlots ? slots[slot] : null;
         if (pending == null || pending.id != id) {
@@ -182,7 +182,7 @@ final class PendingRequests {
     }
 
     /** Completes all requests of this owner, in slot order. */
-    void completeAll(Owner owner, Outcome outcome) {
+    void completeAll(Owner owner, PeerOutcome outcome) {
         for (int slot = 0; slot < usedSlots; slot++) {
             Pending pending = slots[slot];
             if (pending != null && pending.owner == owner) {

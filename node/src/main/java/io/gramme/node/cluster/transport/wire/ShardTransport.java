@@ -8,9 +8,9 @@ import io.gramme.node.cluster.transport.Hello;
 import io.gramme.node.cluster.transport.Message;
 import io.gramme.node.cluster.transport.MessageCodec.MalformedMessage;
 import io.gramme.node.cluster.transport.NodeTransport.OtherClusterListener;
-import io.gramme.node.cluster.transport.Outcome;
 import io.gramme.node.cluster.transport.PeerAddress;
 import io.gramme.node.cluster.transport.PeerDirectory;
+import io.gramme.node.cluster.transport.PeerOutcome;
 import io.gramme.node.cluster.transport.Refusal;
 import io.gramme.node.cluster.transport.Refusal.NotServed;
 import io.gramme.node.cluster.transport.Refusal.Reason;
@@ -208,7 +208,7 @@ final class ShardTransport implements Transport, Connection.Owner {
         return link;
     }
 
-    void completeLater(OnOutcome onOutcome, Outcome outcome) {
+    void completeLater(OnOutcome onOutcome, PeerOutcome outcome) {
         ports.executor().execute(() -> onOutcome.onOutcome(outcome));
     }
 
@@ -225,11 +225,11 @@ final class ShardTransport implements Transport, Connection.Owner {
         return pending.contains(request);
     }
 
-    void complete(long id, Outcome outcome) {
+    void complete(long id, PeerOutcome outcome) {
         pending.complete(id, outcome);
     }
 
-    void completeAll(PendingRequests.Owner owner, Outcome outcome) {
+    void completeAll(PendingRequests.Owner owner, PeerOutcome outcome) {
         pending.completeAll(owner, outcome);
     }
 
@@ -246,7 +246,7 @@ final class ShardTransport implements Transport, Connection.Owner {
         pending.complete(id, decodeOutcome(connection, body));
     }
 
-    private Outcome decodeOutcome(Connection connection, Connection.Body body) {
+    private PeerOutcome decodeOutcome(Connection connection, Connection.Body body) {
         try {
             Message message = ports.codec().decode(body.bytes(), body.offset(), body.length());
             if (message instanceof Reply reply) {
@@ -410,7 +410,7 @@ final class ShardTransport implements Transport, Connection.Owner {
      *
      * @param sourceAddress the IP address from which the process connected, if it did
      */
-    void onProcess(NodeId peer, long bootCounter, @Nullable String sourceAddress) {
+    void onPeerProcess(NodeId peer, long bootCounter, @Nullable String sourceAddress) {
         PeerAddress address = directory.address(peer);
         if (address == null) {
             return;
@@ -421,7 +421,7 @@ final class ShardTransport implements Transport, Connection.Owner {
         boolean forceConnect = bootCounter > 1 && node.isControl(this);
         PeerLink link = forceConnect ? link(peer) : links.get(peer);
         if (link != null) {
-            link.onProcess(bootCounter, forceConnect);
+            link.onPeerProcess(bootCounter, forceConnect);
         }
     }
 

@@ -89,7 +89,7 @@ public final class WireTransport implements NodeTransport {
 
     @Override
     public void onPeerRestarted(NodeId peer, long bootCounter) {
-        runOnEachShard(shard -> shard.onProcess(peer, bootCounter, null));
+        runOnEachShard(shard -> shard.onPeerProcess(peer, bootCounter, null));
     }
 
     @Override
@@ -113,7 +113,7 @@ public final class WireTransport implements NodeTransport {
 
     /** Handles an authenticated inbound connection. May be called on any shard's event loop. */
     void onAccepted(Hello.ProcessId peer, String sourceAddress) {
-        runOnEachShard(shard -> shard.onProcess(peer.node(), peer.bootCounter(), sourceAddress));
+        runOnEachShard(shard -> shard.onPeerProcess(peer.node(), peer.bootCounter(), sourceAddress));
         control().execute(() -> onPeerConnected.accept(peer.node()));
     }
 

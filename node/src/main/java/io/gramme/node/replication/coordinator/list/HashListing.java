@@ -164,7 +164,7 @@ final class HashListing {
 
     private int ownersNeeded(int partition) {
         Route route = Invariants.checkNotNull(shard.route(partition), "a ring is never forgotten");
-        return new ScanQuorum(request, bucket, shard.settings).owners(route);
+        return new ScanQuorum(request, bucket, shard.settings).ownersNeeded(route);
     }
 
     private void startRound(PartitionListing listing) {
@@ -288,7 +288,7 @@ final class HashListing {
             int owners = ownersNeeded(ring.partition(listed.key()));
             ReadRequest read = new ReadRequest(
                     listed.key(),
-                    request.quorumIn(ring.lookup(listed.key())),
+                    request.quorumIn(ring.ownersOf(listed.key())),
                     owners,
                     (int) remainingMillis,
                     false,

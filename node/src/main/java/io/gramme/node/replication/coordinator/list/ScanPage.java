@@ -64,7 +64,7 @@ public record ScanPage(List<Entry> entries, long next, boolean complete, boolean
         }
         long next = source.fixed64();
         List<Entry> entries = new ArrayList<>();
-        for (int remaining = source.count(MIN_ENTRY_BYTES - 1); remaining > 0; remaining--) {
+        for (int remaining = source.readCount(MIN_ENTRY_BYTES - 1); remaining > 0; remaining--) {
             ValueBytes name = source.slice((int) source.varint(Key.MAX_KEY_BYTES));
             if (name.length() == 0) {
                 throw new MalformedRecordException("empty key");

@@ -88,7 +88,7 @@ public final class Scanner {
             while (more && cursor.next()) {
                 more = builder.tryAdd(cursor);
             }
-            if (more && cursor.interruption() != null) {
+            if (more && cursor.readFailure() != null) {
                 return null;
             }
             return new ScanPage(builder.entries, builder.next, more, builder.hasOmissions);

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Sweep {
     /** The maximum number of deletes in flight. */
-    static final int MAX_DELETES = 32;
+    static final int MAX_DELETES_IN_FLIGHT = 32;
 
     private static final int CLEAR_PAGE = 250;
     private static final int COUNT_PAGE = 1_000;
@@ -169,7 +169,7 @@ public final class Sweep {
                 return;
             }
             advancing = true;
-            while (failure == null && !outOfTime && inFlight < MAX_DELETES && remainingKeys.hasNext()) {
+            while (failure == null && !outOfTime && inFlight < MAX_DELETES_IN_FLIGHT && remainingKeys.hasNext()) {
                 delete(remainingKeys.next(), false);
             }
             advancing = false;

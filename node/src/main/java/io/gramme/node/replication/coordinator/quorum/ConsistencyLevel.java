@@ -4,15 +4,15 @@ import io.gramme.ring.ReplicaSet;
 
 /**
  * The quorum that a request must reach: R and PR for a read, W and PW for a write. Replica sets differ in size while N
- * changes, so a level is applied to each of them with {@link #in}.
+ * changes, so a level is applied to each of them with {@link #forReplicaSet}.
  *
  * @param count responses or acknowledgements from distinct nodes and slots; at least 1
- * @param owners how many of them must come from owners
+ * @param ownersNeeded how many of them must come from owners
  * @param sloppy whether fallbacks may replace unreachable owners
  * @param majority whether {@code count} stands for a majority of the replica set, and so depends on its size
  * @param minimum the count that the request itself demands, which is never lowered; 0 if there is none
  */
-public record ConsistencyLevel(int count, int owners, boolean sloppy, boolean majority, int minimum) {
+public record ConsistencyLevel(int count, int ownersNeeded, boolean sloppy, boolean majority, int minimum) {
     /** A level with a fixed count. */
     public ConsistencyLevel(int count, int owners, boolean sloppy) {
         this(count, owners, sloppy, false, count);
@@ -24,18 +24,18 @@ public record ConsistencyLevel(int count, int owners, boolean sloppy, boolean ma
     }
 
     /** Returns the level for one replica set. Allocates nothing if the level is unchanged. */
-    public ConsistencyLevel in(ReplicaSet replicas) {
+    public ConsistencyLevel forReplicaSet(ReplicaSet replicas) {
         int size = replicas.size();
-        int regionOwners = Math.min(owners, size);
+        int regionOwners = Math.min(ownersNeeded, size);
         int countForSize = majority ? size / 2 + 1 : Math.min(count, size);
         int regionCount = Math.max(countForSize, Math.max(regionOwners, minimum));
-        return regionCount == count && regionOwners == owners
+        return regionCount == count && regionOwners == ownersNeeded
                 ? this
                 : new ConsistencyLevel(regionCount, regionOwners, sloppy, majority, minimum);
     }
 
     /** This level, with at least one owner among the replicas. */
     public ConsistencyLevel withAnOwner() {
-        return new ConsistencyLevel(count, Math.max(1, owners), sloppy, majority);
+        return new ConsistencyLevel(count, Math.max(1, ownersNeeded), sloppy, majority);
     }
 }

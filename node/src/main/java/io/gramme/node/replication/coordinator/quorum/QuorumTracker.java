@@ -56,8 +56,9 @@ public final class QuorumTracker<R extends QuorumTracker.Replica> {
                 bestCase.addOwner(replicaSet.owner(slot));
             }
         }
-        if (bestCase.owners() < level.owners()) {
-            return new QuorumResult(Reason.PRIMARIES_UNAVAILABLE, level.owners(), bestCase.owners(), Outcome.NONE);
+        if (bestCase.ownerCount() < level.ownersNeeded()) {
+            return new QuorumResult(
+                    Reason.PRIMARIES_UNAVAILABLE, level.ownersNeeded(), bestCase.ownerCount(), Outcome.NONE);
         }
         addFallbacks(bestCase, level.count());
         return bestCase.count() >= level.count()
@@ -88,28 +89,28 @@ public final class QuorumTracker<R extends QuorumTracker.Replica> {
     }
 
     /** Counts a node's response towards the quorum. */
-    public void count(R replica) {
+    public void countResponse(R replica) {
         replica.countIn(counted);
     }
 
     /** The number of counted responses, from distinct nodes in distinct owner slots. */
-    public int count() {
+    public int responseCount() {
         return counted.count();
     }
 
     /** The number of owners whose responses count. */
-    public int owners() {
-        return counted.owners();
+    public int ownerCount() {
+        return counted.ownerCount();
     }
 
     public boolean isReached() {
-        return counted.count() >= level.count() && counted.owners() >= level.owners();
+        return counted.count() >= level.count() && counted.ownerCount() >= level.ownersNeeded();
     }
 
     /** Whether the level would be reached if all pending nodes and remaining fallbacks responded. */
     public boolean isReachable() {
         SlotTally bestCase = bestCase();
-        return bestCase.count() >= level.count() && bestCase.owners() >= level.owners();
+        return bestCase.count() >= level.count() && bestCase.ownerCount() >= level.ownersNeeded();
     }
 
     /**
@@ -150,7 +151,7 @@ public final class QuorumTracker<R extends QuorumTracker.Replica> {
     /** Returns the failure: too few owners if enough nodes can respond, otherwise too few responses. */
     public QuorumResult failureResult(Outcome outcome) {
         return bestCase().count() >= level.count()
-                ? new QuorumResult(Reason.PRIMARIES_UNAVAILABLE, level.owners(), counted.owners(), outcome)
+                ? new QuorumResult(Reason.PRIMARIES_UNAVAILABLE, level.ownersNeeded(), counted.ownerCount(), outcome)
                 : new QuorumResult(Reason.QUORUM_FAILED, level.count(), counted.count(), outcome);
     }
 

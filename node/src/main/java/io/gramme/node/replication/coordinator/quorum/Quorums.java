@@ -2,7 +2,7 @@ package io.gramme.node.replication.coordinator.quorum;
 
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.cluster.buckets.RegionQuorum;
-import io.gramme.node.cluster.transport.NamedQuorum;
+import io.gramme.node.cluster.transport.RequestedQuorum;
 import io.gramme.node.replication.coordinator.CoordinatorSettings;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.ReadRequest;
@@ -77,14 +77,14 @@ public final class Quorums {
      * this replica set. At least one owner must acknowledge, because the sender takes the record to be on an owner.
      */
     public static ConsistencyLevel relayedWrite(
-            NamedQuorum requested, BucketSettings bucket, CoordinatorSettings settings, Route route) {
+            RequestedQuorum requested, BucketSettings bucket, CoordinatorSettings settings, Route route) {
         return writeLevel(new Overrides(requested.count(), requested.owners()), bucket, settings, route)
                 .withAnOwner();
     }
 
     /** Returns the level of a read from another region, lowered like that of {@link #relayedWrite}. */
     public static ConsistencyLevel relayedRead(
-            NamedQuorum requested, BucketSettings bucket, CoordinatorSettings settings, Route route) {
+            RequestedQuorum requested, BucketSettings bucket, CoordinatorSettings settings, Route route) {
         return readLevel(new Overrides(requested.count(), requested.owners()), bucket, settings, route);
     }
 
@@ -124,7 +124,8 @@ public final class Quorums {
     /** Whether a node's default R or W stands for a majority of the partition's replica set. */
     private static boolean isMajority(int configured, Ring ring, int partition) {
         return configured == CoordinatorSettings.MAJORITY
-                || (ring.ownership().intended(partition).size() < ring.shape().replicas()
+                || (ring.ownership().targetOrCurrent(partition).size()
+                                < ring.shape().replicas()
                         && ring.members().activeIn(ring.region().id()).size()
                                 < ring.shape().replicas());
     }
@@ -139,7 +140,7 @@ public final class Quorums {
         Integer count = overrides.count();
         boolean majority = count == null && isMajority(defaults.count(), route.ring(), route.partition());
         int defaultCount = majority ? route.preferences().current().size() / 2 + 1 : defaults.count();
-        int owners = Objects.requireNonNullElse(overrides.owners(), defaults.owners());
+        int owners = Objects.requireNonNullElse(overrides.owners(), defaults.ownersNeeded());
         return new ConsistencyLevel(
                 Math.max(count != null ? count : defaultCount, owners), owners, defaults.sloppy(), majority);
     }
@@ -165,7 +166,7 @@ public final class Quorums {
             return reject(Reason.NOT_ENOUGH_REPLICAS, max, setSize, detail, route);
         }
         return new Result(
-                new ConsistencyLevel(level.count(), level.owners(), level.sloppy(), level.majority(), max), null);
+                new ConsistencyLevel(level.count(), level.ownersNeeded(), level.sloppy(), level.majority(), max), null);
     }
 
     private static Result reject(Reason reason, int needed, int received, String detail, Route route) {

@@ -11,7 +11,7 @@ public record Route(ClusterView view, Ring ring, int partition, PreferenceList p
         return ring.epoch();
     }
 
-    public ReplicaSetVersion setVersion() {
+    public ReplicaSetVersion replicaSetVersion() {
         return ReplicaSetVersion.of(ring, partition);
     }
 }

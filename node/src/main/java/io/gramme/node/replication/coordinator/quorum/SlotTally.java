@@ -20,7 +20,7 @@ public final class SlotTally {
     private final int[] nodeIndexOfSlot;
     private int nodeCount;
     private int count;
-    private int owners;
+    private int ownerCount;
     private boolean hasFallbacks;
 
     /** @param responders the expected number of responding nodes */
@@ -39,7 +39,7 @@ public final class SlotTally {
         System.arraycopy(slotsOfNode, 0, copy.slotsOfNode, 0, nodeCount);
         copy.nodeCount = nodeCount;
         copy.count = count;
-        copy.owners = owners;
+        copy.ownerCount = ownerCount;
         copy.hasFallbacks = hasFallbacks;
         return copy;
     }
@@ -51,7 +51,7 @@ public final class SlotTally {
             int index = indexOf(node);
             if ((slotsOfNode[index] & (1 << slot)) == 0) {
                 slotsOfNode[index] |= 1 << slot;
-                owners++;
+                ownerCount++;
                 recount();
             }
         }
@@ -76,8 +76,8 @@ public final class SlotTally {
     }
 
     /** The number of owners that responded themselves. */
-    public int owners() {
-        return owners;
+    public int ownerCount() {
+        return ownerCount;
     }
 
     private int indexOf(int node) {
@@ -96,7 +96,7 @@ public final class SlotTally {
 
     private void recount() {
         if (!hasFallbacks) {
-            count = owners;
+            count = ownerCount;
             return;
         }
         Arrays.fill(nodeIndexOfSlot, -1);

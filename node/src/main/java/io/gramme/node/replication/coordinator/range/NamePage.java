@@ -81,7 +81,7 @@ record NamePage(List<Entry> entries, byte[] position) {
         List<Entry> entries = new ArrayList<>();
         KeyNames.Decoder decoder = new KeyNames.Decoder();
         byte[] previousName = null;
-        for (int remaining = source.count(MIN_ENTRY_BYTES); remaining > 0; remaining--) {
+        for (int remaining = source.readCount(MIN_ENTRY_BYTES); remaining > 0; remaining--) {
             byte[] name = readName(source, range);
             require(
                     range.contains(name) && (previousName == null || range.compare(previousName, name) < 0),

@@ -1,6 +1,6 @@
 package io.gramme.node.replication.coordinator.range;
 
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.cluster.transport.AdminMessage.ScanNames;
 import io.gramme.node.cluster.transport.AdminMessage.ScanReply;
 import io.gramme.node.cluster.transport.Reply;
@@ -57,7 +57,7 @@ final class NameRound {
             int limit,
             boolean withRecords,
             long deadlineNanos,
-            Phases phases) {}
+            RequestTimeline phases) {}
 
     /** Receives exactly one call, possibly from within {@link #start}. */
     interface Listener {
@@ -120,7 +120,7 @@ final class NameRound {
         NameRange range = plan.range;
         ScanNames scan = new ScanNames(
                 route.partition(),
-                route.setVersion(),
+                route.replicaSetVersion(),
                 range.from(),
                 range.to(),
                 range.reverse(),
@@ -129,7 +129,8 @@ final class NameRound {
         PageCallback callback = new PageCallback(
                 owner,
                 withRecords,
-                plan.phases.startRequest(Phases.ReplicaAction.READ, route.view().name(owner), shard.nowNanos()));
+                plan.phases.startRequest(
+                        RequestTimeline.ReplicaAction.READ, route.view().name(owner), shard.nowNanos()));
         if (owner == route.preferences().self()) {
             localScanner.scan(scan, callback::onResult);
         } else {
@@ -141,9 +142,9 @@ final class NameRound {
     private final class PageCallback implements Shard.ReplyCallback {
         private final int owner;
         private final boolean withRecords;
-        private final Phases.PendingReplicaRequest timing;
+        private final RequestTimeline.PendingReplicaRequest timing;
 
-        PageCallback(int owner, boolean withRecords, Phases.PendingReplicaRequest timing) {
+        PageCallback(int owner, boolean withRecords, RequestTimeline.PendingReplicaRequest timing) {
             this.owner = owner;
             this.withRecords = withRecords;
             this.timing = timing;

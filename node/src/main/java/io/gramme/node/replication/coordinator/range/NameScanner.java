@@ -48,7 +48,7 @@ public final class NameScanner {
                         (scan, responder) -> afterPrefetch(
                                 scan,
                                 () -> replicas.servePartition(
-                                        scan.partition(), scan.setVersion(), responder, () -> reply(scan))));
+                                        scan.partition(), scan.replicaSetVersion(), responder, () -> reply(scan))));
     }
 
     private @Nullable Reply reply(ScanNames scan) {
@@ -86,7 +86,7 @@ public final class NameScanner {
         if (storage == null) {
             return Declined.UNAVAILABLE;
         }
-        if (KeyNames.isPlain(scan.from()) && !storage.names().hasPlainKeys(scan.partition())) {
+        if (KeyNames.isPlain(scan.from()) && !storage.names().hasIndexedPlainKeys(scan.partition())) {
             return Declined.NOT_INDEXED;
         }
         try (NameCursor cursor = open(storage, scan)) {

@@ -76,7 +76,7 @@ public final class OwnerComparison {
                 .boxed()
                 .filter(owner -> !skipped.contains(owner))
                 .toList();
-        ScatterGather.<Integer, Optional<NamePage>>each(owners, this::scan, pages -> {
+        ScatterGather.<Integer, Optional<NamePage>>queryEach(owners, this::scan, pages -> {
             for (int i = 0; i < owners.size(); i++) {
                 if (pages.get(i).isEmpty()) {
                     failed.add(owners.get(i));
@@ -103,7 +103,7 @@ public final class OwnerComparison {
 
     private void scan(int owner, Consumer<Optional<NamePage>> onPage) {
         ScanNames scan = new ScanNames(
-                route.partition(), route.setVersion(), range.from(), range.to(), false, NAMES_PER_PAGE, false);
+                route.partition(), route.replicaSetVersion(), range.from(), range.to(), false, NAMES_PER_PAGE, false);
         if (owner == route.preferences().self()) {
             new NameScanner(shard)
                     .scan(
@@ -131,7 +131,7 @@ public final class OwnerComparison {
             return;
         }
         Key key = decoder.key(differing.next().name());
-        ScatterGather.<Integer, Boolean>each(
+        ScatterGather.<Integer, Boolean>queryEach(
                 owners,
                 (owner, onDone) -> fetch(owner, key, fetched -> {
                     if (!fetched) {
@@ -146,7 +146,7 @@ public final class OwnerComparison {
         if (owner != route.preferences().self()) {
             send(
                     owner,
-                    new ReplicaRead(route.partition(), route.setVersion(), ReadMode.FULL, key),
+                    new ReplicaRead(route.partition(), route.replicaSetVersion(), ReadMode.FULL, key),
                     reply -> onDone.accept(addReply(owner, key, reply)));
             return;
         }

@@ -146,7 +146,7 @@ public final class RangeOperation implements RequestTimer.Timed {
             return;
         }
         int limit = Math.max(request.limit() - results.size(), 1 << Math.min(rounds++, MAX_GROWTH_EXPONENT));
-        neededOwners = isStrong() ? route.preferences().current().size() / 2 + 1 : quorum.owners(route);
+        neededOwners = isStrong() ? route.preferences().current().size() / 2 + 1 : quorum.ownersNeeded(route);
         regions = quorum.regions(route.ring());
         List<NameRound.Plan> otherPlans = new ArrayList<>();
         RegionRequirement requirement = regions == RegionQuorum.LOCAL
@@ -155,7 +155,7 @@ public final class RangeOperation implements RequestTimer.Timed {
         for (Region region : requirement.counted()) {
             Route regionRoute = routeIn(region, route);
             int ownerCount = Math.min(
-                    quorum.owners(regionRoute),
+                    quorum.ownersNeeded(regionRoute),
                     regionRoute.preferences().current().size());
             otherPlans.add(plan(regionRoute, ownerCount, limit, false));
         }
@@ -166,7 +166,7 @@ public final class RangeOperation implements RequestTimer.Timed {
 
     private NameRound.Plan plan(Route route, int owners, int limit, boolean records) {
         return new NameRound.Plan(
-                route, ownersInOrder(route), owners, remainder, limit, records, deadlineNanos, request.phases());
+                route, ownersInOrder(route), owners, remainder, limit, records, deadlineNanos, request.timeline());
     }
 
     private Route routeIn(Region region, Route local) {
@@ -207,7 +207,7 @@ public final class RangeOperation implements RequestTimer.Timed {
         if (preferredOwners.contains(owner)) {
             return -1;
         }
-        return route.view().peer(owner).reachable() ? shard.outstanding(owner) : Integer.MAX_VALUE;
+        return route.view().peer(owner).reachable() ? shard.requestsInFlight(owner) : Integer.MAX_VALUE;
     }
 
     private final class RoundListener implements NameRound.Listener {
@@ -279,7 +279,7 @@ public final class RangeOperation implements RequestTimer.Timed {
 
     private @Nullable LiveView viewOf(byte @Nullable [] record) {
         try {
-            return record == null ? null : shard.view(RecordCodec.decode(record), quorum.bucket());
+            return record == null ? null : shard.liveView(RecordCodec.decode(record), quorum.bucket());
         } catch (MalformedRecordException e) {
             return null;
         }

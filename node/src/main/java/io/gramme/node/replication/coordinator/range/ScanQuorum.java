@@ -2,7 +2,7 @@ package io.gramme.node.replication.coordinator.range;
 
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.cluster.buckets.RegionQuorum;
-import io.gramme.node.cluster.transport.NamedQuorum;
+import io.gramme.node.cluster.transport.RequestedQuorum;
 import io.gramme.node.replication.coordinator.CoordinatorSettings;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.WriteRequest;
@@ -30,18 +30,18 @@ public record ScanQuorum(ListRequest request, BucketSettings bucket, Coordinator
     }
 
     /** The number of owners that must respond in the route's region. */
-    public int owners(Route route) {
+    public int ownersNeeded(Route route) {
         Integer r = request.quorumIn(route.preferences().current());
         int readQuorum = r != null && request.needsMajority() ? r : Quorums.nameScanQuorum(r, bucket, settings, route);
         WriteRequest.Options deleteOptions = request.clearOptions();
         if (deleteOptions == null) {
             return readQuorum;
         }
-        NamedQuorum deleteQuorum = new NamedQuorum(deleteOptions.w(), deleteOptions.pw());
+        RequestedQuorum deleteQuorum = new RequestedQuorum(deleteOptions.w(), deleteOptions.pw());
         return Math.max(
                 readQuorum,
                 Quorums.relayedWrite(deleteQuorum, bucket, settings, route)
-                        .in(route.preferences().current())
+                        .forReplicaSet(route.preferences().current())
                         .count());
     }
 }

@@ -16,7 +16,7 @@ final class QueriedReplica implements QuorumTracker.Replica {
     private final int node;
     final boolean isOwner;
     State state = State.PENDING;
-    RepairState repair = RepairState.NO;
+    RepairState repair = RepairState.NOT_SENT;
     /** Whether the full record was requested, regardless of its size. */
     boolean fullRecord;
     /** Whether its response has been counted. */
@@ -46,9 +46,9 @@ final class QueriedReplica implements QuorumTracker.Replica {
 
     /** The state of its read repair. */
     enum RepairState {
-        NO,
+        NOT_SENT,
         PENDING,
-        YES,
+        STORED,
         FAILED
     }
 
@@ -81,7 +81,7 @@ final class QueriedReplica implements QuorumTracker.Replica {
     }
 
     /** Returns the quorum that the counted responses achieved. */
-    static AchievedQuorum achieved(List<QueriedReplica> replicas, Epoch epoch) {
+    static AchievedQuorum achievedQuorum(List<QueriedReplica> replicas, Epoch epoch) {
         int replies = 0;
         int owners = 0;
         for (QueriedReplica replica : replicas) {
@@ -137,8 +137,8 @@ final class QueriedReplica implements QuorumTracker.Replica {
 
     /** Allows another repair if the completed one is older than the given record. */
     void resetRepairIfOlder(KeyRecord merged) {
-        if (repair == RepairState.YES && wasSentOlderThan(merged)) {
-            repair = RepairState.NO;
+        if (repair == RepairState.STORED && wasSentOlderThan(merged)) {
+            repair = RepairState.NOT_SENT;
         }
     }
 

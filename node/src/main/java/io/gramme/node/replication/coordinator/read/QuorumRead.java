@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
 /** The merged record of R replicas, or the reason that R was not reached. */
 public sealed interface QuorumRead {
     /** @param merged {@code null} if no replica has a record */
-    record Merged(@Nullable KeyRecord merged, AchievedQuorum achieved) implements QuorumRead {}
+    record Merged(@Nullable KeyRecord merged, AchievedQuorum achievedQuorum) implements QuorumRead {}
 
-    /** @param uncovered the merged record, if the read failed only because it lacks the required versions */
-    record Missed(RequestFailure failure, @Nullable Merged uncovered) implements QuorumRead {
+    /** @param staleResult the merged record, if the read failed only because it lacks the required versions */
+    record Missed(RequestFailure failure, @Nullable Merged staleResult) implements QuorumRead {
         public Missed(RequestFailure failure) {
             this(failure, null);
         }

@@ -99,7 +99,7 @@ public final class ReadCore {
             PreferenceList preferences,
             Options options,
             ToLongFunction<KeyRecord> versionHash) {
-        this.level = requested.in(preferences.current());
+        this.level = requested.forReplicaSet(preferences.current());
         this.preferences = preferences;
         this.options = options;
         this.versionHash = versionHash;
@@ -208,9 +208,9 @@ public final class ReadCore {
         }
         KeyRecord expected = phase == Phase.WRITING_BACK ? writtenBack : merged;
         if (stored && expected != null && replica.wasSentOlderThan(expected)) {
-            replica.repair = RepairState.NO; // another replica has since returned newer versions
+            replica.repair = RepairState.NOT_SENT; // another replica has since returned newer versions
         } else {
-            replica.repair = stored ? RepairState.YES : RepairState.FAILED;
+            replica.repair = stored ? RepairState.STORED : RepairState.FAILED;
             if (stored && phase == Phase.WRITING_BACK) {
                 writeBackTally.addOwner(node);
             }
@@ -226,12 +226,12 @@ public final class ReadCore {
     }
 
     /** Handles slow owners by querying fallbacks, which may hold hints for them. */
-    List<ReadEffect> onSlow() {
+    List<ReadEffect> onOwnersSlow() {
         List<ReadEffect> effects = new ArrayList<>(1);
         ownersSlow = true;
         querySpares(effects);
         if (phase == Phase.QUERYING && level.sloppy()) {
-            for (int missing = level.count() - tracker.count(); missing > 0; missing--) {
+            for (int missing = level.count() - tracker.responseCount(); missing > 0; missing--) {
                 queryFallback(effects);
             }
         }
@@ -243,7 +243,7 @@ public final class ReadCore {
     List<ReadEffect> onDeadline() {
         List<ReadEffect> effects = new ArrayList<>(1);
         if (phase != Phase.RESPONDED) {
-            int received = phase == Phase.WRITING_BACK ? writeBackTally.count() : tracker.count();
+            int received = phase == Phase.WRITING_BACK ? writeBackTally.count() : tracker.responseCount();
             boolean stale = phase == Phase.QUERYING && tracker.isReached() && !coversReadAfter();
             fail(stale ? Reason.STALE : Reason.QUORUM_TIMEOUT, received, effects);
         }
@@ -286,7 +286,7 @@ public final class ReadCore {
     private void countResponse(QueriedReplica replica) {
         if (!replica.counted) {
             replica.counted = true;
-            tracker.count(replica);
+            tracker.countResponse(replica);
         }
     }
 
@@ -352,7 +352,7 @@ public final class ReadCore {
             if (!anyInState(State.PENDING)) {
                 tryFallbackOrFail(effects);
             } else if (ownersSlow && options.failFast() && tracker.isReached()) {
-                fail(Reason.STALE, tracker.count(), effects);
+                fail(Reason.STALE, tracker.responseCount(), effects);
             }
             return;
         }
@@ -368,7 +368,7 @@ public final class ReadCore {
             return;
         }
         if (tracker.isReached()) {
-            fail(Reason.STALE, tracker.count(), effects);
+            fail(Reason.STALE, tracker.responseCount(), effects);
         } else {
             fail(tracker.failureResult(Outcome.NONE), effects);
         }
@@ -431,7 +431,7 @@ public final class ReadCore {
                 writeBackTally.addOwner(replica.node());
             } else if (replica.state == State.PENDING || replica.repair == RepairState.PENDING) {
                 anyPending = true;
-            } else if (replica.repair == RepairState.NO) {
+            } else if (replica.repair == RepairState.NOT_SENT) {
                 effects.add(replica.startRepair(record));
                 anyPending = true;
             }
@@ -457,7 +457,7 @@ public final class ReadCore {
             replica.resetRepairIfOlder(record);
             boolean hasRecord = replica.state == State.RECORD || replica.state == State.DIGEST;
             boolean stale = replica.state == State.ABSENT || (hasRecord && !replica.hasSameVersions(record));
-            if (replica.isOwner && stale && replica.repair == RepairState.NO) {
+            if (replica.isOwner && stale && replica.repair == RepairState.NOT_SENT) {
                 effects.add(replica.startRepair(record));
             }
         }
@@ -466,7 +466,7 @@ public final class ReadCore {
     private void respond(List<ReadEffect> effects) {
         phase = Phase.RESPONDED;
         KeyRecord record = writtenBack == null ? merged : writtenBack;
-        effects.add(new Respond(QuorumResult.reached(level.count(), tracker.count()), record));
+        effects.add(new Respond(QuorumResult.reached(level.count(), tracker.responseCount()), record));
     }
 
     private void fail(Reason reason, int received, List<ReadEffect> effects) {
@@ -493,7 +493,7 @@ public final class ReadCore {
     }
 
     /** Returns the counts achieved so far. */
-    AchievedQuorum achieved(Epoch epoch) {
-        return QueriedReplica.achieved(tracker.replicas(), epoch);
+    AchievedQuorum achievedQuorum(Epoch epoch) {
+        return QueriedReplica.achievedQuorum(tracker.replicas(), epoch);
     }
 }

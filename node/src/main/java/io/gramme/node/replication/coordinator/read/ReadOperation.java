@@ -1,8 +1,8 @@
 package io.gramme.node.replication.coordinator.read;
 
 import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
-import io.gramme.node.base.requests.Phases;
-import io.gramme.node.base.requests.Phases.ReplicaAction;
+import io.gramme.node.base.requests.RequestTimeline;
+import io.gramme.node.base.requests.RequestTimeline.ReplicaAction;
 import io.gramme.node.cluster.transport.FeedMessage.DurableRead;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadAbsent;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadDigest;
@@ -97,7 +97,8 @@ public final class ReadOperation implements RequestTimer.Timed {
     }
 
     /** The key, the requirements on the result, and the recorder of timings. */
-    public record Query(Key key, ConsistencyLevel level, ReadCore.Options options, int budgetMillis, Phases phases) {}
+    public record Query(
+            Key key, ConsistencyLevel level, ReadCore.Options options, int budgetMillis, RequestTimeline phases) {}
 
     /** Returns a record's version hash, using the value from the index for the local copy. */
     @SuppressWarnings("ReferenceEquality") // the cached hash belongs to that instance only
@@ -107,14 +108,14 @@ public final class ReadOperation implements RequestTimer.Timed {
                 : store.records().versionHash(record);
     }
 
-    private Phases.PendingReplicaRequest startTiming(int node) {
+    private RequestTimeline.PendingReplicaRequest startTiming(int node) {
         PreferenceList preferences = route.preferences();
         boolean isOwner =
                 preferences.current().contains(node) || preferences.target().contains(node);
         return startTiming(isOwner ? ReplicaAction.READ : ReplicaAction.READ_HINT, node);
     }
 
-    private Phases.PendingReplicaRequest startTiming(ReplicaAction action, int node) {
+    private RequestTimeline.PendingReplicaRequest startTiming(ReplicaAction action, int node) {
         return query.phases().startRequest(action, route.view().name(node), shard.nowNanos());
     }
 
@@ -180,9 +181,10 @@ public final class ReadOperation implements RequestTimer.Timed {
         }
         ReadMode mode =
                 replicaQuery.fullRecord() ? ReadMode.FULL : localHash != 0 ? ReadMode.UNLESS_KNOWN : ReadMode.DIGEST;
-        ReplicaRead read = new ReplicaRead(route.partition(), route.setVersion(), mode, localHash, key);
-        Phases.PendingReplicaRequest timing = startTiming(replicaQuery.node());
-        Request request = query.options().durable() ? new DurableRead(read) : Shard.traced(route, timing, read);
+        ReplicaRead read = new ReplicaRead(route.partition(), route.replicaSetVersion(), mode, localHash, key);
+        RequestTimeline.PendingReplicaRequest timing = startTiming(replicaQuery.node());
+        Request request =
+                query.options().durable() ? new DurableRead(read) : Shard.withTraceContext(route, timing, read);
         shard.send(route, replicaQuery.node(), request, budgetMillis(), new Shard.ReplyCallback() {
             @Override
             public void onReply(Reply reply) {
@@ -252,8 +254,8 @@ public final class ReadOperation implements RequestTimer.Timed {
             apply(core.onError(self, "not a ring member"));
             return;
         }
-        Phases.PendingReplicaRequest timing = startTiming(self);
-        LocalCopy.ReadResponse vote = shard.localCopy(store, route, key, 0).vote();
+        RequestTimeline.PendingReplicaRequest timing = startTiming(self);
+        LocalCopy.ReadResponse vote = shard.localCopy(store, route, key, 0).readResponse();
         if (vote instanceof LocalCopy.NotCounted unusable) {
             timing.failed(shard.nowNanos(), unusable.reason());
         } else {
@@ -283,18 +285,18 @@ public final class ReadOperation implements RequestTimer.Timed {
         } else {
             ReplicaWrite write = new ReplicaWrite(
                     route.partition(),
-                    route.setVersion(),
+                    route.replicaSetVersion(),
                     WriteKind.READ_REPAIR,
                     NO_HINTED_OWNERS,
                     0,
                     false,
                     key,
                     encodeCached(repair.merged()));
-            Phases.PendingReplicaRequest timing = startTiming(ReplicaAction.REPAIR, repair.node());
+            RequestTimeline.PendingReplicaRequest timing = startTiming(ReplicaAction.REPAIR, repair.node());
             shard.send(
                     route,
                     repair.node(),
-                    Shard.traced(route, timing, write),
+                    Shard.withTraceContext(route, timing, write),
                     budgetMillis(),
                     new Shard.ReplyCallback() {
                         @Override
@@ -373,11 +375,11 @@ public final class ReadOperation implements RequestTimer.Timed {
     private void respond(Respond respond) {
         QuorumResult result = respond.result();
         if (result.failure() == null) {
-            onRead.accept(new QuorumRead.Merged(respond.merged(), core.achieved(route.epoch())));
+            onRead.accept(new QuorumRead.Merged(respond.merged(), core.achievedQuorum(route.epoch())));
             return;
         }
         boolean stale = result.failure() == RequestFailure.Reason.STALE;
-        failQuorum(result, stale ? new QuorumRead.Merged(respond.merged(), core.achieved(route.epoch())) : null);
+        failQuorum(result, stale ? new QuorumRead.Merged(respond.merged(), core.achievedQuorum(route.epoch())) : null);
     }
 
     private void failQuorum(QuorumResult result, QuorumRead.@Nullable Merged uncovered) {
@@ -397,7 +399,7 @@ public final class ReadOperation implements RequestTimer.Timed {
         }
         if (!ownersSlow && nowNanos - slowDeadlineNanos >= 0) {
             ownersSlow = true;
-            apply(core.onSlow());
+            apply(core.onOwnersSlow());
         }
         if (!core.hasResponded() && nowNanos - deadlineNanos >= 0) {
             apply(core.onDeadline());

@@ -55,7 +55,9 @@ public final class SpareOwners {
             }
         }
         int spareSlots = 0;
-        for (int remaining = owners.size() - Math.max(level.count(), level.owners()); remaining > 0; remaining--) {
+        for (int remaining = owners.size() - Math.max(level.count(), level.ownersNeeded());
+                remaining > 0;
+                remaining--) {
             spareSlots |= 1 << busiestSlot(preferences, spareSlots);
         }
         return spareSlots;

@@ -98,7 +98,7 @@ public final class VersionSearch {
     private void readOwners() {
         ReplicaRead read =
                 new ReplicaRead(route.partition(), ReplicaSetVersion.exactly(ring.epoch()), ReadMode.FULL, key);
-        ScatterGather.<Integer, Optional<CausalContext>>each(
+        ScatterGather.<Integer, Optional<CausalContext>>queryEach(
                 owners(),
                 (owner, onDone) -> {
                     if (owner == route.preferences().self()) {
@@ -122,7 +122,7 @@ public final class VersionSearch {
         ShardStore store = shard.store();
         LocalCopy.ReadResponse vote = store == null
                 ? null
-                : shard.ownedCopy(store, route.partition(), key).vote();
+                : shard.ownedCopy(store, route.partition(), key).readResponse();
         if (vote instanceof LocalCopy.Present present) {
             return Optional.of(present.record().context());
         }
@@ -168,13 +168,15 @@ public final class VersionSearch {
 
     /** Continues only if all nodes reply. */
     private void sendAll(List<Integer> nodes, Request request, Consumer<List<Reply>> onReplies) {
-        ScatterGather.<Integer, Optional<Reply>>each(nodes, (node, onDone) -> send(node, request, onDone), replies -> {
-            if (replies.stream().allMatch(Optional::isPresent)) {
-                onReplies.accept(replies.stream().map(Optional::orElseThrow).toList());
-            } else {
-                onResult.accept(new Undecided());
-            }
-        });
+        ScatterGather.<Integer, Optional<Reply>>queryEach(
+                nodes, (node, onDone) -> send(node, request, onDone), replies -> {
+                    if (replies.stream().allMatch(Optional::isPresent)) {
+                        onReplies.accept(
+                                replies.stream().map(Optional::orElseThrow).toList());
+                    } else {
+                        onResult.accept(new Undecided());
+                    }
+                });
     }
 
     private void send(int node, Request request, Consumer<Optional<Reply>> onReply) {
@@ -182,7 +184,7 @@ public final class VersionSearch {
         if (remainingMillis <= 0) {
             onReply.accept(Optional.empty());
         } else if (node == route.view().selfIndex()) {
-            onReply.accept(Optional.ofNullable(shard.purgeRequests().execute(request)));
+            onReply.accept(Optional.ofNullable(shard.purgeQueries().execute(request)));
         } else {
             shard.send(
                     ring,

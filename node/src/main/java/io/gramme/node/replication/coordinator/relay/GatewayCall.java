@@ -1,7 +1,7 @@
 package io.gramme.node.replication.coordinator.relay;
 
-import io.gramme.node.base.requests.Phases;
-import io.gramme.node.base.requests.Phases.ReplicaAction;
+import io.gramme.node.base.requests.RequestTimeline;
+import io.gramme.node.base.requests.RequestTimeline.ReplicaAction;
 import io.gramme.node.cluster.transport.ReplicaSetVersion;
 import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.Request;
@@ -55,10 +55,10 @@ final class GatewayCall implements RequestTimer.Timed {
             int partition,
             int bytes,
             long deadlineNanos,
-            @Nullable Client client) {}
+            @Nullable WaitingClient client) {}
 
     /** The timeline and the deadline of a waiting client. The call may outlast both. */
-    record Client(Phases phases, ReplicaAction action, long deadlineNanos) {}
+    record WaitingClient(RequestTimeline phases, ReplicaAction action, long deadlineNanos) {}
 
     /** The messages of a call, and the recipient of its result. */
     interface Exchange {
@@ -147,7 +147,7 @@ final class GatewayCall implements RequestTimer.Timed {
         final Epoch epoch;
         final long sentNanos = shard.nowNanos();
         final long dialNanos;
-        final Phases.@Nullable PendingReplicaRequest timing;
+        final RequestTimeline.@Nullable PendingReplicaRequest timing;
 
         @Nullable
         String failure;
@@ -157,10 +157,10 @@ final class GatewayCall implements RequestTimer.Timed {
         boolean failedOver;
 
         Attempt(int node, Epoch epoch) {
-            Client client = target.client;
+            WaitingClient client = target.client;
             this.node = node;
             this.epoch = epoch;
-            this.dialNanos = relays.gateways.dialNanos(node);
+            this.dialNanos = relays.gateways.connectNanos(node);
             this.timing = client == null ? null : client.phases.startRequest(client.action, nameOf(node), sentNanos);
         }
 
@@ -171,7 +171,7 @@ final class GatewayCall implements RequestTimer.Timed {
          */
         boolean isUnresponsive(long nowNanos) {
             long timeoutNanos = relays.gateways.timeoutNanos(node, target.bytes);
-            Client client = target.client;
+            WaitingClient client = target.client;
             if (client != null) {
                 long halfBudgetNanos = (client.deadlineNanos - sentNanos) / 2;
                 return nowNanos - sentNanos

@@ -81,7 +81,7 @@ final class GatewaySelector {
             return clientWaits && shard.isUsable(node) ? Rank.LAST_RESORT : Rank.UNUSABLE;
         }
         if (shard.nowNanos() - peer(node).penalizedUntilNanos < 0) {
-            return clientWaits || shard.outstanding(node) == 0 ? Rank.LAST_RESORT : Rank.UNUSABLE;
+            return clientWaits || shard.requestsInFlight(node) == 0 ? Rank.LAST_RESORT : Rank.UNUSABLE;
         }
         return view.liveness() == Liveness.SUSPECT ? Rank.SUSPECT : Rank.HEALTHY;
     }
@@ -92,7 +92,7 @@ final class GatewaySelector {
     }
 
     /** The additional time that a request needs if it has to open a connection first; otherwise 0. */
-    long dialNanos(int node) {
+    long connectNanos(int node) {
         Peer peer = peer(node);
         return shard.nowNanos() - peer.lastReplyNanos < CONNECTION_IDLE_NANOS
                 ? 0

@@ -2,17 +2,17 @@ package io.gramme.node.replication.coordinator.relay;
 
 import io.gramme.common.bytes.ByteSink;
 import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
-import io.gramme.node.base.requests.Phases;
-import io.gramme.node.base.requests.Phases.ReplicaAction;
+import io.gramme.node.base.requests.RequestTimeline;
+import io.gramme.node.base.requests.RequestTimeline.ReplicaAction;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.buckets.RegionQuorum;
-import io.gramme.node.cluster.transport.NamedQuorum;
 import io.gramme.node.cluster.transport.RelayMessage.CopyStatus;
 import io.gramme.node.cluster.transport.RelayMessage.RegionCopy;
 import io.gramme.node.cluster.transport.RelayMessage.RelayRead;
 import io.gramme.node.cluster.transport.ReplicaSetVersion;
 import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.Request;
+import io.gramme.node.cluster.transport.RequestedQuorum;
 import io.gramme.node.replication.coordinator.AchievedQuorum;
 import io.gramme.node.replication.coordinator.AchievedRegions;
 import io.gramme.node.replication.coordinator.Outcome;
@@ -69,7 +69,7 @@ public final class MultiRegionRead {
     /**
      * @param request a request whose regions are resolved, so that {@code null} means the local one
      * @param level the local quorum
-     * @param onRead receives the result. A stale result is {@link QuorumRead.Missed#uncovered} only if every region
+     * @param onRead receives the result. A stale result is {@link QuorumRead.Missed#staleResult} only if every region
      *     responded
      */
     public MultiRegionRead(
@@ -93,20 +93,20 @@ public final class MultiRegionRead {
                 level,
                 requirement.counted().isEmpty() ? options : options.withFailFast(),
                 request.budgetMillis(),
-                request.phases());
+                request.timeline());
         new ReadOperation(shard, route, query, this::onLocalRead).start(spareSlots);
     }
 
     private void onLocalRead(QuorumRead outcome) {
         QuorumRead.Merged read =
-                outcome instanceof QuorumRead.Missed missed ? missed.uncovered() : (QuorumRead.Merged) outcome;
+                outcome instanceof QuorumRead.Missed missed ? missed.staleResult() : (QuorumRead.Merged) outcome;
         if (outcome instanceof QuorumRead.Merged reached && requirement.needed() == 0) {
             onRead.accept(new QuorumRead.Merged(
-                    reached.merged(), reached.achieved().withRegions(AchievedRegions.onlyLocal(route.ring()))));
+                    reached.merged(), reached.achievedQuorum().withRegions(AchievedRegions.onlyLocal(route.ring()))));
         } else if (read == null || requirement.counted().isEmpty()) {
             onRead.accept(outcome);
         } else {
-            RequestFailure refusal = relays.admit(request.phases(), route);
+            RequestFailure refusal = relays.admit(request.timeline(), route);
             if (refusal == null) {
                 queryRegions(read);
             } else {
@@ -137,7 +137,7 @@ public final class MultiRegionRead {
             wait.add(regionRead.call);
             regionRead.call.start();
         }
-        wait.await(this::coversReadAfter, () -> onRegionsRead(wait, read.achieved()));
+        wait.await(this::coversReadAfter, () -> onRegionsRead(wait, read.achievedQuorum()));
     }
 
     private static byte[] encode(CausalContext context) {
@@ -146,8 +146,8 @@ public final class MultiRegionRead {
         return sink.toByteArray();
     }
 
-    private GatewayCall.Client client(ReplicaAction action) {
-        return new GatewayCall.Client(request.phases(), action, deadlineNanos);
+    private GatewayCall.WaitingClient client(ReplicaAction action) {
+        return new GatewayCall.WaitingClient(request.timeline(), action, deadlineNanos);
     }
 
     private boolean coversReadAfter() {
@@ -179,7 +179,7 @@ public final class MultiRegionRead {
 
         @Override
         public Request request(ReplicaSetVersion setVersion) {
-            NamedQuorum quorum = new NamedQuorum(request.r(), request.pr());
+            RequestedQuorum quorum = new RequestedQuorum(request.r(), request.pr());
             return new RelayRead(
                     route.partition(), setVersion, quorum, request.consistent(), hash, request.key(), readAfter);
         }
@@ -211,7 +211,7 @@ public final class MultiRegionRead {
 
     private void onRegionsRead(RegionWait wait, AchievedQuorum achieved) {
         KeyRecord record = merged;
-        QuorumRead.Merged result = new QuorumRead.Merged(record, achieved.withRegions(wait.achieved()));
+        QuorumRead.Merged result = new QuorumRead.Merged(record, achieved.withRegions(wait.achievedRegions()));
         boolean succeeds = wait.isReached() && coversReadAfter();
         if (succeeds
                 && request.consistent()
@@ -253,7 +253,7 @@ public final class MultiRegionRead {
                 level,
                 new ReadCore.Options(clientWaits, null, true).including(record),
                 budgetMillis,
-                clientWaits ? request.phases() : new Phases());
+                clientWaits ? request.timeline() : new RequestTimeline());
         Route currentRoute = Invariants.checkNotNull(shard.route(request.key()), "a ring is never forgotten");
         new ReadOperation(
                         shard,
@@ -273,10 +273,10 @@ public final class MultiRegionRead {
             } else if (requirement.needed() > 0) {
                 encoded = encoded != null ? encoded : RecordCodec.encode(record);
                 // The default R of a region with another N is its own majority.
-                int owners =
-                        level.in(regionRead.region.current(route.partition())).count();
-                Relays.Payload payload =
-                        new Relays.Payload(route.partition(), request.key(), encoded, new NamedQuorum(owners, owners));
+                int owners = level.forReplicaSet(regionRead.region.current(route.partition()))
+                        .count();
+                Relays.Payload payload = new Relays.Payload(
+                        route.partition(), request.key(), encoded, new RequestedQuorum(owners, owners));
                 wait.add(relays.writeBack(regionRead.region, payload, client(ReplicaAction.RELAY), wait::decide));
             }
         }
@@ -284,7 +284,7 @@ public final class MultiRegionRead {
                 () -> true,
                 () -> onRead.accept(
                         wait.isReached()
-                                ? new QuorumRead.Merged(record, achieved.withRegions(wait.achieved()))
+                                ? new QuorumRead.Merged(record, achieved.withRegions(wait.achievedRegions()))
                                 : new QuorumRead.Missed(wait.recordMiss(Operation.GET, Outcome.NONE, ""))));
     }
 }

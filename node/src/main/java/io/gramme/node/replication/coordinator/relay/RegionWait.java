@@ -116,7 +116,7 @@ final class RegionWait implements RequestTimer.Timed {
         return requirement.isMetBy(callMatches(GatewayCall::mayHaveSucceeded));
     }
 
-    AchievedRegions achieved() {
+    AchievedRegions achievedRegions() {
         Regions regions = route.ring().regions();
         List<String> reached = new ArrayList<>(List.of(regions.local().name()));
         for (Region region : regions.others()) {

@@ -1,8 +1,8 @@
 package io.gramme.node.replication.coordinator.relay;
 
-import io.gramme.node.base.requests.Phases.ReplicaAction;
+import io.gramme.node.base.requests.RequestTimeline.ReplicaAction;
 import io.gramme.node.cluster.buckets.RegionQuorum;
-import io.gramme.node.cluster.transport.NamedQuorum;
+import io.gramme.node.cluster.transport.RequestedQuorum;
 import io.gramme.node.replication.coordinator.AchievedRegions;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.WriteRequest;
@@ -36,9 +36,9 @@ public final class RelayedWrite {
     /** Relays the encoded record to each region of the route's ring that has not been sent it yet. */
     public void send(Route route, byte[] encoded) {
         RegionWait regionWait = regions == RegionQuorum.LOCAL ? null : waitForRoute(route);
-        NamedQuorum quorum = regionWait == null
-                ? NamedQuorum.DEFAULT
-                : new NamedQuorum(request.options().w(), request.options().pw());
+        RequestedQuorum quorum = regionWait == null
+                ? RequestedQuorum.DEFAULT
+                : new RequestedQuorum(request.options().w(), request.options().pw());
         Relays.Payload payload = new Relays.Payload(route.partition(), request.key(), encoded, quorum);
         for (Region region : route.ring().regions().others()) {
             if (sentRegions.get(region.id())) {
@@ -48,8 +48,8 @@ public final class RelayedWrite {
             if (regionWait == null) {
                 relays.relay(region, payload, null, () -> {});
             } else {
-                GatewayCall.Client client =
-                        new GatewayCall.Client(request.phases(), ReplicaAction.RELAY, deadlineNanos);
+                GatewayCall.WaitingClient client =
+                        new GatewayCall.WaitingClient(request.timeline(), ReplicaAction.RELAY, deadlineNanos);
                 regionWait.add(relays.relay(region, payload, client, regionWait::decide));
             }
         }
@@ -74,7 +74,7 @@ public final class RelayedWrite {
         }
         regionWait.await(() -> true, () -> {
             if (regionWait.isReached()) {
-                onResult.accept(localResult.withRegions(regionWait.achieved()));
+                onResult.accept(localResult.withRegions(regionWait.achievedRegions()));
             } else {
                 String consequence = "; the write is stored in "
                         + route.ring().region().name() + ", and the other regions receive it when they can";

@@ -1,13 +1,13 @@
 package io.gramme.node.replication.coordinator.relay;
 
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.runtime.Invariants;
-import io.gramme.node.cluster.transport.NamedQuorum;
 import io.gramme.node.cluster.transport.RelayMessage.Relay;
 import io.gramme.node.cluster.transport.RelayMessage.RelayAck;
 import io.gramme.node.cluster.transport.ReplicaSetVersion;
 import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.Request;
+import io.gramme.node.cluster.transport.RequestedQuorum;
 import io.gramme.node.cluster.transport.WireLimits;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
@@ -52,7 +52,7 @@ public final class Relays {
     private record BudgetKey(int region, boolean large) {}
 
     /** A record to relay, in encoded form, with the W and PW that the client specified. */
-    record Payload(int partition, Key key, byte[] encoded, NamedQuorum quorum) {}
+    record Payload(int partition, Key key, byte[] encoded, RequestedQuorum quorum) {}
 
     public Relays(Shard shard) {
         this.shard = shard;
@@ -66,7 +66,7 @@ public final class Relays {
 
     /** Relays an encoded record to every other region, in the background. */
     public void send(Route route, Key key, byte[] encoded) {
-        Payload payload = new Payload(route.partition(), key, encoded, NamedQuorum.DEFAULT);
+        Payload payload = new Payload(route.partition(), key, encoded, RequestedQuorum.DEFAULT);
         for (Region region : route.ring().regions().others()) {
             relay(region, payload, null, () -> {});
         }
@@ -77,17 +77,21 @@ public final class Relays {
      *
      * @param onEnd called once, possibly within this call
      */
-    GatewayCall relay(Region region, Payload payload, GatewayCall.@Nullable Client client, Runnable onEnd) {
+    GatewayCall relay(Region region, Payload payload, GatewayCall.@Nullable WaitingClient client, Runnable onEnd) {
         return relay(region, payload, client, log.startRelay(region.id(), payload.partition), onEnd);
     }
 
     /** Like {@link #relay}, for the result of a read. It is not a new write, so it does not affect the lag. */
-    GatewayCall writeBack(Region region, Payload payload, GatewayCall.Client client, Runnable onEnd) {
+    GatewayCall writeBack(Region region, Payload payload, GatewayCall.WaitingClient client, Runnable onEnd) {
         return relay(region, payload, client, RelayLog.Entry.NONE, onEnd);
     }
 
     private GatewayCall relay(
-            Region region, Payload payload, GatewayCall.@Nullable Client client, RelayLog.Entry entry, Runnable onEnd) {
+            Region region,
+            Payload payload,
+            GatewayCall.@Nullable WaitingClient client,
+            RelayLog.Entry entry,
+            Runnable onEnd) {
         long nowNanos = shard.nowNanos();
         long deadlineNanos =
                 nowNanos + Math.max(LIFETIME_NANOS, client == null ? 0 : client.deadlineNanos() - nowNanos);
@@ -164,8 +168,8 @@ public final class Relays {
      *
      * @return the failure to respond with, or {@code null} if the request may wait
      */
-    public @Nullable RequestFailure admit(Phases phases, Route route) {
-        boolean inFlight = phases.decidedNanos() == Phases.NOT_YET;
+    public @Nullable RequestFailure admit(RequestTimeline phases, Route route) {
+        boolean inFlight = phases.decidedNanos() == RequestTimeline.NOT_YET;
         if (!phases.crossesRegions() && inFlight && shard.ports.gate().tryMoveToCrossRegion()) {
             phases.markCrossRegion();
         }

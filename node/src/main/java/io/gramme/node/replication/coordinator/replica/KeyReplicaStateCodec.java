@@ -42,9 +42,9 @@ public final class KeyReplicaStateCodec {
         sink.fixed8((state.purged() ? PURGED : 0) | (acceptor != null ? ACCEPTOR : 0));
         if (acceptor != null) {
             acceptor.promise().write(sink);
-            sink.fixed8(acceptor.votes() ? 1 : 0);
+            sink.fixed8(acceptor.isVoting() ? 1 : 0);
         }
-        sink.fixed8(state.vote().code());
+        sink.fixed8(state.readAuthority().code());
         sink.varint(state.lastRepairMillis());
         sink.varint(state.unreadable().size());
         state.unreadable().forEach(sink::text);
@@ -66,13 +66,13 @@ public final class KeyReplicaStateCodec {
         if (strong != null) {
             strong.ballot().write(sink);
             sink.fixed8(strong.isVote() ? 1 : 0)
-                    .varint(strong.fence())
-                    .varint(strong.receipts())
-                    .varint(strong.horizon());
+                    .varint(strong.highestFencingToken())
+                    .varint(strong.receiptCount())
+                    .varint(strong.receiptHorizon());
         }
         if (document != null) {
-            sink.varint(document.registers()).varint(document.elements()).varint(document.shares());
-            sink.varint(document.resets()).varint(document.receipts()).varint(document.doubledPatches());
+            sink.varint(document.registers()).varint(document.elements()).varint(document.counterShares());
+            sink.varint(document.counterResets()).varint(document.receipts()).varint(document.doubledPatches());
             sink.varint(document.plainValues()).varint(document.oldestReceiptMillis());
         }
         ContextCodec.write(copy.context(), sink);
@@ -87,7 +87,7 @@ public final class KeyReplicaStateCodec {
             sink.text(version.contentType());
             sink.varint(version.lastModifiedMillis());
             sink.varint(version.expiryMillis());
-            sink.varint(version.aliases());
+            sink.varint(version.duplicateDotCount());
         }
     }
 
@@ -105,11 +105,11 @@ public final class KeyReplicaStateCodec {
         KeyReplicaState.ReadAuthority vote = KeyReplicaState.ReadAuthority.ofCode(source.fixed8());
         long lastRepairMillis = source.varint(Long.MAX_VALUE);
         List<String> unreadable = new ArrayList<>();
-        for (int remaining = source.count(1); remaining > 0; remaining--) {
+        for (int remaining = source.readCount(1); remaining > 0; remaining--) {
             unreadable.add(source.text(MAX_TEXT_BYTES));
         }
         List<Copy> copies = new ArrayList<>();
-        for (int remainingCopies = source.count(MIN_COPY_BYTES); remainingCopies > 0; remainingCopies--) {
+        for (int remainingCopies = source.readCount(MIN_COPY_BYTES); remainingCopies > 0; remainingCopies--) {
             copies.add(readCopy(source));
         }
         source.requireEnd();
@@ -125,11 +125,11 @@ public final class KeyReplicaStateCodec {
         EntryCounts document = (flags & DOCUMENT) == 0 ? null : readDocument(source);
         CausalContext context = ContextCodec.read(source);
         List<Integer> hintedFor = new ArrayList<>();
-        for (int remaining = source.count(1); remaining > 0; remaining--) {
+        for (int remaining = source.readCount(1); remaining > 0; remaining--) {
             hintedFor.add((int) source.varint(MAX_NODE_INDEX));
         }
         List<Version> versions = new ArrayList<>();
-        for (int remainingVersions = source.count(MIN_VERSION_BYTES); remainingVersions > 0; remainingVersions--) {
+        for (int remainingVersions = source.readCount(MIN_VERSION_BYTES); remainingVersions > 0; remainingVersions--) {
             versions.add(readVersion(source));
         }
         SiblingsMode mode = (flags & LWW) != 0 ? SiblingsMode.LWW : SiblingsMode.KEEP;

@@ -1,7 +1,7 @@
 package io.gramme.node.replication.coordinator.replica;
 
 import io.gramme.node.base.metrics.AdmissionMetrics.Kind;
-import io.gramme.node.base.requests.Phases.ReplicaAction;
+import io.gramme.node.base.requests.RequestTimeline.ReplicaAction;
 import io.gramme.node.base.traces.OpenSpan;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.RingDeltas;
@@ -113,23 +113,23 @@ public final class ReplicaService {
     }
 
     /** Returns whether the request can be served now. If not, it has been rejected or parked. */
-    private boolean admit(int partition, ReplicaSetVersion setVersion, Responder responder, Runnable retryTask) {
+    private boolean admit(int partition, ReplicaSetVersion replicaSetVersion, Responder responder, Runnable retryTask) {
         Ring ring = shard.ports.views().current().ring();
         if (shard.store() == null || ring == null) {
             responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
         } else if (shard.ports.gate().isExpired(responder.deadlineNanos(), shard.nowNanos())) {
             responder.refuse(new NotServed(Refusal.Reason.EXPIRED));
-        } else if (setVersion.ringEpoch().packed() < ring.changedAt(partition)) {
+        } else if (replicaSetVersion.ringEpoch().packed() < ring.changedAt(partition)) {
             shard.ports.metrics().staleRing();
-            responder.refuse(new Refusal.StaleRing(ring.epoch(), deltas.since(setVersion.ringEpoch())));
-        } else if (setVersion.isAheadOf(ring.epoch())) {
-            park(new ParkedRequest(setVersion.ringEpoch(), responder, retryTask));
+            responder.refuse(new Refusal.StaleRing(ring.epoch(), deltas.since(replicaSetVersion.ringEpoch())));
+        } else if (replicaSetVersion.isAheadOf(ring.epoch())) {
+            park(new ParkedRequest(replicaSetVersion.ringEpoch(), responder, retryTask));
         } else if (!shard.ports.gate().tryAdmit(Kind.REPLICA)) {
             int retryMillis = shard.ports.gate().retryAfterMillis();
             responder.refuse(new NotServed(Refusal.Reason.OVERLOADED, retryMillis));
         } else {
-            if (setVersion.ringEpoch().isAfter(ring.epoch())) {
-                shard.ports.views().requestRing(setVersion.ringEpoch(), responder.from());
+            if (replicaSetVersion.ringEpoch().isAfter(ring.epoch())) {
+                shard.ports.views().requestRing(replicaSetVersion.ringEpoch(), responder.from());
             }
             return true;
         }
@@ -142,8 +142,12 @@ public final class ReplicaService {
      * @param serve returns the reply, or {@code null} if this node's copy of the partition is not trusted
      */
     public void servePartition(
-            int partition, ReplicaSetVersion setVersion, Responder responder, Supplier<@Nullable Reply> serve) {
-        if (admit(partition, setVersion, responder, () -> servePartition(partition, setVersion, responder, serve))) {
+            int partition, ReplicaSetVersion replicaSetVersion, Responder responder, Supplier<@Nullable Reply> serve) {
+        if (admit(
+                partition,
+                replicaSetVersion,
+                responder,
+                () -> servePartition(partition, replicaSetVersion, responder, serve))) {
             Reply reply = serve.get();
             if (reply == null) {
                 refuse(responder, new NotServed(Refusal.Reason.NOT_READY));
@@ -154,8 +158,12 @@ public final class ReplicaService {
     }
 
     /** Starts work under the same checks. The work responds by itself, and must bound what it keeps waiting. */
-    public void whenCurrent(int partition, ReplicaSetVersion setVersion, Responder responder, Runnable work) {
-        if (admit(partition, setVersion, responder, () -> whenCurrent(partition, setVersion, responder, work))) {
+    public void runIfAdmitted(int partition, ReplicaSetVersion replicaSetVersion, Responder responder, Runnable work) {
+        if (admit(
+                partition,
+                replicaSetVersion,
+                responder,
+                () -> runIfAdmitted(partition, replicaSetVersion, responder, work))) {
             shard.ports.gate().leave(Kind.REPLICA);
             work.run();
         }
@@ -197,8 +205,9 @@ public final class ReplicaService {
     private void serveWrite(ReplicaWrite write, Responder responder) {
         ShardStore store = shard.store();
         // A hint identifies its owners by their node indices in the sender's ring.
-        ReplicaSetVersion setVersion = write.isHint() ? write.setVersion().exact() : write.setVersion();
-        if (!admit(write.partition(), setVersion, responder, () -> onWrite(write, responder)) || store == null) {
+        ReplicaSetVersion replicaSetVersion =
+                write.isHint() ? write.replicaSetVersion().exact() : write.replicaSetVersion();
+        if (!admit(write.partition(), replicaSetVersion, responder, () -> onWrite(write, responder)) || store == null) {
             return;
         }
         KeyRecord record;
@@ -218,7 +227,7 @@ public final class ReplicaService {
             refuse(
                     responder,
                     new Refusal.StaleRing(
-                            epoch(), deltas.since(write.setVersion().ringEpoch())));
+                            epoch(), deltas.since(write.replicaSetVersion().ringEpoch())));
         } else if (!copy.isWritable()) {
             refuse(responder, new NotServed(Refusal.Reason.NOT_READY));
         } else if (write.targetMissed()) {
@@ -226,7 +235,7 @@ public final class ReplicaService {
                 if (recorded) {
                     receive(copy, write, record, responder);
                 } else {
-                    reply(responder, new WriteAck(WriteStatus.MARK_REFUSED, false));
+                    reply(responder, new WriteAck(WriteStatus.SEALED, false));
                 }
             });
         } else {
@@ -313,7 +322,7 @@ public final class ReplicaService {
 
     private void serveRead(ReplicaRead read, boolean durable, Responder responder) {
         ShardStore store = shard.store();
-        if (!admit(read.partition(), read.setVersion(), responder, () -> onRead(read, durable, responder))
+        if (!admit(read.partition(), read.replicaSetVersion(), responder, () -> onRead(read, durable, responder))
                 || store == null) {
             return;
         }

@@ -30,11 +30,11 @@ final class Admission {
             return null;
         }
         long startNanos = shard.nowNanos();
-        request.phases().started(startNanos);
+        request.timeline().started(startNanos);
         return result -> {
             long nowNanos = shard.nowNanos();
-            request.phases().decided(nowNanos);
-            if (request.phases().crossesRegions()) {
+            request.timeline().decided(nowNanos);
+            if (request.timeline().crossesRegions()) {
                 shard.ports.gate().leave(Kind.CROSS_REGION);
                 shard.ports.metrics().finishedAcrossRegions(request.operation(), kindOf(result), nowNanos - startNanos);
             } else {
@@ -51,7 +51,7 @@ final class Admission {
             return Result.NOT_FOUND;
         } else if (result instanceof StrongResult.Refused) {
             return Result.CONFLICT;
-        } else if (result instanceof StrongResult.TooLate) {
+        } else if (result instanceof StrongResult.OutsideReceiptWindow) {
             return Result.REFUSED;
         }
         if (!(result instanceof RequestFailure failure)) {

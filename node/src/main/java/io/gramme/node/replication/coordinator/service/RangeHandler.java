@@ -47,7 +47,7 @@ final class RangeHandler implements RequestHandler<RangeRequest, ListResult> {
         parts.shard()
                 .ports
                 .recentRequests()
-                .onRequest(request.key(), false, bytes, request.phases().startedNanos());
+                .onRequest(request.key(), false, bytes, request.timeline().startedNanos());
         byte[] position = page.next();
         ListPosition next = position == null
                 ? null

@@ -1,7 +1,7 @@
 package io.gramme.node.replication.coordinator.service;
 
 import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.replication.coordinator.KeyRequest;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.ListResult;
@@ -27,8 +27,8 @@ record RangeRequest(Selection.OfCollection selection, ListRequest list) implemen
     }
 
     @Override
-    public Phases phases() {
-        return list.phases();
+    public RequestTimeline timeline() {
+        return list.timeline();
     }
 
     @Override

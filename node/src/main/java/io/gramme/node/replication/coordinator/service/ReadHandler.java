@@ -39,7 +39,7 @@ final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
     ReadHandler(Shard shard, Relays relays) {
         this.relays = relays;
         this.shard = shard;
-        this.spareOwners = new SpareOwners(shard.settings.hedgeReadsFrom(), shard::outstanding);
+        this.spareOwners = new SpareOwners(shard.settings.hedgeReadsFrom(), shard::requestsInFlight);
     }
 
     @Override
@@ -59,7 +59,7 @@ final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
                 restart(request, newestRoute(route.partition()), deadlineNanos, onResult);
                 return;
             }
-            if (outcome instanceof QuorumRead.Missed missed && missed.uncovered() != null) {
+            if (outcome instanceof QuorumRead.Missed missed && missed.staleResult() != null) {
                 searchVersions(request, missed.failure(), deadlineNanos, onResult);
                 return;
             }
@@ -67,7 +67,7 @@ final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
             long bytes = result instanceof ReadResult.Found found ? bytes(found) : 0;
             shard.ports
                     .recentRequests()
-                    .onRequest(request.key(), false, bytes, request.phases().startedNanos());
+                    .onRequest(request.key(), false, bytes, request.timeline().startedNanos());
             onResult.accept(result);
         };
         if (route.ring().regions().isMultiRegion()) {
@@ -77,7 +77,7 @@ final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
         }
         ReadCore.Options options = new ReadCore.Options(request.consistent(), request.readAfter(), true);
         ReadOperation.Query query =
-                new ReadOperation.Query(request.key(), level, options, request.budgetMillis(), request.phases());
+                new ReadOperation.Query(request.key(), level, options, request.budgetMillis(), request.timeline());
         new ReadOperation(shard, route, query, onRead).start(spareSlots);
     }
 
@@ -106,7 +106,7 @@ final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
     /** Whether the local quorum was read under a newer ring, in which a region was added or changed its state. */
     private boolean hasOutdatedRegions(Route route, QuorumRead outcome) {
         return outcome instanceof QuorumRead.Merged read
-                && read.achieved().epoch().isAfter(route.epoch())
+                && read.achievedQuorum().epoch().isAfter(route.epoch())
                 && newestRoute(route.partition()).ring().regions().all().stream()
                         .anyMatch(region -> Epoch.unpack(region.since()).isAfter(route.epoch()));
     }
@@ -142,12 +142,12 @@ final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
         QuorumRead.Merged read = (QuorumRead.Merged) outcome;
         KeyRecord merged = read.merged();
         if (merged == null) {
-            return new ReadResult.NotFound(null, read.achieved());
+            return new ReadResult.NotFound(null, read.achievedQuorum());
         }
-        LiveView view = shard.view(merged, bucket);
+        LiveView view = shard.liveView(merged, bucket);
         shard.ports.metrics().siblings(view.siblings().size());
         return view.isNotFound()
-                ? new ReadResult.NotFound(view.context(), read.achieved())
-                : new ReadResult.Found(view, read.achieved());
+                ? new ReadResult.NotFound(view.context(), read.achievedQuorum())
+                : new ReadResult.Found(view, read.achievedQuorum());
     }
 }

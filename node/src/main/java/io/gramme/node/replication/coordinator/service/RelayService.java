@@ -1,7 +1,7 @@
 package io.gramme.node.replication.coordinator.service;
 
 import io.gramme.node.base.metrics.AdmissionMetrics.Kind;
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.cluster.transport.Refusal;
@@ -64,7 +64,7 @@ final class RelayService {
     }
 
     private void onRelay(Relay relay, Responder responder) {
-        replicas.whenCurrent(relay.partition(), relay.setVersion(), responder, () -> store(relay, responder));
+        replicas.runIfAdmitted(relay.partition(), relay.replicaSetVersion(), responder, () -> store(relay, responder));
     }
 
     private void store(Relay relay, Responder responder) {
@@ -92,7 +92,7 @@ final class RelayService {
      * partition or its membership, so its record may contain versions that were purged long ago.
      */
     private boolean isFromOutdatedSender(Relay relay, Ring ring, NodeId from) {
-        Epoch senderEpoch = relay.setVersion().ringEpoch();
+        Epoch senderEpoch = relay.replicaSetVersion().ringEpoch();
         Member sender = ring.members().byId(from).orElse(null);
         Ring senderRing = sender == null ? null : relays.ringIn(sender.region());
         return senderRing == null
@@ -112,8 +112,8 @@ final class RelayService {
         // The sender may know that this region has been opened. Requiring its ring makes the request wait for that.
         Ring ring = shard.ports.views().current().ring();
         ReplicaSetVersion setVersion =
-                ring != null && isFilling(ring) ? read.setVersion().exact() : read.setVersion();
-        replicas.whenCurrent(read.partition(), setVersion, responder, () -> read(read, responder));
+                ring != null && isFilling(ring) ? read.replicaSetVersion().exact() : read.replicaSetVersion();
+        replicas.runIfAdmitted(read.partition(), setVersion, responder, () -> read(read, responder));
     }
 
     private static boolean isFilling(Ring ring) {
@@ -140,7 +140,7 @@ final class RelayService {
                     Quorums.relayedRead(read.quorum(), bucket, shard.settings, route),
                     new ReadCore.Options(read.consistent(), readAfter, true).withFailFast(),
                     budgetMillis(responder),
-                    new Phases());
+                    new RequestTimeline());
             new ReadOperation(shard, route, query, outcome -> {
                         shard.ports.gate().leave(Kind.REPLICA);
                         responder.reply(copyOf(outcome, read));
@@ -162,7 +162,7 @@ final class RelayService {
     /** A record that lacks the session's versions is still returned, because other regions may hold the rest. */
     private RegionCopy copyOf(QuorumRead outcome, RelayRead read) {
         QuorumRead.Merged result =
-                outcome instanceof QuorumRead.Missed missed ? missed.uncovered() : (QuorumRead.Merged) outcome;
+                outcome instanceof QuorumRead.Missed missed ? missed.staleResult() : (QuorumRead.Merged) outcome;
         ShardStore store = shard.store();
         if (result == null || store == null) {
             return new RegionCopy(CopyStatus.QUORUM_MISSED, NO_BYTES);

@@ -34,7 +34,7 @@ import io.gramme.node.replication.coordinator.relay.Relays;
 import io.gramme.node.replication.coordinator.replica.Explainer;
 import io.gramme.node.replication.coordinator.replica.ReplicaService;
 import io.gramme.node.replication.coordinator.shard.CoordinatorPorts;
-import io.gramme.node.replication.coordinator.shard.PurgeRequests;
+import io.gramme.node.replication.coordinator.shard.PurgeQueries;
 import io.gramme.node.replication.coordinator.shard.RequestTimer;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
@@ -180,8 +180,8 @@ public final class ShardCoordinator {
     }
 
     /** Connects this node's side of the purge protocol, which session reads consult. Call before serving. */
-    public void setPurgeRequests(PurgeRequests local) {
-        shard.purgeRequests(local);
+    public void setPurgeQueries(PurgeQueries local) {
+        shard.setPurgeQueries(local);
     }
 
     /** The number of requests in flight, including those that continue after responding. */

@@ -1,7 +1,7 @@
 package io.gramme.node.replication.coordinator.service;
 
 import io.gramme.node.base.metrics.CoordinatorMetrics.Result;
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.requests.SlowRequest;
 import io.gramme.node.base.requests.SpanNames;
 import io.gramme.node.base.traces.OpenSpan;
@@ -57,7 +57,7 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
         long bytes = request.mutation().content().value().length();
         shard.ports
                 .recentRequests()
-                .onRequest(request.key(), true, bytes, request.phases().startedNanos());
+                .onRequest(request.key(), true, bytes, request.timeline().startedNanos());
         ShardStore store = shard.store();
         RequestFailure refusal = request.mutation() instanceof Mutation.Patch ? patchRefusal(request, route) : null;
         if (refusal == null) {
@@ -109,7 +109,8 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
         }
         WriteRequest request;
         try {
-            request = ForwardCodec.decode(forward.body(), (int) remainingMillis, new Phases(nowNanos, nowNanos, span));
+            request = ForwardCodec.decode(
+                    forward.body(), (int) remainingMillis, new RequestTimeline(nowNanos, nowNanos, span));
         } catch (MalformedRecordException e) {
             responder.refuse(new NotServed(Refusal.Reason.MALFORMED));
             return;
@@ -139,7 +140,10 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
             boolean failed = result instanceof RequestFailure && Admission.kindOf(result) != Result.CONFLICT;
             String failure = failed ? ((RequestFailure) result).detail() : null;
             SpanNames.endCoordinatorSpan(
-                    request.phases(), request.operation().text(), request.key().bucket(), failure);
+                    request.timeline(),
+                    request.operation().text(),
+                    request.key().bucket(),
+                    failure);
             recordIfSlow(request, route, responder.from());
         });
         if (onDone == null) {
@@ -159,9 +163,9 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
     /** Records a slow forwarded write here, because the forwarding node cannot see why it was slow. */
     private void recordIfSlow(WriteRequest request, Route route, NodeId from) {
         long nowNanos = shard.nowNanos();
-        if (shard.ports.recentRequests().isSlow(nowNanos - request.phases().dispatchedNanos(), nowNanos)) {
+        if (shard.ports.recentRequests().isSlow(nowNanos - request.timeline().dispatchedNanos(), nowNanos)) {
             Key key = request.key();
-            OpenSpan span = request.phases().span();
+            OpenSpan span = request.timeline().span();
             shard.ports
                     .recentRequests()
                     .add(new SlowRequest(
@@ -176,7 +180,7 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
                             span == null ? null : span.context().traceId(),
                             shard.ports.clock().wallMillis(),
                             nowNanos,
-                            request.phases()));
+                            request.timeline()));
         }
     }
 

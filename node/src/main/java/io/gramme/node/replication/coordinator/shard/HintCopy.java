@@ -41,7 +41,7 @@ final class HintCopy implements LocalCopy {
     }
 
     @Override
-    public ReadResponse vote() {
+    public ReadResponse readResponse() {
         if (!shard.trust().allows(recipients.partition(), ReplicaUse.SERVE_RECORD)) {
             return new NotCounted("its restored hints have not been checked yet");
         }

@@ -48,9 +48,9 @@ public interface HintStore {
      *
      * @param partition the key's partition
      * @param owners distinct node indices; not empty
-     * @param needed the write's W, or 0 if unknown, which means a majority of the replica set
+     * @param writeQuorum the write's W, or 0 if unknown, which means a majority of the replica set
      */
-    record Recipients(int partition, int[] owners, int needed) {}
+    record Recipients(int partition, int[] owners, int writeQuorum) {}
 
     /** The result of a lookup: a hint, no hint, or a read error. */
     sealed interface Lookup {}

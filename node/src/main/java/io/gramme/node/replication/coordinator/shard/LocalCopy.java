@@ -23,7 +23,7 @@ public interface LocalCopy {
     StoredRecord lookup();
 
     /** Returns this node's response to a read. */
-    ReadResponse vote();
+    ReadResponse readResponse();
 
     /** Reserves space for a record that this node coordinates. */
     ReserveResult reserve(Storage.WriteKind kind, int bytes);

@@ -59,7 +59,7 @@ final class OwnedCopy implements LocalCopy {
     }
 
     @Override
-    public ReadResponse vote() {
+    public ReadResponse readResponse() {
         if (!trust.allows(partition, ReplicaUse.SERVE_RECORD)) {
             return new NotCounted("not repaired yet");
         }

@@ -1,12 +1,12 @@
 package io.gramme.node.replication.coordinator.shard;
 
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.traces.OpenSpan;
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.cluster.transport.Failure;
-import io.gramme.node.cluster.transport.Outcome;
+import io.gramme.node.cluster.transport.PeerOutcome;
 import io.gramme.node.cluster.transport.Refusal;
 import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.Request;
@@ -56,10 +56,10 @@ public final class Shard {
     private final FallbackOrder fallbacks = new FallbackOrder();
     private final Set<Key> keysUnderRepair = new HashSet<>();
     private List<Runnable> awaitingRing = new ArrayList<>();
-    private int[] outstanding = {};
+    private int[] requestsInFlight = {};
     private @Nullable ShardStore store;
     private Prefetcher prefetcher = Prefetcher.NONE;
-    private PurgeRequests purgeRequests = PurgeRequests.NONE;
+    private PurgeQueries purgeQueries = PurgeQueries.NONE;
     private ReplicaTrust trust = ReplicaTrust.FULL;
 
     public Shard(CoordinatorPorts ports, CoordinatorSettings settings) {
@@ -116,12 +116,12 @@ public final class Shard {
         trust = newTrust;
     }
 
-    public PurgeRequests purgeRequests() {
-        return purgeRequests;
+    public PurgeQueries purgeQueries() {
+        return purgeQueries;
     }
 
-    public void purgeRequests(PurgeRequests local) {
-        purgeRequests = local;
+    public void setPurgeQueries(PurgeQueries local) {
+        purgeQueries = local;
     }
 
     public long nowNanos() {
@@ -129,7 +129,7 @@ public final class Shard {
     }
 
     /** Returns the versions that a reader sees now, according to the bucket's settings. */
-    public LiveView view(KeyRecord record, BucketSettings bucket) {
+    public LiveView liveView(KeyRecord record, BucketSettings bucket) {
         long wallMillis = ports.clock().wallMillis();
         return bucket.siblings() == BucketSettings.Siblings.MERGE || record.isDocument()
                 ? DocumentRenderer.view(record, wallMillis)
@@ -234,8 +234,8 @@ public final class Shard {
     }
 
     /** Returns this shard's in-flight requests to a node, as a local estimate of its load. */
-    public int outstanding(int node) {
-        return node < outstanding.length ? outstanding[node] : 0;
+    public int requestsInFlight(int node) {
+        return node < requestsInFlight.length ? requestsInFlight[node] : 0;
     }
 
     /** Receives the result of a request to a member: a {@link Reply} or a {@link PeerFailure}. */
@@ -246,7 +246,7 @@ public final class Shard {
     }
 
     /** Attaches the trace context to a request, if it is traced and all members support tracing. */
-    public static Request traced(Route route, Phases.PendingReplicaRequest timing, Request request) {
+    public static Request withTraceContext(Route route, RequestTimeline.PendingReplicaRequest timing, Request request) {
         OpenSpan span = timing.span();
         return span == null
                         || !MessageRegistry.maySend(Traced.class, route.ring().level())
@@ -266,10 +266,10 @@ public final class Shard {
             callback.onFailure(new PeerFailure(PeerFailure.Kind.NOT_EXECUTED, "no member"));
             return;
         }
-        if (node >= outstanding.length) {
-            outstanding = Arrays.copyOf(outstanding, node + 1);
+        if (node >= requestsInFlight.length) {
+            requestsInFlight = Arrays.copyOf(requestsInFlight, node + 1);
         }
-        outstanding[node]++;
+        requestsInFlight[node]++;
         int clampedMillis = (int) Math.max(1, Math.min(budgetMillis, WireLimits.MAX_BUDGET_MILLIS));
         ports.transport().request(member.id(), request, clampedMillis, new OutcomeAdapter(member, callback));
     }
@@ -284,8 +284,8 @@ public final class Shard {
         }
 
         @Override
-        public void onOutcome(Outcome outcome) {
-            outstanding[member.index()]--;
+        public void onOutcome(PeerOutcome outcome) {
+            requestsInFlight[member.index()]--;
             observe(outcome);
             if (outcome instanceof Reply reply) {
                 callback.onReply(reply);
@@ -294,12 +294,12 @@ public final class Shard {
             }
         }
 
-        private void observe(Outcome outcome) {
+        private void observe(PeerOutcome outcome) {
             ClusterViews views = ports.views();
             NodeId id = member.id();
             if (outcome instanceof Reply || outcome instanceof Failure.Refused) {
                 failures.recordSuccess(member.index());
-                views.reportPeerOutcome(id, true);
+                views.reportPeerDelivery(id, true);
                 if (outcome instanceof Failure.Refused refused
                         && refused.refusal() instanceof Refusal.StaleRing stale) {
                     ports.metrics().staleRing();
@@ -307,7 +307,7 @@ public final class Shard {
                 }
             } else if (!(outcome instanceof Failure.Overloaded)) {
                 failures.recordFailure(member.index(), nowNanos());
-                views.reportPeerOutcome(id, false);
+                views.reportPeerDelivery(id, false);
             }
         }
     }

@@ -1,8 +1,8 @@
 package io.gramme.node.replication.coordinator.shard;
 
 import io.gramme.node.base.traces.OpenSpan;
-import io.gramme.node.store.causality.Coordination;
 import io.gramme.node.store.causality.ShardActorNumbers;
+import io.gramme.node.store.causality.WriteApplier;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Storage;
@@ -22,9 +22,9 @@ public record ShardStore(
         HintStore hints,
         ShardActorNumbers actorNumbers,
         TargetMisses targetMisses,
-        Coordination coordination) {
+        WriteApplier coordination) {
     public ShardStore(RecordStore records, HintStore hints, ShardActorNumbers actorNumbers, TargetMisses targetMisses) {
-        this(records, hints, actorNumbers, targetMisses, new Coordination(records.identity(), actorNumbers));
+        this(records, hints, actorNumbers, targetMisses, new WriteApplier(records.identity(), actorNumbers));
     }
 
     /**

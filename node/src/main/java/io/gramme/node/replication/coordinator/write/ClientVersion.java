@@ -1,6 +1,6 @@
 package io.gramme.node.replication.coordinator.write;
 
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
 import io.gramme.node.replication.coordinator.WriteResult;
@@ -61,13 +61,13 @@ final class ClientVersion implements Replication.Subject {
     }
 
     @Override
-    public Phases phases() {
-        return write.request().phases();
+    public RequestTimeline phases() {
+        return write.request().timeline();
     }
 
     @Override
-    public long slowNanos() {
-        return write.slowNanos();
+    public long slowAtNanos() {
+        return write.slowAtNanos();
     }
 
     @Override
@@ -106,13 +106,13 @@ final class ClientVersion implements Replication.Subject {
             shard().ports.metrics().quorumMissed(write.request().operation(), Failures.missReasonOf(result));
             return Failures.quorumMissed(result, round.core().replicas(), round.route());
         }
-        LiveView view = shard().view(record, write.bucket());
+        LiveView view = shard().liveView(record, write.bucket());
         boolean returnBody = write.request().options().returnBody();
         return new WriteResult.Written(
                 dot,
                 returnBody ? record.context() : context,
                 view.etag(),
                 returnBody ? view : null,
-                round.core().achieved(round.route().epoch()));
+                round.core().achievedQuorum(round.route().epoch()));
     }
 }

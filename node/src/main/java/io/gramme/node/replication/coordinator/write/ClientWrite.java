@@ -65,7 +65,7 @@ record ClientWrite(
     }
 
     /** The time after which replicas that have not responded count as slow. */
-    long slowNanos() {
+    long slowAtNanos() {
         return startNanos + shard.settings.fallbackDelayMillis() * 1_000_000L;
     }
 

@@ -1,12 +1,12 @@
 package io.gramme.node.replication.coordinator.write;
 
 import io.gramme.common.bytes.ByteSink;
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.Preconditions;
 import io.gramme.node.replication.coordinator.WriteRequest;
-import io.gramme.node.replication.coordinator.WriteRequest.Attempt;
+import io.gramme.node.replication.coordinator.WriteRequest.RetryStatus;
 import io.gramme.node.store.causality.ByteSource;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.Content;
@@ -57,8 +57,8 @@ public final class ForwardCodec {
         WriteRequest.Options options = request.options();
         Preconditions preconditions = options.preconditions();
         ByteSink sink = new ByteSink(256 + content.value().length());
-        if (options.attempt() != Attempt.FIRST) {
-            sink.fixed8(VERSION_OF_REPEAT).fixed8(options.attempt() == Attempt.LATE ? 1 : 0);
+        if (options.retryStatus() != RetryStatus.FIRST) {
+            sink.fixed8(VERSION_OF_REPEAT).fixed8(options.retryStatus() == RetryStatus.LATE ? 1 : 0);
         }
         RegionQuorum regions = options.regions();
         sink.fixed8(regions == null ? VERSION : VERSION_WITH_REGIONS);
@@ -74,7 +74,7 @@ public final class ForwardCodec {
                 | (preconditions.ifNoneMatchAny() ? IF_NONE_MATCH_ANY : 0)
                 | (preconditions.rejectSiblings() ? REJECT_SIBLINGS : 0)
                 | (options.returnBody() ? RETURN_BODY : 0)
-                | (request.mutation() instanceof Mutation.Delete delete && delete.force() ? FORCE : 0));
+                | (request.mutation() instanceof Mutation.Delete delete && delete.deleteWithoutContext() ? FORCE : 0));
         if (context != null) {
             ContextCodec.write(context, sink);
         }
@@ -97,12 +97,13 @@ public final class ForwardCodec {
      * @param phases records the write's timings on this node
      * @throws MalformedRecordException if the body was not produced by {@link #encode}
      */
-    public static WriteRequest decode(byte[] body, int budgetMillis, Phases phases) throws MalformedRecordException {
+    public static WriteRequest decode(byte[] body, int budgetMillis, RequestTimeline phases)
+            throws MalformedRecordException {
         ByteSource source = new ByteSource(body, 0);
         int version = source.fixed8();
-        Attempt attempt = Attempt.FIRST;
+        RetryStatus attempt = RetryStatus.FIRST;
         if (version == VERSION_OF_REPEAT) {
-            attempt = source.varint(1) == 1 ? Attempt.LATE : Attempt.REPEAT;
+            attempt = source.varint(1) == 1 ? RetryStatus.LATE : RetryStatus.REPEAT;
             version = source.fixed8();
         }
         if (version != VERSION && version != VERSION_WITH_REGIONS) {

@@ -1,6 +1,6 @@
 package io.gramme.node.replication.coordinator.write;
 
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.runtime.Timers.Timer;
 import io.gramme.node.cluster.membership.Condition;
 import io.gramme.node.cluster.membership.Liveness;
@@ -15,7 +15,7 @@ import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.FailedNode;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.node.replication.coordinator.WriteRequest;
-import io.gramme.node.replication.coordinator.WriteRequest.Attempt;
+import io.gramme.node.replication.coordinator.WriteRequest.RetryStatus;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.replication.coordinator.quorum.PreferenceList;
 import io.gramme.node.replication.coordinator.quorum.QuorumResult;
@@ -159,7 +159,7 @@ public final class ForwardOperation {
         }
         Comparator<Integer> preference =
                 Comparator.comparing(this::isSuspectOrDead).thenComparing(this::reportsDiskFull);
-        candidates.sort(conditional ? preference : preference.thenComparingInt(shard::outstanding));
+        candidates.sort(conditional ? preference : preference.thenComparingInt(shard::requestsInFlight));
         for (int fallback : shard.isSloppy(request.key()) && !changesDocument ? preferences.fallbacks() : new int[0]) {
             if (preferences.isUsable(fallback)) {
                 (isReachable(fallback) ? candidates : unreachable).add(fallback);
@@ -206,11 +206,11 @@ public final class ForwardOperation {
         shard.ports.metrics().forwarded();
         ForwardAttempt attempt = new ForwardAttempt(node);
         pending++;
-        long budgetMillis = request.phases().crossesRegions()
+        long budgetMillis = request.timeline().crossesRegions()
                 ? remainingMillis
                 : Math.min(remainingMillis, shard.settings.replicaTimeoutMillis());
         Forward forward = new Forward(route.partition(), bytes);
-        shard.send(route, node, Shard.traced(route, attempt.timing, forward), budgetMillis, attempt);
+        shard.send(route, node, Shard.withTraceContext(route, attempt.timing, forward), budgetMillis, attempt);
         if (nextCandidate < candidates.size() && mayRepeat) {
             long timeoutMillis =
                     remainingMillis / (isSuspectOrDead(node) ? SUSPECT_BUDGET_DIVISOR : ALIVE_BUDGET_DIVISOR);
@@ -222,7 +222,9 @@ public final class ForwardOperation {
     private WriteRequest.Options nextOptions() {
         WriteRequest.Options options = request.options();
         boolean isRepeat = mayBeApplied || PatchRetries.mayBeDuplicate(request, shard);
-        return isRepeat && options.attempt() == Attempt.FIRST ? options.withAttempt(Attempt.REPEAT) : options;
+        return isRepeat && options.retryStatus() == RetryStatus.FIRST
+                ? options.withRetryStatus(RetryStatus.REPEAT)
+                : options;
     }
 
     /** Omits the options that members may not know at the cluster's feature level. */
@@ -230,21 +232,22 @@ public final class ForwardOperation {
         FeatureLevel level = route.ring().level();
         WriteRequest.Options options = level.allows(FeatureLevel.FORWARDED_REPEATS)
                 ? nextOptions()
-                : request.options().withAttempt(Attempt.FIRST);
+                : request.options().withRetryStatus(RetryStatus.FIRST);
         return request.withOptions(MessageRegistry.maySend(Relay.class, level) ? options : options.withRegions(null));
     }
 
     /** One attempt. It starts the next attempt exactly once, when it fails or its share of time ends. */
     private final class ForwardAttempt implements Shard.ReplyCallback {
         private final int node;
-        private final Phases.PendingReplicaRequest timing;
+        private final RequestTimeline.PendingReplicaRequest timing;
         private @Nullable Timer timeout;
         private boolean failedOver;
 
         ForwardAttempt(int node) {
             this.node = node;
-            this.timing = request.phases()
-                    .startRequest(Phases.ReplicaAction.FORWARD, route.view().name(node), shard.nowNanos());
+            this.timing = request.timeline()
+                    .startRequest(
+                            RequestTimeline.ReplicaAction.FORWARD, route.view().name(node), shard.nowNanos());
         }
 
         void onTimeout() {
@@ -325,7 +328,7 @@ public final class ForwardOperation {
                 nextOptions(),
                 budgetMillis,
                 request.requestId(),
-                request.phases());
+                request.timeline());
         pending++;
         localWrites.start(store, route, localRequest, result -> {
             pending--;

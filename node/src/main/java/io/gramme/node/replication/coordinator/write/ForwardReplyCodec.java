@@ -43,7 +43,7 @@ public final class ForwardReplyCodec {
     public static byte[] encode(WriteResult result) {
         ByteSink sink = new ByteSink(256);
         if (result instanceof WriteResult.Written written) {
-            AchievedRegions regions = written.achieved().regions();
+            AchievedRegions regions = written.achievedQuorum().regions();
             sink.fixed8(regions == null ? VERSION : VERSION_WITH_REGIONS);
             write(written, sink);
             if (regions != null) {
@@ -64,7 +64,7 @@ public final class ForwardReplyCodec {
         ContextCodec.writeDot(0, written.dot(), sink);
         ContextCodec.write(written.context(), sink);
         sink.text(written.etag());
-        AchievedQuorum achieved = written.achieved();
+        AchievedQuorum achieved = written.achievedQuorum();
         sink.varint(achieved.replies());
         sink.varint(achieved.contacted());
         sink.varint(achieved.owners());
@@ -153,7 +153,7 @@ public final class ForwardReplyCodec {
     /** Decodes the client-visible part of each sibling. Request tags and aliases are not transmitted. */
     private static List<Sibling> readSiblings(ByteSource source) throws MalformedRecordException {
         List<Sibling> siblings = new ArrayList<>();
-        for (int remaining = source.count(MIN_SIBLING_BYTES); remaining > 0; remaining--) {
+        for (int remaining = source.readCount(MIN_SIBLING_BYTES); remaining > 0; remaining--) {
             Dot dot = ContextCodec.readDot(0, source);
             long hlc = source.varint(Long.MAX_VALUE);
             siblings.add(new Sibling(dot, hlc, ContentCodec.read(false, hlc, source), null, List.of()));
@@ -164,7 +164,7 @@ public final class ForwardReplyCodec {
     private static AchievedRegions readRegions(ByteSource source) throws MalformedRecordException {
         int total = (int) source.varint(MAX_COUNT);
         List<String> reached = new ArrayList<>();
-        for (int remaining = source.count(1); remaining > 0; remaining--) {
+        for (int remaining = source.readCount(1); remaining > 0; remaining--) {
             reached.add(source.text(MAX_TEXT_BYTES));
         }
         try {
@@ -179,7 +179,7 @@ public final class ForwardReplyCodec {
         int needed = (int) source.varint(MAX_COUNT);
         int received = (int) source.varint(MAX_COUNT);
         List<FailedNode> failed = new ArrayList<>();
-        for (int remaining = source.count(2); remaining > 0; remaining--) {
+        for (int remaining = source.readCount(2); remaining > 0; remaining--) {
             failed.add(new FailedNode(
                     source.text(MAX_TEXT_BYTES),
                     source.text(MAX_TEXT_BYTES),

@@ -92,7 +92,7 @@ final class FullReads {
      * @return the wall-clock time at which it began, or 0 if there is none for this store and ring version
      */
     @SuppressWarnings("ReferenceEquality") // a new identity comes with a new store
-    long takeBackgroundRead(ShardStore store, Route route, Key key, KeyRecord local) {
+    long takeReadStartMillis(ShardStore store, Route route, Key key, KeyRecord local) {
         Completed read = completed.remove(key);
         if (read != null && read.store == store && read.epoch.equals(route.epoch())) {
             return read.startMillis;
@@ -130,7 +130,7 @@ final class FullReads {
                 .toList();
         ReplicaRead read =
                 new ReplicaRead(route.partition(), ReplicaSetVersion.exactly(ring.epoch()), ReadMode.FULL, key);
-        ScatterGather.<Integer, Boolean>each(
+        ScatterGather.<Integer, Boolean>queryEach(
                 others,
                 (owner, onDone) -> shard.send(ring, owner, read, budgetMillis, new Shard.ReplyCallback() {
                     @Override

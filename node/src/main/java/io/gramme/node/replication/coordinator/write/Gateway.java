@@ -1,10 +1,10 @@
 package io.gramme.node.replication.coordinator.write;
 
 import io.gramme.node.base.metrics.AdmissionMetrics.Kind;
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.cluster.buckets.BucketSettings;
-import io.gramme.node.cluster.transport.NamedQuorum;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
+import io.gramme.node.cluster.transport.RequestedQuorum;
 import io.gramme.node.replication.coordinator.quorum.ConsistencyLevel;
 import io.gramme.node.replication.coordinator.quorum.QuorumResult;
 import io.gramme.node.replication.coordinator.quorum.Quorums;
@@ -34,10 +34,10 @@ public final class Gateway {
      * @param kind {@code FOREGROUND} for a relay. {@code TRANSFER} and {@code ANTI_ENTROPY} mark background work; only
      *     the latter may use the disk space above the watermark
      */
-    public record Incoming(Key key, byte[] record, WriteKind kind, NamedQuorum quorum) {
+    public record Incoming(Key key, byte[] record, WriteKind kind, RequestedQuorum quorum) {
         /** Creates a record that needs the bucket's W. */
         public Incoming(Key key, byte[] record, WriteKind kind) {
-            this(key, record, kind, NamedQuorum.DEFAULT);
+            this(key, record, kind, RequestedQuorum.DEFAULT);
         }
     }
 
@@ -114,10 +114,18 @@ public final class Gateway {
         } else {
             ConsistencyLevel level = levelOf(incoming, route);
             LocalCopy copy = shard.ownedCopy(store, route.partition(), key);
-            long slowNanos = shard.nowNanos() + shard.settings.fallbackDelayMillis() * 1_000_000L;
+            long slowAtNanos = shard.nowNanos() + shard.settings.fallbackDelayMillis() * 1_000_000L;
             Replication.replicateRecord(
                     new Arrival(
-                            shard, store, key, record, incoming.kind(), new Phases(), slowNanos, deadlineNanos, onDone),
+                            shard,
+                            store,
+                            key,
+                            record,
+                            incoming.kind(),
+                            new RequestTimeline(),
+                            slowAtNanos,
+                            deadlineNanos,
+                            onDone),
                     level,
                     new Replication.Round(route, copy, new WriteCore(level, route.preferences())),
                     incoming.record());
@@ -140,7 +148,7 @@ public final class Gateway {
         BucketSettings bucket = shard.ports.buckets().settings(incoming.key().bucket());
         ConsistencyLevel level = Quorums.relayedWrite(incoming.quorum(), bucket, shard.settings, route);
         return incoming.key().isStrong()
-                ? new ConsistencyLevel(level.count(), level.owners(), false, level.majority())
+                ? new ConsistencyLevel(level.count(), level.ownersNeeded(), false, level.majority())
                 : level;
     }
 
@@ -150,8 +158,8 @@ public final class Gateway {
             Key key,
             KeyRecord record,
             WriteKind kind,
-            Phases phases,
-            long slowNanos,
+            RequestTimeline phases,
+            long slowAtNanos,
             long deadlineNanos,
             Consumer<Result> onDone)
             implements Replication.Subject {

@@ -39,7 +39,7 @@ public final class LocalWrites {
         BucketSettings bucket = shard.ports.buckets().settings(request.key().bucket());
         return Quorums.writeRegions(request.options(), bucket) == RegionQuorum.LOCAL
                 ? null
-                : relays.admit(request.phases(), route);
+                : relays.admit(request.timeline(), route);
     }
 
     public void start(ShardStore store, Route route, WriteRequest request, Consumer<WriteResult> onResult) {

@@ -63,7 +63,7 @@ final class MultiRegionConditions {
                 false,
                 missingContext,
                 request.requestId(),
-                request.phases(),
+                request.timeline(),
                 write.regions());
         Quorums.Result quorum = Quorums.read(read, write.bucket(), shard.settings, route);
         ConsistencyLevel level = quorum.level();
@@ -88,7 +88,7 @@ final class MultiRegionConditions {
     @SuppressWarnings("ReferenceEquality") // a new identity comes with a new store
     private void onRead(QuorumRead outcome) {
         QuorumRead.Merged read =
-                outcome instanceof QuorumRead.Missed missed ? missed.uncovered() : (QuorumRead.Merged) outcome;
+                outcome instanceof QuorumRead.Missed missed ? missed.staleResult() : (QuorumRead.Merged) outcome;
         Route currentRoute = Invariants.checkNotNull(shard.route(write.key()), "a ring is never forgotten");
         RequestFailure refusal = ServingCheck.refusal(currentRoute.ring());
         boolean sameRole =

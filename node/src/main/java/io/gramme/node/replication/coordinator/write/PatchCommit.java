@@ -16,13 +16,13 @@ import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
 import io.gramme.node.store.causality.ActorMarker;
 import io.gramme.node.store.causality.CausalContext;
-import io.gramme.node.store.causality.Coordination;
 import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LiveView;
+import io.gramme.node.store.causality.LocalWriteResult;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.StoredRecord;
-import io.gramme.node.store.causality.WriteOutcome;
+import io.gramme.node.store.causality.WriteApplier;
 import io.gramme.node.store.document.DocumentEditor;
 import io.gramme.node.store.document.DocumentRenderer;
 import io.gramme.node.store.storage.Storage;
@@ -224,7 +224,7 @@ final class PatchCommit {
 
     private void apply(StoredRecord base) {
         if (fullReadMillis == 0 && !recovered) {
-            fullReadMillis = fullReads.takeBackgroundRead(store, route, leadPatch.write.key(), base.record());
+            fullReadMillis = fullReads.takeReadStartMillis(store, route, leadPatch.write.key(), base.record());
         }
         long wallMillis = shard.ports.clock().wallMillis();
         ActorMarker marker = store.coordination().markerFor(base, CausalContext.EMPTY);
@@ -286,7 +286,8 @@ final class PatchCommit {
 
     private @Nullable RequestFailure checkConditions(DocumentEditor editor, PendingPatch patch, long wallMillis) {
         WriteRequest request = patch.request();
-        RequestFailure retryRefusal = PatchRetries.refusal(request, editor.hasEvictedRecently(), shard, route);
+        RequestFailure retryRefusal =
+                PatchRetries.refusalWithoutReceipt(request, editor.hasEvictedRecentReceipt(), shard, route);
         if (retryRefusal != null) {
             return retryRefusal;
         }
@@ -308,8 +309,8 @@ final class PatchCommit {
         KeyRecord record = editor.buildRecord();
         long sizeBound = RecordCodec.sizeBound(record);
         // The limit on the JSON does not cover exclusions, which repeat elements that are no longer visible.
-        if (sizeBound > Coordination.MAX_RECORD_BYTES
-                && RecordCodec.encode(record).length > Coordination.MAX_RECORD_BYTES) {
+        if (sizeBound > WriteApplier.MAX_RECORD_BYTES
+                && RecordCodec.encode(record).length > WriteApplier.MAX_RECORD_BYTES) {
             fail(Failures.refused(Reason.DOCUMENT_TOO_LARGE, RECORD_TOO_LARGE, 0, route));
             return;
         }
@@ -318,7 +319,7 @@ final class PatchCommit {
         if (!editor.hasChanged()) {
             transitionTo(State.OVER);
             Replication.replicateDuplicate(
-                    sharedWrite, leadPatch.level, round, new WriteOutcome.Duplicate(record, dot, record.context()));
+                    sharedWrite, leadPatch.level, round, new LocalWriteResult.Duplicate(record, dot, record.context()));
             return;
         }
         Storage.WriteKind kind = record.hasOnlyTombstones() ? Storage.WriteKind.RELIEF : Storage.WriteKind.ORDINARY;
@@ -331,9 +332,9 @@ final class PatchCommit {
             return;
         }
         transitionTo(State.OVER);
-        metrics().committed(included.size(), editor.evictedCount());
-        WriteOutcome.Accepted accepted =
-                new WriteOutcome.Accepted(new StoredRecord(marker, record), dot, record.context(), 0, false);
+        metrics().committed(included.size(), editor.evictedReceiptCount());
+        LocalWriteResult.Accepted accepted =
+                new LocalWriteResult.Accepted(new StoredRecord(marker, record), dot, record.context(), 0, false);
         Replication.replicateNew(
                 sharedWrite, leadPatch.level, round, new VersionAssigner.Created(reservation, accepted));
     }
@@ -349,7 +350,7 @@ final class PatchCommit {
                 request.options().returningBody(),
                 request.budgetMillis(),
                 request.requestId(),
-                request.phases());
+                request.timeline());
         return leadPatch.write.forSharedCommit(
                 withBody, result -> included.forEach(patch -> patch.respond(resultOf(patch, result))), onEnd);
     }
@@ -363,7 +364,7 @@ final class PatchCommit {
                 written.context(),
                 written.etag(),
                 patch.request().options().returnBody() ? written.view() : null,
-                written.achieved());
+                written.achievedQuorum());
     }
 
     private DocumentMetrics metrics() {

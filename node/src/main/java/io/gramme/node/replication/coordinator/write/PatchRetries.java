@@ -4,7 +4,7 @@ import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.node.replication.coordinator.WriteRequest;
-import io.gramme.node.replication.coordinator.WriteRequest.Attempt;
+import io.gramme.node.replication.coordinator.WriteRequest.RetryStatus;
 import io.gramme.node.replication.coordinator.quorum.Route;
 import io.gramme.node.replication.coordinator.shard.Failures;
 import io.gramme.node.replication.coordinator.shard.Shard;
@@ -24,7 +24,7 @@ final class PatchRetries {
 
     static boolean mayBeDuplicate(WriteRequest request, Shard shard) {
         return request.id() != null
-                && (request.options().attempt() != Attempt.FIRST || shard.pauses.recentPauseNumber() != 0);
+                && (request.options().retryStatus() != RetryStatus.FIRST || shard.pauses.recentPauseNumber() != 0);
     }
 
     /**
@@ -32,14 +32,15 @@ final class PatchRetries {
      *
      * @param evicted whether the document has evicted receipts of writes that may still be retried
      */
-    static @Nullable RequestFailure refusal(WriteRequest request, boolean evicted, Shard shard, Route route) {
+    static @Nullable RequestFailure refusalWithoutReceipt(
+            WriteRequest request, boolean evicted, Shard shard, Route route) {
         if (!mayBeDuplicate(request, shard)) {
             return null;
         }
-        Attempt attempt = request.options().attempt();
-        if (attempt == Attempt.LATE || (attempt == Attempt.REPEAT && evicted)) {
+        RetryStatus attempt = request.options().retryStatus();
+        if (attempt == RetryStatus.LATE || (attempt == RetryStatus.REPEAT && evicted)) {
             String detail = "the document cannot determine whether an earlier attempt was applied, because "
-                    + (attempt == Attempt.LATE ? "the retry window has ended" : "it has evicted recent receipts")
+                    + (attempt == RetryStatus.LATE ? "the retry window has ended" : "it has evicted recent receipts")
                     + "; read the document, and send a new request if the change is missing";
             return Failures.refused(Reason.TOO_LATE, detail, 0, route).withOutcome(Outcome.UNKNOWN);
         }

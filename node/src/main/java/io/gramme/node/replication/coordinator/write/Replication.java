@@ -1,7 +1,7 @@
 package io.gramme.node.replication.coordinator.write;
 
-import io.gramme.node.base.requests.Phases;
-import io.gramme.node.base.requests.Phases.ReplicaAction;
+import io.gramme.node.base.requests.RequestTimeline;
+import io.gramme.node.base.requests.RequestTimeline.ReplicaAction;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteAck;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
@@ -17,14 +17,14 @@ import io.gramme.node.replication.coordinator.shard.RequestTimer;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
 import io.gramme.node.replication.coordinator.write.WriteEffect.Respond;
-import io.gramme.node.replication.coordinator.write.WriteEffect.SendMarked;
+import io.gramme.node.replication.coordinator.write.WriteEffect.SendMissMark;
 import io.gramme.node.replication.coordinator.write.WriteEffect.SendToFallback;
 import io.gramme.node.replication.coordinator.write.WriteEffect.SendToOwner;
 import io.gramme.node.replication.coordinator.write.WriteEffect.StoreHint;
 import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.LocalWriteResult;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.StoredRecord;
-import io.gramme.node.store.causality.WriteOutcome;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Durability;
 import io.gramme.ring.Key;
@@ -76,10 +76,10 @@ final class Replication implements RequestTimer.Timed {
 
         WriteKind kind();
 
-        Phases phases();
+        RequestTimeline phases();
 
         /** The time after which replicas that have not responded count as slow. */
-        long slowNanos();
+        long slowAtNanos();
 
         long deadlineNanos();
 
@@ -112,7 +112,7 @@ final class Replication implements RequestTimer.Timed {
 
     /** Replicates a retry: no new dot is issued, the record is resent, and W is counted again. */
     static void replicateDuplicate(
-            ClientWrite write, ConsistencyLevel level, Round round, WriteOutcome.Duplicate duplicate) {
+            ClientWrite write, ConsistencyLevel level, Round round, LocalWriteResult.Duplicate duplicate) {
         KeyRecord record = duplicate.record();
         write.shard().ports.metrics().retried(record.sibling(duplicate.dot()) != null);
         replicateRecord(
@@ -144,7 +144,7 @@ final class Replication implements RequestTimer.Timed {
             apply(round.core.onFailed(self, "not ready", false));
             return;
         }
-        Phases.PendingReplicaRequest timing = startTimingLocalWrite();
+        RequestTimeline.PendingReplicaRequest timing = startTimingLocalWrite();
         LocalCopy.MergeResult mergeResult =
                 round.copy.receive(subject.kind(), subject.record(), onStored(round.copy, timing));
         LocalCopy.Refusal refusal = mergeResult.refusal();
@@ -161,7 +161,7 @@ final class Replication implements RequestTimer.Timed {
 
     /** Counts the local copy only in the role in which it was stored; a newer ring may have changed that role. */
     @SuppressWarnings("ReferenceEquality") // copies are compared by identity
-    private Storage.OnDurable onStored(LocalCopy copy, Phases.PendingReplicaRequest timing) {
+    private Storage.OnDurable onStored(LocalCopy copy, RequestTimeline.PendingReplicaRequest timing) {
         return durability -> {
             subject.store().traceFsync(timing.span());
             timing.replied(shard.nowNanos());
@@ -172,13 +172,13 @@ final class Replication implements RequestTimer.Timed {
     }
 
     /** Starts timing the local write, from its append to the end of its fsync. */
-    private Phases.PendingReplicaRequest startTimingLocalWrite() {
+    private RequestTimeline.PendingReplicaRequest startTimingLocalWrite() {
         PreferenceList preferences = round.route.preferences();
         return startTiming(
                 preferences.selfIsOwner() ? ReplicaAction.WRITE : ReplicaAction.WRITE_HINT, preferences.self());
     }
 
-    private Phases.PendingReplicaRequest startTiming(ReplicaAction action, int node) {
+    private RequestTimeline.PendingReplicaRequest startTiming(ReplicaAction action, int node) {
         return subject.phases().startRequest(action, round.route.view().name(node), shard.nowNanos());
     }
 
@@ -196,7 +196,7 @@ final class Replication implements RequestTimer.Timed {
                 send(send.node(), send.hintedFor(), false);
             } else if (effect instanceof StoreHint hint) {
                 storeHint(hint.owners());
-            } else if (effect instanceof SendMarked send) {
+            } else if (effect instanceof SendMissMark send) {
                 sendMarked(send.node());
             } else if (effect instanceof Respond respond) {
                 subject.onQuorum(respond.result(), round);
@@ -208,19 +208,19 @@ final class Replication implements RequestTimer.Timed {
         Round current = round;
         ReplicaWrite message = new ReplicaWrite(
                 current.route.partition(),
-                current.route.setVersion(),
+                current.route.replicaSetVersion(),
                 subject.kind(),
                 hintedFor,
                 hintedFor.length == 0 ? 0 : level.count(),
                 marked,
                 subject.key(),
                 encoded);
-        Phases.PendingReplicaRequest timing =
+        RequestTimeline.PendingReplicaRequest timing =
                 startTiming(hintedFor.length == 0 ? ReplicaAction.WRITE : ReplicaAction.WRITE_HINT, node);
         shard.send(
                 current.route,
                 node,
-                Shard.traced(current.route, timing, message),
+                Shard.withTraceContext(current.route, timing, message),
                 replicaTimeoutMillis(),
                 new Shard.ReplyCallback() {
                     @Override
@@ -243,7 +243,7 @@ final class Replication implements RequestTimer.Timed {
                         if (isCurrent(current) && !(staleRing && awaitRing(node))) {
                             apply(
                                     marked
-                                            ? current.core.onMarked(node, false)
+                                            ? current.core.onMissMarkResult(node, false)
                                             : current.core.onFailed(node, failure.reason(), ambiguous));
                         }
                     }
@@ -257,10 +257,10 @@ final class Replication implements RequestTimer.Timed {
 
     private static List<WriteEffect> effectsOf(WriteCore core, int node, boolean marked, Reply reply) {
         if (!(reply instanceof WriteAck ack)) {
-            return marked ? core.onMarked(node, false) : core.onFailed(node, "sent no acknowledgement", true);
+            return marked ? core.onMissMarkResult(node, false) : core.onFailed(node, "sent no acknowledgement", true);
         }
         if (marked) {
-            return core.onMarked(node, ack.status().isStored());
+            return core.onMissMarkResult(node, ack.status().isStored());
         }
         if (ack.status().isStored()) {
             return core.onAck(node, ack.durable());
@@ -287,7 +287,7 @@ final class Replication implements RequestTimer.Timed {
         }
         subject.store().targetMisses().recordMiss(current.route.partition(), recorded -> {
             if (isCurrent(current)) {
-                apply(current.core.onMarked(node, recorded));
+                apply(current.core.onMissMarkResult(node, recorded));
             }
         });
     }
@@ -343,9 +343,9 @@ final class Replication implements RequestTimer.Timed {
 
     @Override
     public boolean onTick(long nowNanos) {
-        if (!ownersSlow && nowNanos - subject.slowNanos() >= 0) {
+        if (!ownersSlow && nowNanos - subject.slowAtNanos() >= 0) {
             ownersSlow = true;
-            apply(round.core.onSlow());
+            apply(round.core.onOwnersSlow());
         }
         if (!round.core.hasResponded() && nowNanos - subject.deadlineNanos() >= 0) {
             apply(round.core.onDeadline());

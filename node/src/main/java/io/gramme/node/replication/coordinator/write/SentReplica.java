@@ -12,7 +12,7 @@ final class SentReplica implements QuorumTracker.Replica {
     final int[] hintedFor;
 
     /** The state of resending the record with the "target missed" mark. */
-    State markState = State.NONE;
+    State missMarkState = State.NONE;
 
     private State state = State.PENDING;
     private boolean durable;
@@ -84,7 +84,7 @@ final class SentReplica implements QuorumTracker.Replica {
 
     @Override
     public boolean isPending() {
-        return state == State.PENDING || markState == State.PENDING;
+        return state == State.PENDING || missMarkState == State.PENDING;
     }
 
     @Override

@@ -5,7 +5,7 @@ import io.gramme.node.replication.coordinator.quorum.PreferenceList;
 import io.gramme.node.replication.coordinator.quorum.QuorumTracker;
 import io.gramme.node.replication.coordinator.quorum.SlotTally;
 import io.gramme.node.replication.coordinator.write.SentReplica.State;
-import io.gramme.node.replication.coordinator.write.WriteEffect.SendMarked;
+import io.gramme.node.replication.coordinator.write.WriteEffect.SendMissMark;
 import java.util.List;
 
 /**
@@ -27,10 +27,11 @@ final class TargetQuorum {
         this.tracker = tracker;
         this.acked = new SlotTally(preferences.target(), 4);
         this.acksNeeded = Math.min(
-                level.in(preferences.target()).count(), preferences.target().size());
-        this.ownersNeeded = Math.min(level.owners(), preferences.target().size());
+                level.forReplicaSet(preferences.target()).count(),
+                preferences.target().size());
+        this.ownersNeeded = Math.min(level.ownersNeeded(), preferences.target().size());
         this.marked = new SlotTally(preferences.current(), 4);
-        this.marksNeeded = level.in(preferences.current()).count();
+        this.marksNeeded = level.forReplicaSet(preferences.current()).count();
     }
 
     /** Handles an acknowledgement from a current owner, a new owner or a fallback. */
@@ -42,11 +43,11 @@ final class TargetQuorum {
     }
 
     /** Handles the result of a marked resend. Returns {@code false} if none was pending. */
-    boolean onMarked(SentReplica replica, boolean stored) {
-        if (replica.markState != State.PENDING) {
+    boolean onMissMarkResult(SentReplica replica, boolean stored) {
+        if (replica.missMarkState != State.PENDING) {
             return false;
         }
-        replica.markState = stored ? State.ACKED : State.FAILED;
+        replica.missMarkState = stored ? State.ACKED : State.FAILED;
         if (stored) {
             replica.countIn(marked);
         }
@@ -59,7 +60,7 @@ final class TargetQuorum {
     }
 
     private boolean suffices(SlotTally tally) {
-        return tally.count() >= acksNeeded && tally.owners() >= ownersNeeded;
+        return tally.count() >= acksNeeded && tally.ownerCount() >= ownersNeeded;
     }
 
     private boolean isMarked() {
@@ -71,7 +72,7 @@ final class TargetQuorum {
      * not count, because its hint may reach a new owner only after the switch.
      */
     int ownersAfterSwitch(int ownersNow) {
-        return isMarked() ? ownersNow : Math.min(ownersNow, acked.owners());
+        return isMarked() ? ownersNow : Math.min(ownersNow, acked.ownerCount());
     }
 
     /** Once the target quorum is unreachable, sends the mark to every current owner that holds the record. */
@@ -87,27 +88,27 @@ final class TargetQuorum {
     }
 
     private static void sendMark(SentReplica replica, List<WriteEffect> effects) {
-        if (replica.markState == State.NONE && !replica.isFallback()) {
-            replica.markState = State.PENDING;
-            effects.add(new SendMarked(replica.node()));
+        if (replica.missMarkState == State.NONE && !replica.isFallback()) {
+            replica.missMarkState = State.PENDING;
+            effects.add(new SendMissMark(replica.node()));
         }
     }
 
     /** Whether even the marked writes cannot reach W. */
     boolean isUnreachable() {
-        return marking && bestCaseMarks().count() < marksNeeded;
+        return marking && bestCaseMissMarks().count() < marksNeeded;
     }
 
     /** The number of current owners that acknowledged the mark. */
-    int markedCount() {
+    int missMarkCount() {
         return marked.count();
     }
 
     /** Returns the tally of marks if every pending owner responded. */
-    SlotTally bestCaseMarks() {
+    SlotTally bestCaseMissMarks() {
         SlotTally bestCase = marked.copy();
         for (SentReplica replica : tracker.replicas()) {
-            if ((replica.markState == State.PENDING || replica.mayCount()) && !replica.isFallback()) {
+            if ((replica.missMarkState == State.PENDING || replica.mayCount()) && !replica.isFallback()) {
                 replica.countIn(bestCase);
             }
         }

@@ -13,16 +13,16 @@ import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.Content;
-import io.gramme.node.store.causality.Coordination;
 import io.gramme.node.store.causality.HybridClock;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LiveView;
+import io.gramme.node.store.causality.LocalWriteResult;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.RequestId;
 import io.gramme.node.store.causality.RequestTag;
 import io.gramme.node.store.causality.StoredRecord;
 import io.gramme.node.store.causality.Write;
-import io.gramme.node.store.causality.WriteOutcome;
+import io.gramme.node.store.causality.WriteApplier;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Reservation;
 import org.jspecify.annotations.Nullable;
@@ -60,10 +60,10 @@ final class VersionAssigner {
     sealed interface AssignResult {}
 
     /** A new record, with the space reserved for it. */
-    record Created(Reservation reservation, WriteOutcome.Accepted write) implements AssignResult {}
+    record Created(Reservation reservation, LocalWriteResult.Accepted write) implements AssignResult {}
 
     /** A retry of a write that the record already contains. */
-    record Repeated(WriteOutcome.Duplicate write) implements AssignResult {}
+    record AlreadyApplied(LocalWriteResult.Duplicate write) implements AssignResult {}
 
     /** The write was rejected, and no dot was issued. */
     record Refused(RequestFailure failure) implements AssignResult {}
@@ -72,7 +72,7 @@ final class VersionAssigner {
     boolean isAppliedIn(StoredRecord base) {
         Write write =
                 toWrite(base.record(), CausalContext.EMPTY, shard.ports.clock().wallMillis());
-        return Coordination.findDuplicate(base.record(), write) != null;
+        return WriteApplier.findDuplicate(base.record(), write) != null;
     }
 
     /**
@@ -89,11 +89,11 @@ final class VersionAssigner {
         // Check retries with the client's own context: the retry's quorum read may differ from the first attempt's.
         CausalContext requestContext = request.context();
         CausalContext clientContext = requestContext == null ? CausalContext.EMPTY : requestContext;
-        WriteOutcome.Duplicate retry = Coordination.findDuplicate(local, toWrite(local, clientContext, wallMillis));
+        LocalWriteResult.Duplicate retry = WriteApplier.findDuplicate(local, toWrite(local, clientContext, wallMillis));
         if (retry != null) {
-            return new Repeated(retry);
+            return new AlreadyApplied(retry);
         }
-        LiveView view = shard.view(local, bucket);
+        LiveView view = shard.liveView(local, bucket);
         RequestFailure refusal = WriteConditions.check(request, view, route);
         boolean overwrites = context == null && !view.isNotFound();
         if (refusal == null && overwrites && Boolean.TRUE.equals(bucket.requireContext())) {
@@ -127,19 +127,19 @@ final class VersionAssigner {
 
     private AssignResult issue(Reservation reservation, StoredRecord base, Write write, long wallMillis) {
         HybridClock.Stamp stamp =
-                shard.hybridClock.nextTimestamp(wallMillis, Coordination.timestampFloor(base.record(), write));
-        WriteOutcome outcome = store.coordination().write(base, write, stamp.hlc());
-        if (outcome instanceof WriteOutcome.Accepted accepted) {
+                shard.hybridClock.nextTimestamp(wallMillis, WriteApplier.timestampFloor(base.record(), write));
+        LocalWriteResult outcome = store.coordination().write(base, write, stamp.hlc());
+        if (outcome instanceof LocalWriteResult.Accepted accepted) {
             for (int i = 0; i < accepted.discarded(); i++) {
                 shard.ports.metrics().concurrentVersionDropped();
             }
             return new Created(reservation, accepted);
         }
         copy.release(reservation);
-        if (outcome instanceof WriteOutcome.Duplicate duplicate) {
-            return new Repeated(duplicate);
+        if (outcome instanceof LocalWriteResult.Duplicate duplicate) {
+            return new AlreadyApplied(duplicate);
         }
-        WriteOutcome.TooManySiblings tooMany = (WriteOutcome.TooManySiblings) outcome;
+        LocalWriteResult.TooManySiblings tooMany = (LocalWriteResult.TooManySiblings) outcome;
         String detail = "the write would leave " + tooMany.siblings() + " siblings"
                 + (tooMany.recordBytes() > 0 ? " and " + tooMany.recordBytes() + " bytes" : "")
                 + "; read, merge and write with the context";

@@ -25,7 +25,9 @@ final class WriteConditions {
 
     /** Rejects a delete that has neither a context nor force. Returns {@code null} for any other write. */
     static @Nullable RequestFailure checkDeleteContext(WriteRequest request, Route route) {
-        if (request.context() != null || !(request.mutation() instanceof Mutation.Delete delete) || delete.force()) {
+        if (request.context() != null
+                || !(request.mutation() instanceof Mutation.Delete delete)
+                || delete.deleteWithoutContext()) {
             return null;
         }
         String detail = "a delete needs the Gramme-Context from a read of the key; use force=true to delete the"
@@ -35,7 +37,7 @@ final class WriteConditions {
 
     /** Whether the write needs a quorum read first. */
     static boolean needsRead(WriteRequest request) {
-        boolean forced = request.mutation() instanceof Mutation.Delete delete && delete.force();
+        boolean forced = request.mutation() instanceof Mutation.Delete delete && delete.deleteWithoutContext();
         return !request.options().preconditions().isEmpty() || (forced && request.context() == null);
     }
 

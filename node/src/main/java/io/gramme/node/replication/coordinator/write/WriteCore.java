@@ -39,7 +39,7 @@ final class WriteCore {
     private boolean responded;
 
     WriteCore(ConsistencyLevel requested, PreferenceList preferences) {
-        this.level = requested.in(preferences.current());
+        this.level = requested.forReplicaSet(preferences.current());
         this.preferences = preferences;
         this.tracker = new QuorumTracker<>(level, preferences, preferences.fallbacks().length);
         this.targetQuorum = preferences.target().isEmpty() ? null : new TargetQuorum(requested, preferences, tracker);
@@ -99,7 +99,7 @@ final class WriteCore {
         SentReplica replica = tracker.replica(node);
         if (replica != null && !replica.isAcked()) {
             replica.markAcked(durable);
-            tracker.count(replica);
+            tracker.countResponse(replica);
             if (targetQuorum != null) {
                 targetQuorum.onAck(replica, effects);
             }
@@ -128,12 +128,12 @@ final class WriteCore {
     /** Handles a replica's rejection of the record or the mark, whichever was sent last. */
     List<WriteEffect> onRefused(int node, String reason) {
         List<WriteEffect> effects = onFailed(node, reason, false);
-        effects.addAll(onMarked(node, false));
+        effects.addAll(onMissMarkResult(node, false));
         return effects;
     }
 
     /** Handles slow owners by sending the record to fallbacks. Late owners still count towards W. */
-    List<WriteEffect> onSlow() {
+    List<WriteEffect> onOwnersSlow() {
         List<WriteEffect> effects = new ArrayList<>(2);
         ownersSlow = true;
         if (!responded && level.sloppy() && !tracker.isReached()) {
@@ -152,16 +152,18 @@ final class WriteCore {
     List<WriteEffect> onDeadline() {
         List<WriteEffect> effects = new ArrayList<>(1);
         if (!responded) {
-            respond(new QuorumResult(Reason.QUORUM_TIMEOUT, level.count(), tracker.count(), Outcome.UNKNOWN), effects);
+            respond(
+                    new QuorumResult(Reason.QUORUM_TIMEOUT, level.count(), tracker.responseCount(), Outcome.UNKNOWN),
+                    effects);
         }
         return effects;
     }
 
     /** Handles the result of a marked resend. */
-    List<WriteEffect> onMarked(int node, boolean stored) {
+    List<WriteEffect> onMissMarkResult(int node, boolean stored) {
         List<WriteEffect> effects = new ArrayList<>(1);
         SentReplica replica = tracker.replica(node);
-        if (targetQuorum != null && replica != null && targetQuorum.onMarked(replica, stored)) {
+        if (targetQuorum != null && replica != null && targetQuorum.onMissMarkResult(replica, stored)) {
             decide(effects);
         }
         return effects;
@@ -222,13 +224,13 @@ final class WriteCore {
                 respond(tracker.failureResult(failureOutcome(tracker.bestCase())), effects);
             }
         } else if (targetQuorum == null || targetQuorum.isReached()) {
-            respond(QuorumResult.reached(level.count(), tracker.count()), effects);
+            respond(QuorumResult.reached(level.count(), tracker.responseCount()), effects);
         } else {
             targetQuorum.sendMarksIfMissed(effects);
             if (isTimeToFail() && targetQuorum.isUnreachable()) {
-                Outcome outcome = failureOutcome(targetQuorum.bestCaseMarks());
+                Outcome outcome = failureOutcome(targetQuorum.bestCaseMissMarks());
                 respond(
-                        new QuorumResult(Reason.QUORUM_FAILED, level.count(), targetQuorum.markedCount(), outcome),
+                        new QuorumResult(Reason.QUORUM_FAILED, level.count(), targetQuorum.missMarkCount(), outcome),
                         effects);
             }
         }
@@ -251,7 +253,8 @@ final class WriteCore {
                 ambiguous = true;
             }
         }
-        boolean unknown = ambiguous && bestCase.count() >= level.count() && bestCase.owners() >= level.owners();
+        boolean unknown =
+                ambiguous && bestCase.count() >= level.count() && bestCase.ownerCount() >= level.ownersNeeded();
         return unknown ? Outcome.UNKNOWN : Outcome.PARTIAL;
     }
 
@@ -278,7 +281,7 @@ final class WriteCore {
      * Returns the counts achieved so far. The owner count includes only copies that reads will still find after a
      * switch.
      */
-    AchievedQuorum achieved(Epoch epoch) {
+    AchievedQuorum achievedQuorum(Epoch epoch) {
         int replies = 0;
         int durable = 0;
         int hinted = 0;
@@ -289,7 +292,7 @@ final class WriteCore {
                 hinted += replica.isFallback() ? 1 : 0;
             }
         }
-        int owners = targetQuorum == null ? tracker.owners() : targetQuorum.ownersAfterSwitch(tracker.owners());
+        int owners = targetQuorum == null ? tracker.ownerCount() : targetQuorum.ownersAfterSwitch(tracker.ownerCount());
         return new AchievedQuorum(replies, tracker.replicas().size(), owners, durable, hinted, epoch);
     }
 }

@@ -14,7 +14,7 @@ sealed interface WriteEffect {
     record StoreHint(int[] owners) implements WriteEffect {}
 
     /** Resend the record with the "target missed" mark to a current owner that holds it. */
-    record SendMarked(int node) implements WriteEffect {}
+    record SendMissMark(int node) implements WriteEffect {}
 
     /** Respond to the client. */
     record Respond(QuorumResult result) implements WriteEffect {}

@@ -148,7 +148,7 @@ final class WriteOperation {
         if (assigned instanceof VersionAssigner.Created created) {
             Replication.replicateNew(write, level, round, created);
         } else {
-            Replication.replicateDuplicate(write, level, round, ((VersionAssigner.Repeated) assigned).write());
+            Replication.replicateDuplicate(write, level, round, ((VersionAssigner.AlreadyApplied) assigned).write());
         }
     }
 

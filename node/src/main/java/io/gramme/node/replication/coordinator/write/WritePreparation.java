@@ -58,7 +58,7 @@ record WritePreparation(ClientWrite write, Route route) {
                 level,
                 withRemoteRecord,
                 clampedMillis,
-                write.request().phases());
+                write.request().timeline());
         new ReadOperation(write.shard(), route, query, onRead).start();
     }
 

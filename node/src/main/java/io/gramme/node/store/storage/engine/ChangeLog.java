@@ -33,9 +33,9 @@ public final class ChangeLog {
     /**
      * The result of a read.
      *
-     * @param end the fsynced end of the log when the read began
+     * @param syncedEnd the fsynced end of the log when the read began
      */
-    public record Step<T>(List<T> changes, ChangeLogPosition next, long end) {}
+    public record Step<T>(List<T> changes, ChangeLogPosition next, long syncedEnd) {}
 
     ChangeLog(EngineContext context) {
         this.context = context;
@@ -129,7 +129,7 @@ public final class ChangeLog {
 
         private void visit(Frame frame) {
             bytes += frame.frameBytes();
-            T change = frame.type().isMoved() && frame.source() < gapStart ? null : select.apply(frame);
+            T change = frame.type().isMoved() && frame.originalPosition() < gapStart ? null : select.apply(frame);
             if (change != null) {
                 changes.add(change);
             }

@@ -35,7 +35,7 @@ final class Compactor {
     }
 
     /** Deletes obsolete segments and looks for the next one to relocate. Called after any relevant change. */
-    void startSurvey() {
+    void checkForWork() {
         if (context.isHalted()) {
             return;
         }
@@ -69,7 +69,7 @@ final class Compactor {
         }
         if (surveyAgain) {
             surveyAgain = false;
-            startSurvey();
+            checkForWork();
         } else if (relocation == null && !selector.awaitsOldestDeletion()) {
             completeRequests();
         }
@@ -104,7 +104,7 @@ final class Compactor {
     private void onRelocationEnded(SegmentCatalog.Segment segment) {
         relocation = null;
         flushTo(segment.deletablePosition);
-        startSurvey();
+        checkForWork();
     }
 
     private void flushTo(long position) {
@@ -144,7 +144,7 @@ final class Compactor {
             position = Math.min(position, end);
             if (--pendingShards == 0) {
                 requests.add(this);
-                startSurvey();
+                checkForWork();
             }
         }
     }
@@ -173,7 +173,7 @@ final class Compactor {
         }
 
         void start() {
-            shardCompactors.forEach(shard -> shard.drop(segment.number, this::onDropped));
+            shardCompactors.forEach(shard -> shard.dropSegment(segment.number, this::onDropped));
         }
 
         private void onDropped() {
@@ -186,7 +186,7 @@ final class Compactor {
                 context.ports().files().forceDirectory(SegmentFile.DIRECTORY);
                 context.manifest().removeTruncation(segment.number);
             } catch (IOException e) {
-                context.fatal("segment " + segment.number + " could not be deleted", e);
+                context.stopNode("segment " + segment.number + " could not be deleted", e);
             }
         }
     }

@@ -70,7 +70,7 @@ public final class Engine {
             shardCompactors.add(createShard(shard));
         }
         this.compactor = new Compactor(context, shardCompactors);
-        manifest.afterWrite(compactor::startSurvey);
+        manifest.afterWrite(compactor::checkForWork);
     }
 
     /**
@@ -154,7 +154,7 @@ public final class Engine {
                 .map(group -> new GroupMaintenance(
                         group, log, context, recovered.manifest().groups().get(group.number)))
                 .toList();
-        storage.names(new ShardNames(storage, shardMaintenance, context));
+        storage.names(new GroupedNameIndex(storage, shardMaintenance, context));
         ShardCompactor shardCompactor = new ShardCompactor(context, storage, ownedGroups, shardMaintenance);
         log.afterCommit(() -> {
             shardMaintenance.forEach(GroupMaintenance::flushIfDue);
@@ -420,7 +420,7 @@ public final class Engine {
             ports.background().execute(() -> context.segments().onOpened(segment, file));
             forEachShard((storage, groups) -> {
                 storage.segmentReader().add(segment, file);
-                storage.log().onSegment(segment);
+                storage.log().onNewSegment(segment);
                 groups.forEach(GroupMaintenance::flushIfDue);
             });
         }
@@ -429,7 +429,7 @@ public final class Engine {
         public void onSealed(int segment, int endOffset) {
             ports.background().execute(() -> {
                 context.segments().onSealed(segment, endOffset);
-                compactor.startSurvey();
+                compactor.checkForWork();
             });
         }
 

@@ -48,7 +48,7 @@ final class EngineContext {
         this.merges = new MergeQueue(settings.smallMergeEntries());
         this.metrics = ports.meter().metrics().get();
         writer.onDiskSpace(ports.events()::onDiskSpace);
-        manifest.retryWhenFull(this::isDiskFull, this::afterDelay);
+        manifest.retryWhenFull(this::isDiskFull, this::runAfterDelay);
     }
 
     EngineSettings settings() {
@@ -91,7 +91,7 @@ final class EngineContext {
     }
 
     /** Runs a task on the loop of a group's shard. */
-    void onLoop(int group, Runnable task) {
+    void runOnLoop(int group, Runnable task) {
         ports.shardLoops().get(IndexGroups.shardOf(group, settings.shards())).execute(task);
     }
 
@@ -168,11 +168,11 @@ final class EngineContext {
     }
 
     /** Runs a task on the background executor after a second's delay. */
-    void afterDelay(Runnable task) {
+    void runAfterDelay(Runnable task) {
         ports.writerTimers().schedule(DELAY_MILLIS, () -> ports.background().execute(task));
     }
 
-    void fatal(String description, IOException cause) {
+    void stopNode(String description, IOException cause) {
         halted = true;
         ports.fatal().onFatal(description + "; the node is stopping. Check the disk, then restart the node", cause);
     }
@@ -193,7 +193,7 @@ final class EngineContext {
         } catch (IOException e) {
             // Without the saved trees, the next start recomputes them from the index.
             if (!isDiskFull()) {
-                fatal("the trees of group " + group + " could not be saved", e);
+                stopNode("the trees of group " + group + " could not be saved", e);
             }
         }
     }
@@ -204,7 +204,7 @@ final class EngineContext {
             try {
                 group.index().delete(names);
             } catch (IOException e) {
-                fatal("index runs of group " + group.number + " could not be deleted", e);
+                stopNode("index runs of group " + group.number + " could not be deleted", e);
             }
         });
     }

@@ -50,7 +50,7 @@ final class GroupMaintenance {
             return;
         }
         boolean isOverdue = spilled || unflushedLogBytes() >= context.settings().flushAgeBytes();
-        boolean hasReleased = group.hasReleasedBefore(oldestSegment);
+        boolean hasReleased = group.hasReleasedRemovalsBefore(oldestSegment);
         if (hasReleased || group.index().deltaBytes() >= context.settings().deltaBytes()) {
             flush();
         } else if (isOverdue) {
@@ -91,7 +91,7 @@ final class GroupMaintenance {
             context.writer()
                     .barrier(() -> context.background().execute(() -> {
                         context.saveTrees(group.number, trees);
-                        context.onLoop(group.number, () -> installFlushed(state));
+                        context.runOnLoop(group.number, () -> installFlushed(state));
                     }));
         }
     }
@@ -102,7 +102,7 @@ final class GroupMaintenance {
                 List.of(),
                 log.committedEnd(),
                 group.sequence(),
-                group.live().copy());
+                group.liveBytes().copy());
     }
 
     private void flush() {
@@ -147,13 +147,13 @@ final class GroupMaintenance {
             }
         } else if (progress instanceof RunBuild.Done) {
             context.backgroundMetrics().runBuilt(build.writtenEntries(), context.nowNanos() - active.startNanos());
-            context.onLoop(group.number, () -> onBuilt(build, active.flushedState()));
+            context.runOnLoop(group.number, () -> onBuilt(build, active.flushedState()));
         } else if (progress instanceof RunBuild.InputDamaged inputDamaged) {
-            context.onLoop(group.number, () -> onInputDamaged(build, inputDamaged.damage()));
+            context.runOnLoop(group.number, () -> onInputDamaged(build, inputDamaged.damage()));
         } else if (progress instanceof RunBuild.DiskFailed failure && context.wasDiskFull(failure.freeBytes())) {
-            context.afterDelay(() -> context.onLoop(group.number, () -> retry(build, active)));
+            context.runAfterDelay(() -> context.runOnLoop(group.number, () -> retry(build, active)));
         } else if (progress instanceof RunBuild.DiskFailed failure) {
-            context.fatal("an index run of group " + group.number + " could not be written", failure.cause());
+            context.stopNode("an index run of group " + group.number + " could not be written", failure.cause());
         }
     }
 
@@ -190,7 +190,7 @@ final class GroupMaintenance {
         installed = installed.withRuns(group.index().runs());
         context.manifest().publish(installed, () -> {
             context.deleteRuns(group, replaced);
-            context.onLoop(group.number, this::mergeIfDue);
+            context.runOnLoop(group.number, this::mergeIfDue);
         });
     }
 
@@ -201,7 +201,7 @@ final class GroupMaintenance {
         }
         spilled = false;
         installed = flushedState.withRuns(group.index().runs());
-        context.manifest().publish(installed, () -> context.onLoop(group.number, this::onFlushed));
+        context.manifest().publish(installed, () -> context.runOnLoop(group.number, this::onFlushed));
     }
 
     private void onFlushed() {

@@ -3,20 +3,20 @@ package io.gramme.node.store.storage.engine;
 import java.util.List;
 
 /**
- * A group's entry in the manifest. Immutable: {@code live} is not modified after construction.
+ * A group's entry in the manifest. Immutable: {@code liveBytes} is not modified after construction.
  *
  * @param group 0..15
  * @param runs the names of the sorted runs, oldest first
  * @param position the runs reflect all of the group's log frames before this position
  * @param sequence the highest sequence number issued when the runs were complete
- * @param live the bytes per segment that the index references at that position
+ * @param liveBytes the bytes per segment that the index references at that position
  */
-record GroupState(int group, List<String> runs, long position, long sequence, LiveBytes live) {
+record GroupState(int group, List<String> runs, long position, long sequence, LiveBytes liveBytes) {
     static GroupState empty(int group) {
         return new GroupState(group, List.of(), 0, 0, new LiveBytes());
     }
 
     GroupState withRuns(List<String> names) {
-        return new GroupState(group, List.copyOf(names), position, sequence, live);
+        return new GroupState(group, List.copyOf(names), position, sequence, liveBytes);
     }
 }

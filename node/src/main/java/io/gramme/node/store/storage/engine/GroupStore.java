@@ -28,7 +28,7 @@ final class GroupStore {
     private final IndexGroup index;
     private final GroupTrees trees;
     private final NameIndex names;
-    private final LiveBytes live;
+    private final LiveBytes liveBytes;
     private final TreeMap<byte[], PendingWrite> pending = new TreeMap<>(IndexKey::compare);
     private final IndexEntryCache cache = new IndexEntryCache();
     private long sequence;
@@ -39,7 +39,7 @@ final class GroupStore {
         this.index = index;
         this.trees = trees;
         this.names = new NameIndex(index, partitions);
-        this.live = state.live().copy();
+        this.liveBytes = state.liveBytes().copy();
         this.sequence = state.sequence();
     }
 
@@ -55,8 +55,8 @@ final class GroupStore {
         return names;
     }
 
-    LiveBytes live() {
-        return live;
+    LiveBytes liveBytes() {
+        return liveBytes;
     }
 
     long sequence() {
@@ -145,7 +145,7 @@ final class GroupStore {
     }
 
     /** Whether the delta has released removals from earlier segments, which a merge can drop after a flush. */
-    boolean hasReleasedBefore(int segment) {
+    boolean hasReleasedRemovalsBefore(int segment) {
         return firstReleasedSegment < segment;
     }
 
@@ -158,9 +158,9 @@ final class GroupStore {
     private void replace(byte[] indexKey, IndexLookup found, IndexEntry entry) {
         IndexEntry old = entryOf(found);
         if (old != null) {
-            live.add(old.segment(), -old.length());
+            liveBytes.add(old.segment(), -old.length());
         }
-        live.add(entry.segment(), entry.length());
+        liveBytes.add(entry.segment(), entry.length());
         trees.onReplaced(indexKey, found, entry);
         names.onReplaced(indexKey, found, entry);
         index.put(indexKey, entry);

@@ -84,7 +84,7 @@ final class GroupTrees {
         if (count == 0 && arena.find(partition) == null) {
             return MerkleTrees.CheckResult.MATCHED;
         }
-        return arena.tree(partition).correct(leaf, sum, count)
+        return arena.tree(partition).correctLeaf(leaf, sum, count)
                 ? MerkleTrees.CheckResult.MATCHED
                 : MerkleTrees.CheckResult.CORRECTED;
     }
@@ -92,7 +92,7 @@ final class GroupTrees {
     /** See {@link MerkleTrees#nextOccupied}. */
     int nextOccupied(int partition, int leaf, int end, IndexGroup index) {
         PartitionTree tree = arena.find(partition);
-        int nextInTree = tree == null ? end : tree.nextOccupied(leaf, end);
+        int nextInTree = tree == null ? end : tree.nextNonEmptyLeaf(leaf, end);
         if (nextInTree == leaf) {
             return leaf;
         }

@@ -94,7 +94,7 @@ final class LogReplay {
     private boolean isNewest(GroupStore group, byte[] indexKey, Frame moved) throws IOException {
         IndexEntry current = GroupStore.entryOf(group.lookup(indexKey));
         return current == null
-                || LogPosition.of(current.segment(), current.offset()) <= moved.source()
+                || LogPosition.of(current.segment(), current.offset()) <= moved.originalPosition()
                 || Frame.sequenceAt(segments.get(current.segment()).file, current.offset()) <= moved.sequence();
     }
 
@@ -115,7 +115,7 @@ final class LogReplay {
 
     private static void replay(GroupStore group, byte[] indexKey, Frame frame) {
         if (frame.type().isMoved()) {
-            group.move(indexKey, frame.source(), frame.position());
+            group.move(indexKey, frame.originalPosition(), frame.position());
         } else {
             group.apply(indexKey, entry(frame));
         }

@@ -72,7 +72,7 @@ record Manifest(
             out.writeUTF(run);
         }
         TreeMap<Integer, Long> live = new TreeMap<>();
-        group.live().forEach(live::put);
+        group.liveBytes().forEach(live::put);
         out.writeInt(live.size());
         for (Map.Entry<Integer, Long> segment : live.entrySet()) {
             out.writeInt(segment.getKey());

@@ -62,7 +62,7 @@ final class OverlayCursor implements Storage.Cursor {
     }
 
     @Override
-    public Storage.@Nullable Unreadable interruption() {
+    public Storage.@Nullable Unreadable readFailure() {
         return interruption;
     }
 

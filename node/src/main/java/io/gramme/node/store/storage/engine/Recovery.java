@@ -102,7 +102,7 @@ final class Recovery {
     }
 
     private GroupStore openGroup(GroupState state) throws IOException {
-        if (state.runs().isEmpty() && !state.live().isEmpty()) {
+        if (state.runs().isEmpty() && !state.liveBytes().isEmpty()) {
             // Releases up to 0.3.0 could write this during a clean stop, such as the one for an upgrade.
             String reason = "the manifest lists live data but no runs";
             ports.events().onIndexDamage(state.group(), new IndexDamage("all", IndexDamage.WHOLE_RUN, reason));
@@ -132,7 +132,7 @@ final class Recovery {
                 ports.runStores().apply(IndexGroups.directory(group)), settings.mergePolicy(), state.runs());
         GroupState empty = GroupState.empty(group);
         return new GroupStore(
-                new GroupState(group, empty.runs(), empty.position(), state.sequence(), empty.live()),
+                new GroupState(group, empty.runs(), empty.position(), state.sequence(), empty.liveBytes()),
                 index,
                 newTrees(),
                 settings.partitions());
@@ -204,7 +204,7 @@ final class Recovery {
         Integer truncatedAt = truncations.get(segment);
         SegmentWalk.ExpectedEnd expectation = mayBeTorn
                 ? SegmentWalk.ExpectedEnd.MAY_BE_TORN
-                : truncatedAt != null ? SegmentWalk.ExpectedEnd.CUT : SegmentWalk.ExpectedEnd.SEALED;
+                : truncatedAt != null ? SegmentWalk.ExpectedEnd.TRUNCATED : SegmentWalk.ExpectedEnd.SEALED;
         int from =
                 LogPosition.segment(replay.startPosition()) == segment ? LogPosition.offset(replay.startPosition()) : 0;
         SegmentWalk.Result result = new SegmentWalk(
@@ -212,7 +212,7 @@ final class Recovery {
                 .walk(replay::visit);
         result.damage().forEach(ports.events()::onLogDamage);
         catalog.get(segment).damaged = !result.damage().isEmpty();
-        if (result.torn()) {
+        if (result.hasTornTail()) {
             // This also fsyncs data that a killed process left only in the page cache.
             ports.files().truncate(SegmentFile.path(segment), result.end());
             truncations.put(segment, result.end());

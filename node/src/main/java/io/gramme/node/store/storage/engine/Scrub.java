@@ -53,7 +53,7 @@ final class Scrub {
             return;
         }
         // The list of runs is confined to the loop.
-        context.onLoop(group.number, () -> {
+        context.runOnLoop(group.number, () -> {
             RunScrub scrub = group.index().scrub();
             context.background().execute(() -> verifyPages(group, scrub));
         });

@@ -32,7 +32,10 @@ final class ShardCompactor {
         this.maintenance = maintenance;
     }
 
-    /** Notified when a chunk has been moved. The segment can be deleted once the manifest reaches {@code requiredPosition}. */
+    /**
+     * Notified when a chunk has been moved. The segment can be deleted once the manifest reaches {@code
+     * requiredPosition}.
+     */
     @FunctionalInterface
     interface MoveListener {
         /** @param complete {@code false} if a damaged index page hides whether some frame is live */
@@ -44,18 +47,18 @@ final class ShardCompactor {
         if (!afterCommit.isEmpty()) {
             List<Runnable> due = afterCommit;
             afterCommit = new ArrayList<>();
-            due.forEach(this::onLoop);
+            due.forEach(this::runOnLoop);
         }
     }
 
-    private void onLoop(Runnable task) {
-        context.onLoop(groups.get(0).number, task);
+    private void runOnLoop(Runnable task) {
+        context.runOnLoop(groups.get(0).number, task);
     }
 
     void reportUsage(Consumer<SegmentSelector.ShardUsage> reply) {
-        onLoop(() -> {
+        runOnLoop(() -> {
             SegmentSelector.ShardUsage usage = new SegmentSelector.ShardUsage(
-                    groups.stream().map(group -> group.live().copy()).toList(),
+                    groups.stream().map(group -> group.liveBytes().copy()).toList(),
                     groups.stream()
                             .flatMap(group -> group.index().removals().stream())
                             .toList(),
@@ -66,12 +69,12 @@ final class ShardCompactor {
 
     /** Records that all segments before this one have been deleted. */
     void onOldestSegment(int segment) {
-        onLoop(() -> maintenance.forEach(group -> group.onOldestSegment(segment)));
+        runOnLoop(() -> maintenance.forEach(group -> group.onOldestSegment(segment)));
     }
 
     /** Asks each of the shard's groups to advance the manifest to this position. */
     void advanceTo(long position) {
-        onLoop(() -> {
+        runOnLoop(() -> {
             ShardLog log = storage.log();
             log.onOtherShardEnd(position);
             maintenance.forEach(group -> group.advanceTo(Math.min(position, log.committedEnd())));
@@ -82,8 +85,8 @@ final class ShardCompactor {
         });
     }
 
-    void drop(int segment, Runnable reply) {
-        onLoop(() -> {
+    void dropSegment(int segment, Runnable reply) {
+        runOnLoop(() -> {
             storage.segmentReader().drop(segment);
             context.background().execute(reply);
         });
@@ -91,7 +94,7 @@ final class ShardCompactor {
 
     /** Copies those frames of the shard's groups that the index still points to. */
     void move(List<Frame> frames, boolean fromOldest, MoveListener reply) {
-        onLoop(() -> new Chunk(fromOldest, reply).run(frames));
+        runOnLoop(() -> new Chunk(fromOldest, reply).run(frames));
     }
 
     private final class Chunk implements CommitCallback {
@@ -123,7 +126,7 @@ final class ShardCompactor {
             } else if (log.hasUncommitted()) {
                 afterCommit.add(() -> run(deferred));
             } else {
-                context.afterDelay(() -> onLoop(() -> run(deferred)));
+                context.runAfterDelay(() -> runOnLoop(() -> run(deferred)));
             }
         }
 
@@ -178,7 +181,7 @@ final class ShardCompactor {
                 group.move(indexKey, frame.position(), position);
                 onCommitted(position, durability);
             };
-            log.move(frame, new ShardLog.AppendReservation(frame.frameBytes(), onMoved));
+            log.appendMoved(frame, new ShardLog.AppendReservation(frame.frameBytes(), onMoved));
         }
 
         @Override
@@ -186,7 +189,7 @@ final class ShardCompactor {
             inFlight--;
             if (allSent && inFlight == 0) {
                 // Reply in a separate task, after the log has counted the whole batch as committed.
-                onLoop(this::replyIfDone);
+                runOnLoop(this::replyIfDone);
             }
         }
 

@@ -12,8 +12,8 @@ import io.gramme.node.store.storage.IndexKey;
 import io.gramme.node.store.storage.IndexLookup;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.MerkleTrees;
-import io.gramme.node.store.storage.Names;
 import io.gramme.node.store.storage.Prefetcher;
+import io.gramme.node.store.storage.ShardNameIndex;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.log.SegmentReader;
 import io.gramme.node.store.storage.log.ShardLog;
@@ -40,7 +40,7 @@ final class ShardStorage implements Storage, MerkleTrees {
     private final StorageMetrics metrics;
     private final ShardPrefetcher prefetcher;
     private final WriteAllowance allowance;
-    private Names names = Names.NONE;
+    private ShardNameIndex names = ShardNameIndex.NONE;
     private boolean closed;
 
     /** Notified of unreadable index pages. */
@@ -162,12 +162,12 @@ final class ShardStorage implements Storage, MerkleTrees {
     }
 
     @Override
-    public Names names() {
+    public ShardNameIndex names() {
         return names;
     }
 
     /** Sets the name index. Call it once, before use. */
-    void names(Names shardNames) {
+    void names(ShardNameIndex shardNames) {
         names = shardNames;
     }
 
@@ -345,7 +345,7 @@ final class ShardStorage implements Storage, MerkleTrees {
 
     @Override
     public @Nullable Fsync currentFsync() {
-        return log.fsync();
+        return log.commitFsync();
     }
 
     @Override

@@ -39,13 +39,13 @@ final class StorageSizeCollector {
     private void measure(ShardStorage storage) {
         long[] sizes = new long[4];
         for (GroupStore group : storage.ownedGroups()) {
-            group.live().forEach((segment, bytes) -> sizes[0] += bytes);
+            group.liveBytes().forEach((segment, bytes) -> sizes[0] += bytes);
             sizes[1] += group.index().runBytes();
             for (int partition = group.number;
                     partition < storage.partitions().count();
                     partition += IndexGroups.COUNT) {
                 var tree = group.trees().tree(partition);
-                sizes[2] += tree == null ? 0 : tree.count();
+                sizes[2] += tree == null ? 0 : tree.keyCount();
                 sizes[3] += group.names().isComplete() ? 0 : 1;
             }
         }
@@ -77,7 +77,7 @@ final class StorageSizeCollector {
         try {
             metrics.diskUsage(Kind.FREE, context.ports().files().space().freeBytes());
         } catch (IOException e) {
-            context.fatal("the free disk space could not be determined", e);
+            context.stopNode("the free disk space could not be determined", e);
         }
     }
 }

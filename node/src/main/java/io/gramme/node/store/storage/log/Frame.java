@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param position the log position at which the frame begins
  * @param frameBytes the frame's total length
- * @param source the original position of a moved frame; otherwise {@link LogPosition#START}
+ * @param originalPosition the original position of a moved frame; otherwise {@link LogPosition#START}
  * @param header the record's header, or {@code null} for a removal
  * @param record a view of the record's bytes that is valid until the next frame is read, or {@code null} for a removal
  */
@@ -23,7 +23,7 @@ public record Frame(
         long sequence,
         long position,
         int frameBytes,
-        long source,
+        long originalPosition,
         KeySpace space,
         Key key,
         @Nullable Header header,
@@ -55,7 +55,7 @@ public record Frame(
     }
 
     private Frame withRecord(@Nullable ByteBuffer copy) {
-        return new Frame(type, sequence, position, frameBytes, source, space, key, header, copy);
+        return new Frame(type, sequence, position, frameBytes, originalPosition, space, key, header, copy);
     }
 
     /** The record's bytes; only for frames that carry one. */
@@ -115,7 +115,7 @@ public record Frame(
         if (payload.remaining() < fixedBytes) {
             return null;
         }
-        long source = type.isMoved() ? payload.getLong() : LogPosition.START;
+        long originalPosition = type.isMoved() ? payload.getLong() : LogPosition.START;
         int space = payload.get();
         int bucketLength = payload.get() & 0xff;
         int nameLength = payload.getShort() & 0xffff;
@@ -131,7 +131,8 @@ public record Frame(
         ByteBuffer record = type.hasRecord() ? payload.slice() : null;
         try {
             Key key = Key.ofFields(bucket, name);
-            return new Frame(type, sequence, position, frameBytes, source, SPACES[space], key, header, record);
+            return new Frame(
+                    type, sequence, position, frameBytes, originalPosition, SPACES[space], key, header, record);
         } catch (IllegalArgumentException e) {
             return null;
         }

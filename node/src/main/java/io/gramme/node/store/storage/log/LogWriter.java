@@ -161,7 +161,7 @@ public final class LogWriter {
                     active.roll(submission.batch().bytes());
                 }
                 bytesSinceSpaceCheck += submission.batch().bytes();
-                unsyncedRecords += submission.batch().count();
+                unsyncedRecords += submission.batch().frameCount();
                 unsyncedBytes += submission.batch().bytes();
                 appended.add(new Committed(submission, active.append(submission.batch())));
             }

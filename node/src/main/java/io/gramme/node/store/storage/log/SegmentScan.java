@@ -183,7 +183,7 @@ public final class SegmentScan {
     }
 
     /** Continues the scan at another frame. */
-    public void resume(int frameOffset) {
+    public void resumeAt(int frameOffset) {
         offset = frameOffset;
         windowStart = frameOffset;
         window.limit(0);

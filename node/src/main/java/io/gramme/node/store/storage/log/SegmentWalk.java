@@ -27,15 +27,15 @@ public final class SegmentWalk {
         /** A segment that was sealed: it must end with its seal. */
         SEALED,
         /** A segment whose torn tail was truncated by an earlier recovery. */
-        CUT
+        TRUNCATED
     }
 
     /**
      * @param end the offset after the last valid frame
-     * @param torn whether the tail after {@code end} should be truncated
+     * @param hasTornTail whether the tail after {@code end} should be truncated
      * @param damage the ranges that should have been readable but are not
      */
-    public record Result(int end, boolean torn, List<LogDamage> damage) {}
+    public record Result(int end, boolean hasTornTail, List<LogDamage> damage) {}
 
     private final SegmentScan scan;
     private final int segment;
@@ -65,7 +65,7 @@ public final class SegmentWalk {
             }
             int stopOffset = scan.offset();
             if (scan.endReason() == SegmentScan.EndReason.SEALED
-                    || (expectedEnd == ExpectedEnd.CUT && stopOffset >= truncatedAt)) {
+                    || (expectedEnd == ExpectedEnd.TRUNCATED && stopOffset >= truncatedAt)) {
                 return new Result(stopOffset, false, damage);
             }
             SegmentScan.Batch resumeBatch = findResumeBatch(stopOffset);
@@ -77,7 +77,7 @@ public final class SegmentWalk {
             if (resumeBatch == null) {
                 return new Result(stopOffset, false, damage);
             }
-            scan.resume(resumeOffset);
+            scan.resumeAt(resumeOffset);
         }
     }
 

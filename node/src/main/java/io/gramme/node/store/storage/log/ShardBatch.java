@@ -15,7 +15,7 @@ final class ShardBatch {
     private ByteBuffer buffer = ByteBuffer.allocateDirect(INITIAL_BUFFER_BYTES);
     private CommitCallback[] callbacks = new CommitCallback[64];
     private int[] offsets = new int[64];
-    private int count;
+    private int frameCount;
     private long reservedBytes;
     /** When the batch's fsync began and ended; both are 0 until then. */
     long forceStartNanos;
@@ -32,15 +32,15 @@ final class ShardBatch {
             buffer = ByteBuffer.allocateDirect(INITIAL_BUFFER_BYTES);
         }
         buffer.clear().position(FrameFormat.BATCH_FRAME_BYTES);
-        Arrays.fill(callbacks, 0, count, null);
-        count = 0;
+        Arrays.fill(callbacks, 0, frameCount, null);
+        frameCount = 0;
         reservedBytes = 0;
         forceStartNanos = 0;
         forceEndNanos = 0;
     }
 
     boolean isEmpty() {
-        return count == 0;
+        return frameCount == 0;
     }
 
     /** The bytes that the batch will occupy in the segment. */
@@ -65,18 +65,18 @@ final class ShardBatch {
 
     /** Registers the callback for the frame that begins at {@code offset} in the buffer. */
     void add(int offset, long reserved, CommitCallback callback) {
-        if (count == callbacks.length) {
-            callbacks = Arrays.copyOf(callbacks, 2 * count);
-            offsets = Arrays.copyOf(offsets, 2 * count);
+        if (frameCount == callbacks.length) {
+            callbacks = Arrays.copyOf(callbacks, 2 * frameCount);
+            offsets = Arrays.copyOf(offsets, 2 * frameCount);
         }
-        callbacks[count] = callback;
-        offsets[count] = offset;
-        count++;
+        callbacks[frameCount] = callback;
+        offsets[frameCount] = offset;
+        frameCount++;
         reservedBytes += reserved;
     }
 
-    int count() {
-        return count;
+    int frameCount() {
+        return frameCount;
     }
 
     CommitCallback callback(int index) {

@@ -133,7 +133,7 @@ public final class ShardLog {
     }
 
     /** Appends compaction's copy of a frame, with its sequence number and source position. Consumes the reservation. */
-    public void move(Frame frame, AppendReservation reservation) {
+    public void appendMoved(Frame frame, AppendReservation reservation) {
         boolean hasRecord = frame.type().hasRecord();
         int bytes =
                 hasRecord ? putFrameBytes(frame.key(), frame.recordView().remaining()) : removeFrameBytes(frame.key());
@@ -222,7 +222,7 @@ public final class ShardLog {
         submitBatch();
         outstandingBytes -= batch.reservedBytes();
         completingBatch = batch;
-        for (int i = 0; i < batch.count(); i++) {
+        for (int i = 0; i < batch.frameCount(); i++) {
             batch.callback(i).onCommitted(basePosition + batch.offset(i), durability);
         }
         completingBatch = null;
@@ -235,7 +235,7 @@ public final class ShardLog {
     }
 
     /** During a commit callback, the fsync of its commit; {@code null} if there was none. */
-    public @Nullable Fsync fsync() {
+    public @Nullable Fsync commitFsync() {
         ShardBatch batch = completingBatch;
         return batch == null || batch.forceEndNanos == 0 ? null : new Fsync(batch.forceStartNanos, batch.forceEndNanos);
     }
@@ -244,7 +244,7 @@ public final class ShardLog {
      * Advances the committed end to a new segment, so that an idle shard does not hold back the replay position. This
      * is safe because all of the shard's batches in older segments were delivered before this call.
      */
-    public void onSegment(int segment) {
+    public void onNewSegment(int segment) {
         committedEnd = Math.max(committedEnd, LogPosition.of(segment, 0));
     }
 

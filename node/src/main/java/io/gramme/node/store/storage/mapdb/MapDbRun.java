@@ -58,7 +58,7 @@ final class MapDbRun implements IndexRun {
 
     @Override
     public long entryCount() {
-        return side.entries();
+        return side.entryCount();
     }
 
     @Override
@@ -144,7 +144,7 @@ final class MapDbRun implements IndexRun {
 
     @Override
     public int pageCount() {
-        return side.pages();
+        return side.pageCount();
     }
 
     @Override

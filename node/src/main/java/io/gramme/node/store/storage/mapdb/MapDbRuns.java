@@ -78,7 +78,7 @@ public final class MapDbRuns implements RunStore {
     }
 
     private static @Nullable String findProblem(Files.ReadFile pages, SideFile side) throws IOException {
-        long expected = (long) side.pages() << RunFormat.PAGE_SHIFT;
+        long expected = (long) side.pageCount() << RunFormat.PAGE_SHIFT;
         return pages.size() == expected ? null : pages.size() + " bytes instead of " + expected;
     }
 

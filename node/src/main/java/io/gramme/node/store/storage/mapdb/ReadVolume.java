@@ -36,7 +36,7 @@ final class ReadVolume extends RunVolume {
         this.name = name;
         this.file = file;
         this.side = side;
-        long length = (long) side.pages() << RunFormat.PAGE_SHIFT;
+        long length = (long) side.pageCount() << RunFormat.PAGE_SHIFT;
         int count = (int) ((length + SLICE_MASK) >>> SLICE_SHIFT);
         slices = new ByteBuffer[count];
         inputs = new DataInput2.ByteBuffer[count];
@@ -47,7 +47,7 @@ final class ReadVolume extends RunVolume {
                     .order(ByteOrder.BIG_ENDIAN);
             inputs[i] = new DataInput2.ByteBuffer(slices[i], 0);
         }
-        verified = new boolean[side.pages()];
+        verified = new boolean[side.pageCount()];
     }
 
     /** Enables page reads. Until this call, MapDB's reads are served from the side file. */
@@ -73,10 +73,10 @@ final class ReadVolume extends RunVolume {
     @Override
     public long getLong(long offset) {
         if (offset == RunFormat.ENTRY_COUNT_OFFSET) {
-            return side.entries();
+            return side.entryCount();
         }
         if (offset == RunFormat.LAST_PAGE_OFFSET) {
-            return side.pages() - 1L;
+            return side.pageCount() - 1L;
         }
         if (offset == RunFormat.PAGE_SIZE_OFFSET) {
             return RunFormat.PAGE_BYTES;
@@ -106,7 +106,7 @@ final class ReadVolume extends RunVolume {
 
     @Override
     public long length() {
-        return (long) side.pages() << RunFormat.PAGE_SHIFT;
+        return (long) side.pageCount() << RunFormat.PAGE_SHIFT;
     }
 
     @Override

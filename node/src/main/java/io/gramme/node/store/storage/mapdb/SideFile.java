@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
  *   <li>the CRC32C of everything before it (4)
  * </ol>
  *
- * @param entries the number of entries in the run
+ * @param entryCount the number of entries in the run
  * @param pageChecksums the CRC32C of each page
  * @param firstKeys the first key of each page
  * @param removals the removal counts; empty for a version 1 file
  */
-record SideFile(long entries, int[] pageChecksums, List<RunKey> firstKeys, KeyFilter filter, RunRemovals removals) {
+record SideFile(long entryCount, int[] pageChecksums, List<RunKey> firstKeys, KeyFilter filter, RunRemovals removals) {
     private static final long MAGIC_V1 = 0x4752414d4d455201L; // "GRAMMER", version 1
     private static final long MAGIC = MAGIC_V1 + 1;
     private static final int FIXED_BYTES = 32;
@@ -45,7 +45,7 @@ record SideFile(long entries, int[] pageChecksums, List<RunKey> firstKeys, KeyFi
         ByteBuffer bits = filter.bytes();
         ByteBuffer head = ByteBuffer.allocate(filterOffset(pageChecksums.length, keyBytes));
         head.putLong(MAGIC).putInt(RunFormat.PAGE_BYTES).putInt(pageChecksums.length);
-        head.putLong(entries).putInt(keyBytes).putInt(bits.remaining());
+        head.putLong(entryCount).putInt(keyBytes).putInt(bits.remaining());
         for (int checksum : pageChecksums) {
             head.putInt(checksum);
         }
@@ -82,26 +82,26 @@ record SideFile(long entries, int[] pageChecksums, List<RunKey> firstKeys, KeyFi
         if ((magic != MAGIC && magic != MAGIC_V1) || fixedHeader.getInt() != RunFormat.PAGE_BYTES) {
             return null;
         }
-        int pages = fixedHeader.getInt();
-        long entries = fixedHeader.getLong();
-        int filterOffset = filterOffset(pages, fixedHeader.getInt());
+        int pageCount = fixedHeader.getInt();
+        long entryCount = fixedHeader.getLong();
+        int filterOffset = filterOffset(pageCount, fixedHeader.getInt());
         int filterBytes = fixedHeader.getInt();
         int filterEnd = filterOffset + filterBytes;
         if (filterEnd > end || (magic == MAGIC_V1 && filterEnd < end)) {
             return null;
         }
         ByteBuffer head = read(file, FIXED_BYTES, filterOffset - FIXED_BYTES);
-        int[] checksums = new int[pages];
-        for (int page = 0; page < pages; page++) {
+        int[] checksums = new int[pageCount];
+        for (int page = 0; page < pageCount; page++) {
             checksums[page] = head.getInt();
         }
-        List<RunKey> keys = readKeys(head, pages);
+        List<RunKey> keys = readKeys(head, pageCount);
         RunRemovals removals =
                 magic == MAGIC_V1 ? RunRemovals.NONE : RunRemovals.decode(read(file, filterEnd, end - filterEnd));
         ByteBuffer bits = filterBytes > MAX_HEAP_FILTER_BYTES
                 ? file.map(filterOffset, filterBytes)
                 : read(file, filterOffset, filterBytes);
-        return new SideFile(entries, checksums, keys, KeyFilter.wrap(bits), removals);
+        return new SideFile(entryCount, checksums, keys, KeyFilter.wrap(bits), removals);
     }
 
     /** Whether {@link #read} mapped the filter. Reading it can then fail as described in {@link ReadVolume}. */
@@ -128,9 +128,9 @@ record SideFile(long entries, int[] pageChecksums, List<RunKey> firstKeys, KeyFi
         return bytes;
     }
 
-    private static List<RunKey> readKeys(ByteBuffer buffer, int pages) {
-        List<RunKey> keys = new ArrayList<>(pages);
-        for (int page = 0; page < pages; page++) {
+    private static List<RunKey> readKeys(ByteBuffer buffer, int pageCount) {
+        List<RunKey> keys = new ArrayList<>(pageCount);
+        for (int page = 0; page < pageCount; page++) {
             byte[] key = new byte[buffer.getShort() & 0xffff];
             buffer.get(key);
             keys.add(new RunKey(key));
@@ -138,12 +138,12 @@ record SideFile(long entries, int[] pageChecksums, List<RunKey> firstKeys, KeyFi
         return keys;
     }
 
-    int pages() {
+    int pageCount() {
         return pageChecksums.length;
     }
 
-    private static int filterOffset(int pages, int keyBytes) {
-        int usedBytes = FIXED_BYTES + Integer.BYTES * pages + keyBytes;
+    private static int filterOffset(int pageCount, int keyBytes) {
+        int usedBytes = FIXED_BYTES + Integer.BYTES * pageCount + keyBytes;
         return (usedBytes + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
     }
 }

@@ -18,7 +18,7 @@ final class WriteVolume extends RunVolume {
     private final Files.AppendFile file;
     private final List<RunKey> firstKeys = new ArrayList<>();
     private int[] checksums = new int[16];
-    private long entries;
+    private long entryCount;
 
     WriteVolume(Files.AppendFile file) {
         this.file = file;
@@ -34,8 +34,8 @@ final class WriteVolume extends RunVolume {
     }
 
     /** The number of entries, known once the sink has finished. */
-    long entries() {
-        return entries;
+    long entryCount() {
+        return entryCount;
     }
 
     @Override
@@ -71,7 +71,7 @@ final class WriteVolume extends RunVolume {
             Invariants.check(value == RunFormat.TABLE_HEADER, "MapDB's table head is %x", value);
         }
         if (offset == RunFormat.ENTRY_COUNT_OFFSET) {
-            entries = value;
+            entryCount = value;
         }
     }
 
@@ -83,7 +83,7 @@ final class WriteVolume extends RunVolume {
     /** The sink ends by opening the table it wrote; see {@link KeyColumn}. */
     @Override
     public long getLong(long offset) {
-        return offset == RunFormat.ENTRY_COUNT_OFFSET ? entries : firstKeys.size() - 1L;
+        return offset == RunFormat.ENTRY_COUNT_OFFSET ? entryCount : firstKeys.size() - 1L;
     }
 
     @Override

@@ -8,7 +8,7 @@ import io.gramme.node.api.http.SimHttp;
 import io.gramme.node.app.Node;
 import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminReply;
 import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminRequest;
-import io.gramme.node.cluster.transport.Outcome;
+import io.gramme.node.cluster.transport.PeerOutcome;
 import io.gramme.ring.NodeId;
 import io.vertx.core.MultiMap;
 import java.nio.charset.StandardCharsets;
@@ -77,7 +77,7 @@ class AdminForwarderTest {
     void relaysStatusesAndProblemsUnchanged() {
         Response missing = admin(0).get("/v1/admin/tasks/none?node=n3");
         assertThat(missing.status()).isEqualTo(404);
-        assertThat(missing.problem()).isEqualTo("no-such-task");
+        assertThat(missing.problemType()).isEqualTo("no-such-task");
         assertThat(missing.json().path("requestId").asText())
                 .as("both nodes log the same request id")
                 .isEqualTo(missing.header("Gramme-Request-Id"));
@@ -85,10 +85,10 @@ class AdminForwarderTest {
                         .status())
                 .isEqualTo(405);
         assertThat(admin(0).send("POST", "/v1/admin/snapshot?node=n3", "{\"name\":\"../x\"}")
-                        .problem())
+                        .problemType())
                 .isEqualTo("invalid-parameter");
         assertThat(admin(0).send("POST", "/v1/admin/repair?partition=9999&node=n3", "")
-                        .problem())
+                        .problemType())
                 .isEqualTo("invalid-parameter");
     }
 
@@ -96,10 +96,11 @@ class AdminForwarderTest {
     void listsTheMembersWhenTheNameIsUnknown() {
         Response response = admin(0).send("POST", "/v1/admin/drain?node=n9", "");
         assertThat(response.status()).isEqualTo(404);
-        assertThat(response.problem()).isEqualTo("no-such-member");
+        assertThat(response.problemType()).isEqualTo("no-such-member");
         assertThat(response.text()).contains("n1, n2, n3");
-        assertThat(admin(0).get("/v1/admin/hints?node=n1&node=n2").problem()).isEqualTo("invalid-parameter");
-        assertThat(admin(0).get("/v1/admin/hints?node=").problem()).isEqualTo("invalid-parameter");
+        assertThat(admin(0).get("/v1/admin/hints?node=n1&node=n2").problemType())
+                .isEqualTo("invalid-parameter");
+        assertThat(admin(0).get("/v1/admin/hints?node=").problemType()).isEqualTo("invalid-parameter");
     }
 
     /** A node of an older release has no record of which routes need admin permission. */
@@ -128,9 +129,9 @@ class AdminForwarderTest {
     private ForwardedAdminReply forwardFromOlderRelease(String target) {
         Node sender = cluster.node(0);
         MultiMap headers = MultiMap.caseInsensitiveMultiMap().set("Gramme-Asked-By", "reader");
-        ForwardedAdminRequest request =
-                new ForwardedAdminRequest(new ForwardedCall.Head("GET", target, headers).encode(), new byte[0]);
-        CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+        ForwardedAdminRequest request = new ForwardedAdminRequest(
+                new ForwardedCall.ForwardedRequestHead("GET", target, headers).encode(), new byte[0]);
+        CompletableFuture<PeerOutcome> outcome = new CompletableFuture<>();
         NodeId n2 = cluster.node(1).views(0).current().self();
         sender.control().execute(() -> sender.transport(0).request(n2, request, 5_000, outcome::complete));
         cluster.runUntil("n2 responds", outcome::isDone);
@@ -142,6 +143,6 @@ class AdminForwarderTest {
         Response response =
                 admin(0).request("GET", "/v1/admin/events?node=n2", Map.of("Accept", "text/event-stream"), new byte[0]);
         assertThat(response.status()).isEqualTo(406);
-        assertThat(response.problem()).isEqualTo("not-acceptable");
+        assertThat(response.problemType()).isEqualTo("not-acceptable");
     }
 }

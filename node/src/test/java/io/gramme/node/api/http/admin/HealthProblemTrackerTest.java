@@ -58,7 +58,7 @@ class HealthProblemTrackerTest {
         public void requestRing(Epoch epoch, NodeId from) {}
 
         @Override
-        public void reportPeerOutcome(NodeId peer, boolean arrived) {}
+        public void reportPeerDelivery(NodeId peer, boolean arrived) {}
     };
 
     private final Ring ring = initialRing();

@@ -122,7 +122,7 @@ class StrongHealthTest {
         assertThat(reasons(moving, DOWN, DOWN, UP).get("strong-move-blocked"))
                 .startsWith("n1 reports that 16 partitions cannot move")
                 .endsWith("--lost n2,n3");
-        assertThat(reasons(changedRing(Recovery.abandon(moving, Set.of(1, 2), Set.of())), DOWN, DOWN, UP))
+        assertThat(reasons(changedRing(Recovery.markLost(moving, Set.of(1, 2), Set.of())), DOWN, DOWN, UP))
                 .containsOnlyKeys("strong-no-majority")
                 .extractingByKey("strong-no-majority")
                 .asString()

@@ -50,7 +50,7 @@ class HttpExchangeTest {
         }
 
         @Override
-        public void parseHeaders(BodyReader reader) {
+        public void readBody(BodyReader reader) {
             reader.onEnd();
         }
 

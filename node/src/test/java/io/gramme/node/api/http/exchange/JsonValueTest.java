@@ -47,12 +47,12 @@ class JsonValueTest {
     @ParameterizedTest
     @ValueSource(strings = {"ff", "61c3", "c080", "eda080", "f4908080"})
     void invalidUtf8IsNotText(String hex) {
-        assertThat(Json.text(HexFormat.of().parseHex(hex))).isNull();
+        assertThat(Json.decodeUtf8(HexFormat.of().parseHex(hex))).isNull();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "plain", "é€😀"})
     void validUtf8IsText(String text) {
-        assertThat(Json.text(text.getBytes(UTF_8))).isEqualTo(text);
+        assertThat(Json.decodeUtf8(text.getBytes(UTF_8))).isEqualTo(text);
     }
 }

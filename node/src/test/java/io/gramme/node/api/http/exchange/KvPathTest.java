@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class KvPathTest {
     private static KvPath parse(String pathSuffix) {
-        return KvPath.parse("/v1/kv/" + pathSuffix, KvPath.VALUES);
+        return KvPath.parse("/v1/kv/" + pathSuffix, KvPath.KV_PREFIX);
     }
 
     private static byte[] keyName(String pathSuffix) {
@@ -62,9 +62,9 @@ class KvPathTest {
             if (random.nextInt(4) == 0) {
                 name = "..".substring(random.nextInt(2)).getBytes();
             }
-            String path = KvPath.VALUES + PercentEncoding.segment(bucket) + "/" + PercentEncoding.segment(name);
+            String path = KvPath.KV_PREFIX + PercentEncoding.segment(bucket) + "/" + PercentEncoding.segment(name);
             assertThat(path).matches("[A-Za-z0-9/._~%-]+");
-            assertThat(KvPath.parse(path, KvPath.VALUES)).isEqualTo(new KvPath.OfKey(Key.of(bucket, name)));
+            assertThat(KvPath.parse(path, KvPath.KV_PREFIX)).isEqualTo(new KvPath.OfKey(Key.of(bucket, name)));
         }
     }
 }

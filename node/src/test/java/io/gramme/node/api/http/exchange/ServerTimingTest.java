@@ -2,8 +2,8 @@ package io.gramme.node.api.http.exchange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.node.base.requests.Phases;
-import io.gramme.node.base.requests.Phases.ReplicaAction;
+import io.gramme.node.base.requests.RequestTimeline;
+import io.gramme.node.base.requests.RequestTimeline.ReplicaAction;
 import org.junit.jupiter.api.Test;
 
 class ServerTimingTest {
@@ -11,7 +11,7 @@ class ServerTimingTest {
 
     @Test
     void namesEachPhaseAndReplica() {
-        Phases phases = new Phases(0, NANOS_PER_MILLI);
+        RequestTimeline phases = new RequestTimeline(0, NANOS_PER_MILLI);
         phases.started(3 * NANOS_PER_MILLI);
         phases.startRequest(ReplicaAction.WRITE, "n1", 3 * NANOS_PER_MILLI).replied(5 * NANOS_PER_MILLI);
         phases.startRequest(ReplicaAction.WRITE, "n\"2\"", 3 * NANOS_PER_MILLI)

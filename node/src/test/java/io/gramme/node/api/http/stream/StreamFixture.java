@@ -115,7 +115,7 @@ final class StreamFixture implements Coordinator {
         public void requestRing(Epoch epoch, NodeId from) {}
 
         @Override
-        public void reportPeerOutcome(NodeId peer, boolean arrived) {}
+        public void reportPeerDelivery(NodeId peer, boolean arrived) {}
     }
 
     /** A client and its connection, which consumes all output by default. */

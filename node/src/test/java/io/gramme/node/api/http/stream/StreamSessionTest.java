@@ -76,26 +76,26 @@ class StreamSessionTest {
     @Test
     void rejectsARequestBeyondTheLimitAndKeepsTheStream() {
         StreamFixture.Client client = connect();
-        for (int id = 1; id <= Streams.LIMITS.requests() + 1; id++) {
+        for (int id = 1; id <= Streams.LIMITS.maxRequests() + 1; id++) {
             client.send(StreamFixture.get(id));
         }
-        assertThat(client.responses()).containsExactly(Streams.LIMITS.requests() + 1 + ":503");
+        assertThat(client.responses()).containsExactly(Streams.LIMITS.maxRequests() + 1 + ":503");
         fixture.completeRead(5, NOT_FOUND);
         fixture.settle();
         assertThat(client.responses()).containsExactly("6:404");
         client.send(StreamFixture.get(7_000));
-        assertThat(fixture.readCallbacks).hasSize(Streams.LIMITS.requests() + 1);
+        assertThat(fixture.readCallbacks).hasSize(Streams.LIMITS.maxRequests() + 1);
     }
 
     @Test
     void aCancelledRequestFreesItsSlotAndGetsNoResponse() {
         StreamFixture.Client client = connect();
-        for (int id = 1; id <= Streams.LIMITS.requests(); id++) {
+        for (int id = 1; id <= Streams.LIMITS.maxRequests(); id++) {
             client.send(StreamFixture.get(id));
         }
         client.send(new Frame.Cancel(4), new Frame.Cancel(99_999), StreamFixture.get(8_000));
         fixture.completeRead(3, NOT_FOUND);
-        fixture.completeRead(Streams.LIMITS.requests(), NOT_FOUND);
+        fixture.completeRead(Streams.LIMITS.maxRequests(), NOT_FOUND);
         fixture.settle();
         assertThat(client.responses()).containsExactly("8000:404");
     }

@@ -66,7 +66,7 @@ class PrometheusTextTest {
     void aProblemIsExportedAsLongAsItLasts() {
         AtomicReference<ClusterHealthSample> health = new AtomicReference<>(
                 new ClusterHealthSample(1, 2, 3, List.of(new ClusterHealthSample.MemberProblem("n2", "dead")), 60));
-        metrics.clusterHealth(health::get);
+        metrics.setClusterHealthSource(health::get);
         ExpositionParser unhealthy = ExpositionParser.parse(metrics.prometheusText());
         assertThat(unhealthy.value("gramme_member_trouble", Map.of("member", "n2", "reason", "dead")))
                 .isOne();
@@ -142,7 +142,7 @@ class PrometheusTextTest {
 
     private void recordAll() {
         metrics.antiEntropy().regions().lag("us", 200, 1);
-        metrics.clusterHealth(() ->
+        metrics.setClusterHealthSource(() ->
                 new ClusterHealthSample(1, 2, 3, List.of(new ClusterHealthSample.MemberProblem("n2", "dead")), 60));
         CoordinatorMetrics coordinator = metrics.coordinator();
         coordinator.finished(CoordinatorMetrics.Operation.GET, CoordinatorMetrics.Result.OK, 1_000_000);

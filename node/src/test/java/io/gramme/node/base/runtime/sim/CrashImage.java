@@ -1,12 +1,12 @@
 package io.gramme.node.base.runtime.sim;
 
-import io.gramme.node.base.runtime.sim.Content.Slice;
-import io.gramme.node.base.runtime.sim.Node.Directory;
-import io.gramme.node.base.runtime.sim.Node.Inode;
-import io.gramme.node.base.runtime.sim.Node.Named;
-import io.gramme.node.base.runtime.sim.Node.Resized;
-import io.gramme.node.base.runtime.sim.Node.Unsynced;
-import io.gramme.node.base.runtime.sim.Node.Written;
+import io.gramme.node.base.runtime.sim.FileContent.Slice;
+import io.gramme.node.base.runtime.sim.FileSystemEntry.Directory;
+import io.gramme.node.base.runtime.sim.FileSystemEntry.Inode;
+import io.gramme.node.base.runtime.sim.FileSystemEntry.Named;
+import io.gramme.node.base.runtime.sim.FileSystemEntry.Resized;
+import io.gramme.node.base.runtime.sim.FileSystemEntry.Unsynced;
+import io.gramme.node.base.runtime.sim.FileSystemEntry.Written;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -24,7 +24,7 @@ final class CrashImage {
     private interface Survival {
         boolean keeps(Named change);
 
-        Content contentOf(Inode inode);
+        FileContent contentOf(Inode inode);
     }
 
     private final Survival survival;
@@ -49,7 +49,7 @@ final class CrashImage {
         return operations;
     }
 
-    private static void collect(Node node, List<Unsynced> into, Set<Node> visited) {
+    private static void collect(FileSystemEntry node, List<Unsynced> into, Set<FileSystemEntry> visited) {
         if (!visited.add(node)) {
             return;
         }
@@ -81,7 +81,7 @@ final class CrashImage {
     }
 
     private Directory copyDirectory(Directory original) {
-        TreeMap<String, Node> entries = new TreeMap<>(original.durable);
+        TreeMap<String, FileSystemEntry> entries = new TreeMap<>(original.durable);
         for (Named change : original.unsynced) {
             if (happened.test(change.sequence()) && survival.keeps(change)) {
                 change.applyTo(entries);
@@ -89,7 +89,7 @@ final class CrashImage {
         }
         Directory image = new Directory();
         entries.forEach((name, node) -> {
-            Node copy;
+            FileSystemEntry copy;
             if (node instanceof Directory child) {
                 copy = copyDirectory(child);
             } else {
@@ -125,8 +125,8 @@ final class CrashImage {
         }
 
         @Override
-        public Content contentOf(Inode inode) {
-            Content content = inode.durable.copy();
+        public FileContent contentOf(Inode inode) {
+            FileContent content = inode.durable.copy();
             for (Unsynced operation : performed(inode, happened)) {
                 if (operation.sequence() < cutoff) {
                     Inode.apply(content, operation);
@@ -151,8 +151,8 @@ final class CrashImage {
         }
 
         @Override
-        public Content contentOf(Inode inode) {
-            Content content = inode.durable.copy();
+        public FileContent contentOf(Inode inode) {
+            FileContent content = inode.durable.copy();
             long minLength = content.length();
             long maxLength = content.length();
             List<Unsynced> performed = performed(inode, happened);
@@ -175,7 +175,7 @@ final class CrashImage {
             return content;
         }
 
-        private void writeSomePages(Content content, Written written) {
+        private void writeSomePages(FileContent content, Written written) {
             int length = written.slice().length();
             int start = 0;
             while (start < length) {

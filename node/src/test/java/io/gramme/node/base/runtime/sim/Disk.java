@@ -1,10 +1,10 @@
 package io.gramme.node.base.runtime.sim;
 
 import io.gramme.node.base.runtime.Files;
-import io.gramme.node.base.runtime.sim.Content.Slice;
-import io.gramme.node.base.runtime.sim.Node.Directory;
-import io.gramme.node.base.runtime.sim.Node.Inode;
-import io.gramme.node.base.runtime.sim.Node.Named;
+import io.gramme.node.base.runtime.sim.FileContent.Slice;
+import io.gramme.node.base.runtime.sim.FileSystemEntry.Directory;
+import io.gramme.node.base.runtime.sim.FileSystemEntry.Inode;
+import io.gramme.node.base.runtime.sim.FileSystemEntry.Named;
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
@@ -45,7 +45,7 @@ final class Disk {
     }
 
     private static void collectInodes(Directory directory, Map<Long, Inode> into) {
-        for (Node node : directory.visible.values()) {
+        for (FileSystemEntry node : directory.visible.values()) {
             if (node instanceof Inode inode) {
                 into.put(inode.id, inode);
             } else if (node instanceof Directory child) {
@@ -56,13 +56,13 @@ final class Disk {
 
     /** Returns the file or directory at a path, or {@code null}. */
     @Nullable
-    Node find(String path) {
-        Node node = root;
+    FileSystemEntry find(String path) {
+        FileSystemEntry node = root;
         if (path.isEmpty()) {
             return node;
         }
         for (String name : Files.requireRelative(path).split("/", -1)) {
-            Node child = node instanceof Directory directory ? directory.visible.get(name) : null;
+            FileSystemEntry child = node instanceof Directory directory ? directory.visible.get(name) : null;
             if (child == null) {
                 return null;
             }
@@ -130,7 +130,7 @@ final class Disk {
             throw new UnsupportedOperationException("rename to another directory: " + from + " to " + to);
         }
         Directory parent = parent(to);
-        Node replaced = parent.visible.get(Files.nameOf(to));
+        FileSystemEntry replaced = parent.visible.get(Files.nameOf(to));
         if (replaced instanceof Directory) {
             throw new FileAlreadyExistsException(to);
         }
@@ -151,7 +151,7 @@ final class Disk {
 
     void delete(String path) throws IOException {
         Directory parent = parent(path);
-        Node node = path.isEmpty() ? null : parent.visible.get(Files.nameOf(path));
+        FileSystemEntry node = path.isEmpty() ? null : parent.visible.get(Files.nameOf(path));
         if (node == null) {
             throw new NoSuchFileException(path);
         }

@@ -49,6 +49,6 @@ public interface DiskLatency {
         UNCACHED_READ,
         APPEND,
         FORCE,
-        NAMES
+        NAME_CHANGE
     }
 }

@@ -1,7 +1,7 @@
 package io.gramme.node.base.runtime.sim;
 
-import io.gramme.node.base.runtime.sim.Content.Slice;
-import io.gramme.node.base.runtime.sim.Node.Inode;
+import io.gramme.node.base.runtime.sim.FileContent.Slice;
+import io.gramme.node.base.runtime.sim.FileSystemEntry.Inode;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,35 +16,35 @@ final class Replay {
         this.inodes = new HashMap<>(disk.inodes());
     }
 
-    void apply(Operation operation) throws IOException {
-        if (operation instanceof Operation.Create create) {
+    void apply(DiskOperation operation) throws IOException {
+        if (operation instanceof DiskOperation.Create create) {
             inodes.put(create.inode(), disk.create(create.path(), create.inode()));
-        } else if (operation instanceof Operation.Append append) {
+        } else if (operation instanceof DiskOperation.Append append) {
             disk.write(inode(append.inode()), append.offset(), Slice.of(append.bytes()));
-        } else if (operation instanceof Operation.Resize resize) {
+        } else if (operation instanceof DiskOperation.Resize resize) {
             disk.resize(inode(resize.inode()), resize.length());
-        } else if (operation instanceof Operation.Force force) {
+        } else if (operation instanceof DiskOperation.Force force) {
             Inode inode = inode(force.inode());
             inode.force(change -> true, inode.visible.length());
-        } else if (operation instanceof Operation.ForceFailed failed) {
+        } else if (operation instanceof DiskOperation.ForceFailed failed) {
             inode(failed.inode()).loseUnsynced();
-        } else if (operation instanceof Operation.FlipBit flip) {
+        } else if (operation instanceof DiskOperation.FlipBit flip) {
             disk.flipBit(inode(flip.inode()), flip.offset(), flip.bit());
         } else {
             applyToNames(operation);
         }
     }
 
-    private void applyToNames(Operation operation) throws IOException {
-        if (operation instanceof Operation.Rename rename) {
+    private void applyToNames(DiskOperation operation) throws IOException {
+        if (operation instanceof DiskOperation.Rename rename) {
             disk.rename(rename.from(), rename.to());
-        } else if (operation instanceof Operation.Link link) {
+        } else if (operation instanceof DiskOperation.Link link) {
             disk.link(link.existing(), link.link());
-        } else if (operation instanceof Operation.Delete delete) {
+        } else if (operation instanceof DiskOperation.Delete delete) {
             disk.delete(delete.path());
-        } else if (operation instanceof Operation.MakeDirectory make) {
+        } else if (operation instanceof DiskOperation.MakeDirectory make) {
             disk.makeDirectory(make.path());
-        } else if (operation instanceof Operation.ForceDirectory force) {
+        } else if (operation instanceof DiskOperation.ForceDirectory force) {
             disk.directory(force.path()).force(change -> true);
         } else {
             throw new IllegalStateException("unknown operation " + operation);

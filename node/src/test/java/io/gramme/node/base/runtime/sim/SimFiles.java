@@ -2,9 +2,9 @@ package io.gramme.node.base.runtime.sim;
 
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.sim.DiskLatency.Access;
-import io.gramme.node.base.runtime.sim.Node.Directory;
-import io.gramme.node.base.runtime.sim.Node.Inode;
-import io.gramme.node.base.runtime.sim.Node.Unsynced;
+import io.gramme.node.base.runtime.sim.FileSystemEntry.Directory;
+import io.gramme.node.base.runtime.sim.FileSystemEntry.Inode;
+import io.gramme.node.base.runtime.sim.FileSystemEntry.Unsynced;
 import java.io.IOException;
 import java.nio.file.NotDirectoryException;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimFiles implements Files {
     private final Disk disk;
     private final @Nullable Directory initialRoot;
-    private final List<Operation> history = new ArrayList<>();
+    private final List<DiskOperation> history = new ArrayList<>();
     private final Set<String> locks = new TreeSet<>();
     private DiskFaults faults = DiskFaults.NONE;
     private DiskLatency latency = DiskLatency.NONE;
@@ -79,13 +79,13 @@ public final class SimFiles implements Files {
 
     /** The disk that the next process finds after a crash now. This instance and its open files throw from now on. */
     public SimFiles crash(Crash crash) {
-        SimFiles next = image(crash);
+        SimFiles next = crashImage(crash);
         crashed = true;
         return next;
     }
 
     /** Returns the disk that a crash now would leave, while this one continues. It serves as a clone or a backup. */
-    public SimFiles image(Crash crash) {
+    public SimFiles crashImage(Crash crash) {
         requireRunning();
         completeForces();
         SimFiles next = new SimFiles(CrashImage.of(disk.root, crash, this::hasHappened), initialRoot != null);
@@ -106,7 +106,7 @@ public final class SimFiles implements Files {
         SimFiles replayed = new SimFiles(CrashImage.of(initialRoot, Crash.syncedOnly(), operation -> true), true);
         Replay replay = new Replay(replayed.disk);
         try {
-            for (Operation operation : history.subList(0, operations)) {
+            for (DiskOperation operation : history.subList(0, operations)) {
                 replay.apply(operation);
                 replayed.history.add(operation);
             }
@@ -117,7 +117,7 @@ public final class SimFiles implements Files {
     }
 
     /** The operations since this disk was made, oldest first; empty unless it records. A view. */
-    public List<Operation> history() {
+    public List<DiskOperation> history() {
         return Collections.unmodifiableList(history);
     }
 
@@ -143,12 +143,12 @@ public final class SimFiles implements Files {
     }
 
     /** Notifies this latency model of each access from now on. */
-    public void slowDown(DiskLatency newLatency) {
+    public void setLatency(DiskLatency newLatency) {
         latency = newLatency;
         pageCache = new SimPageCache(latency);
     }
 
-    /** The page cache, which {@link #slowDown} replaces with an empty one. */
+    /** The page cache, which {@link #setLatency} replaces with an empty one. */
     public SimPageCache pageCache() {
         return pageCache;
     }
@@ -169,7 +169,7 @@ public final class SimFiles implements Files {
         completeForces();
         Inode inode = disk.file(path);
         disk.flipBit(inode, offset, bit);
-        record(new Operation.FlipBit(inode.id, offset, bit));
+        record(new DiskOperation.FlipBit(inode.id, offset, bit));
     }
 
     /** Sets the space that other programs' files use on the volume, in bytes. */
@@ -199,7 +199,7 @@ public final class SimFiles implements Files {
         requireInode(path);
         long id = disk.nextInodeId();
         Inode inode = disk.create(path, id);
-        record(new Operation.Create(path, id));
+        record(new DiskOperation.Create(path, id));
         return new SimAppendFile(this, path, inode);
     }
 
@@ -213,21 +213,21 @@ public final class SimFiles implements Files {
     public void rename(String from, String to) throws IOException {
         beforeNameChange(to);
         disk.rename(from, to);
-        record(new Operation.Rename(from, to));
+        record(new DiskOperation.Rename(from, to));
     }
 
     @Override
     public void link(String existing, String link) throws IOException {
         beforeNameChange(link);
         disk.link(existing, link);
-        record(new Operation.Link(existing, link));
+        record(new DiskOperation.Link(existing, link));
     }
 
     @Override
     public void delete(String path) throws IOException {
         beforeNameChange(path);
         disk.delete(path);
-        record(new Operation.Delete(path));
+        record(new DiskOperation.Delete(path));
     }
 
     @Override
@@ -256,7 +256,7 @@ public final class SimFiles implements Files {
     @Override
     public List<String> list(String directory) {
         checkLookup(directory);
-        Node found = disk.find(directory);
+        FileSystemEntry found = disk.find(directory);
         if (found instanceof Inode) {
             throwUndeclared(new NotDirectoryException(directory));
         }
@@ -272,7 +272,7 @@ public final class SimFiles implements Files {
             if (!(disk.find(prefix) instanceof Directory)) {
                 requireInode(prefix);
                 disk.makeDirectory(prefix);
-                record(new Operation.MakeDirectory(prefix));
+                record(new DiskOperation.MakeDirectory(prefix));
                 forceDirectory(Files.parentOf(prefix));
             }
         }
@@ -281,11 +281,11 @@ public final class SimFiles implements Files {
     @Override
     public void forceDirectory(String directory) throws IOException {
         beforeNameChange(directory);
-        Node.Directory forced = disk.directory(directory);
+        FileSystemEntry.Directory forced = disk.directory(directory);
         long endSequence = disk.nextSequence();
         addPendingForce(
                 endSequence, () -> forced.force(operation -> operation < endSequence && hasHappened(operation)));
-        record(new Operation.ForceDirectory(directory));
+        record(new DiskOperation.ForceDirectory(directory));
     }
 
     @Override
@@ -331,7 +331,7 @@ public final class SimFiles implements Files {
 
     private void beforeNameChange(String path) throws IOException {
         beforeOperation();
-        latency.onAccess(Access.NAMES, path, 0);
+        latency.onAccess(Access.NAME_CHANGE, path, 0);
         if (faults.failsNameChange(path)) {
             throw new InjectedFault(path + ": injected fault on names");
         }
@@ -351,8 +351,8 @@ public final class SimFiles implements Files {
         }
         byte[] written = acceptedBytes == bytes.length ? bytes : Arrays.copyOf(bytes, acceptedBytes);
         if (acceptedBytes > 0) {
-            disk.write(inode, offset, Content.Slice.of(written));
-            record(new Operation.Append(inode.id, offset, written));
+            disk.write(inode, offset, FileContent.Slice.of(written));
+            record(new DiskOperation.Append(inode.id, offset, written));
         }
         if (acceptedBytes < bytes.length) {
             throw new InjectedFault(path + (full ? ": no space left on device" : ": injected short write"));
@@ -372,7 +372,7 @@ public final class SimFiles implements Files {
 
     private void resize(Inode inode, long length) {
         disk.resize(inode, length);
-        record(new Operation.Resize(inode.id, length));
+        record(new DiskOperation.Resize(inode.id, length));
     }
 
     void force(String path, Inode inode) throws IOException {
@@ -381,14 +381,14 @@ public final class SimFiles implements Files {
         if (faults.failsForce(path)) {
             completeForces(Long.MAX_VALUE);
             inode.loseUnsynced();
-            record(new Operation.ForceFailed(inode.id));
+            record(new DiskOperation.ForceFailed(inode.id));
             throw new InjectedFault(path + ": injected fsync error");
         }
         long endSequence = disk.nextSequence();
         long length = inode.visible.length();
         addPendingForce(
                 endSequence, () -> inode.force(operation -> operation < endSequence && hasHappened(operation), length));
-        record(new Operation.Force(inode.id));
+        record(new DiskOperation.Force(inode.id));
     }
 
     /** Forced data becomes durable when the force's latency has elapsed. Until then, a crash may lose it. */
@@ -435,7 +435,7 @@ public final class SimFiles implements Files {
         }
     }
 
-    private void record(Operation operation) {
+    private void record(DiskOperation operation) {
         if (initialRoot != null) {
             history.add(operation);
         }

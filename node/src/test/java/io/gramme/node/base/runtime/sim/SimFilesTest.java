@@ -60,16 +60,16 @@ class SimFilesTest {
         file.append(bytes("content"));
         file.force();
 
-        assertThat(files.image(Crash.syncedOnly()).list("")).isEmpty();
+        assertThat(files.crashImage(Crash.syncedOnly()).list("")).isEmpty();
         files.forceDirectory("");
-        assertThat(read(files.image(Crash.syncedOnly()), "a")).isEqualTo("content");
+        assertThat(read(files.crashImage(Crash.syncedOnly()), "a")).isEqualTo("content");
     }
 
     @Test
     void keepsTheNamesOfNewDirectories() throws IOException {
         files.createDirectories("d/e");
         writeDurably(files, "d/e/a", "1");
-        assertThat(read(files.image(Crash.syncedOnly()), "d/e/a")).isEqualTo("1");
+        assertThat(read(files.crashImage(Crash.syncedOnly()), "d/e/a")).isEqualTo("1");
     }
 
     @Test
@@ -80,7 +80,7 @@ class SimFilesTest {
         files.rename("a", "b");
         files.link("b", "l");
         files.delete("c");
-        SimFiles before = files.image(Crash.syncedOnly());
+        SimFiles before = files.crashImage(Crash.syncedOnly());
         assertThat(before.list("")).containsExactly("a", "b", "c");
         assertThat(read(before, "b")).isEqualTo("B");
 
@@ -105,11 +105,11 @@ class SimFilesTest {
         files.rename("a", "b");
 
         assertThat(files.unsyncedCount()).isEqualTo(3);
-        assertThat(read(files.image(Crash.prefix(0)), "a")).isEmpty();
-        assertThat(read(files.image(Crash.prefix(1)), "a")).isEqualTo("11");
-        assertThat(read(files.image(new Crash.Prefix(1, 1)), "a")).isEqualTo("112");
-        assertThat(read(files.image(Crash.prefix(2)), "a")).isEqualTo("1122");
-        assertThat(read(files.image(Crash.prefix(3)), "b")).isEqualTo("1122");
+        assertThat(read(files.crashImage(Crash.prefix(0)), "a")).isEmpty();
+        assertThat(read(files.crashImage(Crash.prefix(1)), "a")).isEqualTo("11");
+        assertThat(read(files.crashImage(new Crash.Prefix(1, 1)), "a")).isEqualTo("112");
+        assertThat(read(files.crashImage(Crash.prefix(2)), "a")).isEqualTo("1122");
+        assertThat(read(files.crashImage(Crash.prefix(3)), "b")).isEqualTo("1122");
     }
 
     @Test
@@ -121,8 +121,8 @@ class SimFilesTest {
         file.append(bytes("x".repeat(512) + "y".repeat(512)));
         Set<String> outcomes = new TreeSet<>();
         for (int seed = 0; seed < 200; seed++) {
-            String content =
-                    read(files.image(new Crash.Arbitrary(new SeededRandomness(seed), Crash.SECTOR_BYTES, 0.5)), "a");
+            String content = read(
+                    files.crashImage(new Crash.Arbitrary(new SeededRandomness(seed), Crash.SECTOR_BYTES, 0.5)), "a");
             assertThat(content).startsWith("s".repeat(512));
             assertThat(content.length()).isBetween(512, 1536);
             for (int page = 512; page < content.length(); page += 512) {
@@ -142,7 +142,7 @@ class SimFilesTest {
         files.link("a", "b");
         Set<String> listings = new TreeSet<>();
         for (int seed = 0; seed < 200; seed++) {
-            SimFiles after = files.image(Crash.arbitrary(new SeededRandomness(seed)));
+            SimFiles after = files.crashImage(Crash.arbitrary(new SeededRandomness(seed)));
             assertThat(read(after, "a")).isEqualTo("A");
             listings.add(String.join(",", after.list("")));
         }

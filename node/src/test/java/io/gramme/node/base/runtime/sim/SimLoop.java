@@ -79,7 +79,7 @@ public final class SimLoop {
     }
 
     /** The number of queued events. Cancelled ones count until they are due. */
-    public int pending() {
+    public int queuedEventCount() {
         return nearEvents.size() + farEvents.size();
     }
 

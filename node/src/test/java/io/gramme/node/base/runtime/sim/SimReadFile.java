@@ -1,7 +1,7 @@
 package io.gramme.node.base.runtime.sim;
 
 import io.gramme.node.base.runtime.Files.ReadFile;
-import io.gramme.node.base.runtime.sim.Node.Inode;
+import io.gramme.node.base.runtime.sim.FileSystemEntry.Inode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 

@@ -75,7 +75,7 @@ class OtlpSenderIT {
     }
 
     private static long retryAfterMillis(SpanSender sender) {
-        return catchThrowableOfType(SpanSender.Busy.class, () -> sender.send(List.of(SPAN)))
+        return catchThrowableOfType(SpanSender.BusyException.class, () -> sender.send(List.of(SPAN)))
                 .retryAfterMillis();
     }
 
@@ -105,11 +105,12 @@ class OtlpSenderIT {
             collector.status = 200;
             // partial_success { rejected_spans: 2, error_message: "quota of\ncanary" }
             collector.responseBody = "\012\023\010\002\022\017quota of\ncanary".getBytes(StandardCharsets.ISO_8859_1);
-            assertThat(sender.send(List.of(SPAN, SPAN, SPAN))).isEqualTo(new SpanSender.Receipt(2, "quota of ***"));
+            assertThat(sender.send(List.of(SPAN, SPAN, SPAN)))
+                    .isEqualTo(new SpanSender.CollectorResponse(2, "quota of ***"));
             assertThat(sender.send(List.of(SPAN)).rejected()).isEqualTo(1);
             for (String accepted : List.of("", "\012\000", "{}", "\n<html>" + "x".repeat(1 << 17))) {
                 collector.responseBody = accepted.getBytes(StandardCharsets.ISO_8859_1);
-                assertThat(sender.send(List.of(SPAN))).isEqualTo(SpanSender.Receipt.ACCEPTED);
+                assertThat(sender.send(List.of(SPAN))).isEqualTo(SpanSender.CollectorResponse.ACCEPTED);
             }
         }
     }

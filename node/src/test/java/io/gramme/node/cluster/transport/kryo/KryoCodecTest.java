@@ -122,7 +122,7 @@ class KryoCodecTest {
                 7, setVersion, ReplicaMessage.WriteKind.FOREGROUND, new int[0], 0, false, key, new byte[] {1, 2}));
         Message decoded = codec.decode(bytes, 0, bytes.length);
         assertThat(decoded).isInstanceOfSatisfying(ReplicaMessage.ReplicaWrite.class, write -> {
-            assertThat(write.setVersion()).isEqualTo(setVersion);
+            assertThat(write.replicaSetVersion()).isEqualTo(setVersion);
             assertThat(write.record()).containsExactly(1, 2);
         });
     }

@@ -28,7 +28,6 @@ import io.gramme.node.cluster.transport.GossipMessage.TcpPing;
 import io.gramme.node.cluster.transport.GossipMessage.TcpPong;
 import io.gramme.node.cluster.transport.Hello;
 import io.gramme.node.cluster.transport.Message;
-import io.gramme.node.cluster.transport.NamedQuorum;
 import io.gramme.node.cluster.transport.PurgeMessage.CopyState;
 import io.gramme.node.cluster.transport.PurgeMessage.LeftoversReport;
 import io.gramme.node.cluster.transport.PurgeMessage.LeftoversRequest;
@@ -62,19 +61,20 @@ import io.gramme.node.cluster.transport.ReplicaMessage.WriteAck;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteStatus;
 import io.gramme.node.cluster.transport.ReplicaSetVersion;
+import io.gramme.node.cluster.transport.RequestedQuorum;
 import io.gramme.node.cluster.transport.RingMessage.RingBody;
 import io.gramme.node.cluster.transport.RingMessage.RingPull;
 import io.gramme.node.cluster.transport.RoundMessage;
 import io.gramme.node.cluster.transport.StrongMessage;
 import io.gramme.node.cluster.transport.TraceMessage.Traced;
-import io.gramme.node.cluster.transport.TransferMessage.Item;
 import io.gramme.node.cluster.transport.TransferMessage.MovesRequest;
 import io.gramme.node.cluster.transport.TransferMessage.MovesState;
 import io.gramme.node.cluster.transport.TransferMessage.Offer;
 import io.gramme.node.cluster.transport.TransferMessage.OfferReply;
+import io.gramme.node.cluster.transport.TransferMessage.OwnerVerification;
 import io.gramme.node.cluster.transport.TransferMessage.Page;
+import io.gramme.node.cluster.transport.TransferMessage.PageEntry;
 import io.gramme.node.cluster.transport.TransferMessage.PageKind;
-import io.gramme.node.cluster.transport.TransferMessage.Proof;
 import io.gramme.node.cluster.transport.TransferMessage.SealReply;
 import io.gramme.node.cluster.transport.TransferMessage.SealRequest;
 import io.gramme.node.cluster.transport.TransferMessage.SourceState;
@@ -134,7 +134,7 @@ final class MessageSamples {
                     new Epoch(1, 9),
                     List.of(new PurgeItem(Key.of("b", "k"), -2, false), new PurgeItem(Key.of("b", "l"), 3, true))),
             new PurgeItemStates(
-                    List.of(PurgeItemState.SAME, PurgeItemState.LISTED, PurgeItemState.OTHER, PurgeItemState.NOT_NOW)),
+                    List.of(PurgeItemState.SAME, PurgeItemState.PURGED, PurgeItemState.OTHER, PurgeItemState.NOT_NOW)),
             new LeftoversRequest(300, new Epoch(2, 1)),
             new LeftoversReport(true, false),
             new PurgeCheckRequest(
@@ -158,15 +158,15 @@ final class MessageSamples {
                     new Epoch(1, 7),
                     true,
                     1L << 40,
-                    List.of(new VerifiedCopy(3, 7, List.of(new Proof(1, 2, 0)))),
+                    List.of(new VerifiedCopy(3, 7, List.of(new OwnerVerification(1, 2, 0)))),
                     List.of(new SourceState(4, 7, 2, 1, true))),
             new SealRequest(List.of(new SourceState(4, 7, 2, 1, false))),
             new SealReply(List.of(4)),
             new TreeSumsRequest(4, new Epoch(1, 7), TreeSumsRequest.ALL_BRANCHES),
             new TreeSums(2, 1, bytes("sums")),
             new TransferPageRequest(4, new Epoch(1, 7), PageKind.DIGESTS, 9, Key.of("b", "k"), 65_536),
-            new Page(List.of(new Item(Key.of("b", "k"), 5, bytes("record"))), true),
-            new Offer(4, new Epoch(1, 7), List.of(new Item(Key.of("b", "k"), 5, bytes("")))),
+            new Page(List.of(new PageEntry(Key.of("b", "k"), 5, bytes("record"))), true),
+            new Offer(4, new Epoch(1, 7), List.of(new PageEntry(Key.of("b", "k"), 5, bytes("")))),
             new OfferReply(List.of(0)),
             new Explain(9, Key.of("b", "k")),
             new ExplainReply(bytes("account")),
@@ -217,10 +217,10 @@ final class MessageSamples {
                     60_000),
             new FeedMessage.VersionCheckRequest(7, Key.of("b", "k"), -2),
             new FeedMessage.VersionCheckReply(true),
-            new RelayMessage.Relay(7, SET_VERSION, new NamedQuorum(3, null), Key.of("b", "k"), new byte[] {1, 2}),
+            new RelayMessage.Relay(7, SET_VERSION, new RequestedQuorum(3, null), Key.of("b", "k"), new byte[] {1, 2}),
             new RelayMessage.RelayAck(true),
             new RelayMessage.RelayRead(
-                    7, SET_VERSION, new NamedQuorum(null, 0), true, 9, Key.of("b", "k"), new byte[] {3}),
+                    7, SET_VERSION, new RequestedQuorum(null, 0), true, 9, Key.of("b", "k"), new byte[] {3}),
             new RelayMessage.RegionCopy(RelayMessage.CopyStatus.DIFFERENT, new byte[] {1, 2}),
             new FeedMessage.DurableRead(new ReplicaRead(7, SET_VERSION, ReadMode.FULL, Key.of("b", "k"))),
             new ClockRequest(),

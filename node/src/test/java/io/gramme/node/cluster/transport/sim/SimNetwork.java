@@ -46,7 +46,7 @@ public final class SimNetwork {
     private Link localLink = Link.HEALTHY;
     private Link wideAreaLink = Link.HEALTHY;
     private int processCount;
-    private long packets;
+    private long packetCount;
     private long bytes;
 
     public SimNetwork(SimLoop loop, Randomness randomness, EventListener listener) {
@@ -159,7 +159,7 @@ public final class SimNetwork {
 
     /** Counts a packet, and decides at random whether it is lost. */
     boolean dropsPacket(Direction direction, int length) {
-        packets++;
+        packetCount++;
         bytes += length;
         boolean lost = isBlocked(direction) || occurs(link(direction).loss().dropRate());
         if (lost) {
@@ -290,8 +290,8 @@ public final class SimNetwork {
     }
 
     /** Datagrams and writes to streams so far, with those that were sent again. */
-    public long packets() {
-        return packets;
+    public long packetCount() {
+        return packetCount;
     }
 
     /** The bytes of those packets. */

@@ -10,9 +10,9 @@ import io.gramme.node.cluster.transport.ClusterSecret;
 import io.gramme.node.cluster.transport.Failure;
 import io.gramme.node.cluster.transport.ForwardMessage.Forward;
 import io.gramme.node.cluster.transport.ForwardMessage.ForwardReply;
-import io.gramme.node.cluster.transport.Outcome;
 import io.gramme.node.cluster.transport.PeerAddress;
 import io.gramme.node.cluster.transport.PeerDirectory;
+import io.gramme.node.cluster.transport.PeerOutcome;
 import io.gramme.node.cluster.transport.wire.FirstRelease;
 import io.vertx.core.Vertx;
 import java.nio.charset.StandardCharsets;
@@ -72,9 +72,9 @@ class PeerEncryptionIT {
         node.transport.publish(PeerDirectory.of(Map.of(peer.spec.id, address)));
     }
 
-    private static Outcome send(TestNode from, TestNode to) throws Exception {
+    private static PeerOutcome send(TestNode from, TestNode to) throws Exception {
         Forward message = new Forward(0, VALUE.getBytes(StandardCharsets.UTF_8));
-        CompletableFuture<Outcome> outcome = from.request(to, message, 30_000);
+        CompletableFuture<PeerOutcome> outcome = from.request(to, message, 30_000);
         return outcome.get(60, TimeUnit.SECONDS);
     }
 
@@ -133,7 +133,7 @@ class PeerEncryptionIT {
             awaitLogged("refused: wrong_proof, the proof of the secret is not valid for this connection");
             assertThat(attacker.traffic()).contains("GRM1").doesNotContain(VALUE);
             assertThat(send(one, three)).isInstanceOf(ForwardReply.class);
-            assertThat(one.counts.opened.get())
+            assertThat(one.counts.openedConnections.get())
                     .as("the connection with the third is still the first")
                     .isEqualTo(1);
         }

@@ -7,9 +7,9 @@ import io.gramme.node.base.runtime.vertx.EventLoop;
 import io.gramme.node.cluster.transport.ClusterSecret;
 import io.gramme.node.cluster.transport.HandshakePolicy;
 import io.gramme.node.cluster.transport.Hello;
-import io.gramme.node.cluster.transport.Outcome;
 import io.gramme.node.cluster.transport.PeerAddress;
 import io.gramme.node.cluster.transport.PeerDirectory;
+import io.gramme.node.cluster.transport.PeerOutcome;
 import io.gramme.node.cluster.transport.Request;
 import io.gramme.node.cluster.transport.Transport;
 import io.gramme.node.cluster.transport.kryo.KryoCodec;
@@ -79,7 +79,7 @@ final class TestNode implements AutoCloseable {
     /** Counts the events that the tests check. */
     static final class Counts implements TransportMetrics {
         final AtomicInteger open = new AtomicInteger();
-        final AtomicInteger opened = new AtomicInteger();
+        final AtomicInteger openedConnections = new AtomicInteger();
         final AtomicInteger brokenStreams = new AtomicInteger();
         final AtomicInteger malformed = new AtomicInteger();
         final AtomicInteger overloaded = new AtomicInteger();
@@ -89,7 +89,7 @@ final class TestNode implements AutoCloseable {
         @Override
         public void connectionOpened() {
             open.incrementAndGet();
-            opened.incrementAndGet();
+            openedConnections.incrementAndGet();
         }
 
         @Override
@@ -218,24 +218,24 @@ final class TestNode implements AutoCloseable {
         loops.get(shard).execute(task);
     }
 
-    CompletableFuture<Outcome> request(TestNode peer, Request message, int timeoutMillis) {
+    CompletableFuture<PeerOutcome> request(TestNode peer, Request message, int timeoutMillis) {
         return request(0, peer.spec.id, message, timeoutMillis);
     }
 
-    CompletableFuture<Outcome> request(int shard, NodeId peer, Request message, int timeoutMillis) {
-        CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+    CompletableFuture<PeerOutcome> request(int shard, NodeId peer, Request message, int timeoutMillis) {
+        CompletableFuture<PeerOutcome> outcome = new CompletableFuture<>();
         Transport shardTransport = transport.shard(shard);
         run(shard, () -> shardTransport.request(peer, message, timeoutMillis, once(outcome)));
         return outcome;
     }
 
-    CompletableFuture<Outcome> requestAt(PeerAddress peer, Request message, int timeoutMillis) {
-        CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+    CompletableFuture<PeerOutcome> requestAt(PeerAddress peer, Request message, int timeoutMillis) {
+        CompletableFuture<PeerOutcome> outcome = new CompletableFuture<>();
         run(0, () -> transport.shard(0).requestAt(peer, message, timeoutMillis, once(outcome)));
         return outcome;
     }
 
-    private Transport.OnOutcome once(CompletableFuture<Outcome> outcome) {
+    private Transport.OnOutcome once(CompletableFuture<PeerOutcome> outcome) {
         return result -> {
             if (!outcome.complete(result)) {
                 failures.add(new AssertionError("second outcome " + result));

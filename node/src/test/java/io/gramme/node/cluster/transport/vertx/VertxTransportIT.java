@@ -11,9 +11,9 @@ import io.gramme.node.cluster.transport.ForwardMessage.Forward;
 import io.gramme.node.cluster.transport.ForwardMessage.ForwardReply;
 import io.gramme.node.cluster.transport.GossipMessage.PushPull;
 import io.gramme.node.cluster.transport.GossipMessage.PushPullReply;
-import io.gramme.node.cluster.transport.Outcome;
 import io.gramme.node.cluster.transport.PeerAddress;
 import io.gramme.node.cluster.transport.PeerDirectory;
+import io.gramme.node.cluster.transport.PeerOutcome;
 import io.gramme.node.cluster.transport.Refusal.NotServed;
 import io.gramme.node.cluster.transport.Refusal.Reason;
 import io.gramme.node.cluster.transport.RegisterMessage.RegisterRequest;
@@ -88,7 +88,7 @@ class VertxTransportIT {
         return new TestNode[] {one, two};
     }
 
-    private static Outcome get(CompletableFuture<Outcome> outcome) throws Exception {
+    private static PeerOutcome get(CompletableFuture<PeerOutcome> outcome) throws Exception {
         return outcome.get(60, TimeUnit.SECONDS);
     }
 
@@ -100,7 +100,7 @@ class VertxTransportIT {
         return bytes;
     }
 
-    private static void assertForwarded(Outcome outcome, byte[] body, int shard) {
+    private static void assertForwarded(PeerOutcome outcome, byte[] body, int shard) {
         assertThat(outcome).isInstanceOf(ForwardReply.class);
         assertThat(((ForwardReply) outcome).body()).isEqualTo(withShardTag(body, shard));
     }
@@ -112,7 +112,7 @@ class VertxTransportIT {
         TestNode[] pair = pair(sender, new TestNode.Spec(2));
         for (int partition = 0; partition < 34; partition++) {
             byte[] body = bytes(100, partition);
-            CompletableFuture<Outcome> outcome =
+            CompletableFuture<PeerOutcome> outcome =
                     pair[0].request(partition % 4, pair[1].spec.id, new Forward(partition, body), TIMEOUT_MILLIS);
             assertForwarded(get(outcome), body, (partition % 16) % 2);
         }
@@ -123,10 +123,10 @@ class VertxTransportIT {
         TestNode[] pair = pair();
         get(pair[0].request(pair[1], new Forward(0, bytes(1, 0)), TIMEOUT_MILLIS));
         long writesBefore = pair[0].counts.writes.get();
-        List<CompletableFuture<Outcome>> outcomes = new CopyOnWriteArrayList<>();
+        List<CompletableFuture<PeerOutcome>> outcomes = new CopyOnWriteArrayList<>();
         pair[0].run(0, () -> {
             for (int i = 0; i < 60; i++) {
-                CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+                CompletableFuture<PeerOutcome> outcome = new CompletableFuture<>();
                 outcomes.add(outcome);
                 pair[0].transport
                         .shard(0)
@@ -144,7 +144,7 @@ class VertxTransportIT {
     void carriesLargeBodiesInChunksBesideSmallOnes() throws Exception {
         TestNode[] pair = pair();
         byte[] large = bytes(16 << 20, 3);
-        List<Outcome> inOrderOfArrival = new CopyOnWriteArrayList<>();
+        List<PeerOutcome> inOrderOfArrival = new CopyOnWriteArrayList<>();
         pair[0].run(0, () -> {
             for (byte[] body : List.of(large, bytes(10, 1))) {
                 pair[0].transport
@@ -206,7 +206,7 @@ class VertxTransportIT {
         TestNode[] pair = pair();
         CountDownLatch arrived = new CountDownLatch(1);
         pair[1].transport.shard(0).handle(RingPull.class, (pull, responder) -> arrived.countDown());
-        CompletableFuture<Outcome> inFlight = pair[0].request(pair[1], new RingPull(Epoch.NONE), TIMEOUT_MILLIS);
+        CompletableFuture<PeerOutcome> inFlight = pair[0].request(pair[1], new RingPull(Epoch.NONE), TIMEOUT_MILLIS);
         assertThat(arrived.await(60, TimeUnit.SECONDS)).isTrue();
         int port = pair[1].address().port();
         pair[1].close();
@@ -257,7 +257,7 @@ class VertxTransportIT {
         TestNode[] pair = pair();
         Queue<Responder> pendingResponders = new ConcurrentLinkedQueue<>();
         pair[1].transport.shard(0).handle(RingPull.class, (pull, responder) -> pendingResponders.add(responder));
-        List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
+        List<CompletableFuture<PeerOutcome>> outcomes = new ArrayList<>();
         for (int i = 0; i < 65; i++) {
             outcomes.add(pair[0].request(pair[1], new RingPull(Epoch.NONE), TIMEOUT_MILLIS));
         }
@@ -275,10 +275,10 @@ class VertxTransportIT {
     void isOverloadedWhenLargeBodiesPileUpAndServesTheAcceptedOnes() throws Exception {
         TestNode[] pair = pair();
         byte[] large = bytes(16 << 20, 5);
-        List<CompletableFuture<Outcome>> outcomes = new CopyOnWriteArrayList<>();
+        List<CompletableFuture<PeerOutcome>> outcomes = new CopyOnWriteArrayList<>();
         pair[0].run(0, () -> {
             for (int i = 0; i < 3; i++) {
-                CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+                CompletableFuture<PeerOutcome> outcome = new CompletableFuture<>();
                 outcomes.add(outcome);
                 pair[0].transport
                         .shard(0)
@@ -312,7 +312,7 @@ class VertxTransportIT {
         get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), TIMEOUT_MILLIS));
         long writesBefore = pair[0].counts.writes.get();
         await().until(() -> pair[0].counts.writes.get() >= writesBefore + 3);
-        assertThat(pair[0].counts.opened.get()).isEqualTo(1);
+        assertThat(pair[0].counts.openedConnections.get()).isEqualTo(1);
         assertThat(pair[0].counts.open.get()).isEqualTo(1);
     }
 
@@ -330,7 +330,7 @@ class VertxTransportIT {
             one.publishPeers(peer);
             assertThat(get(one.request(peer, new Forward(0, bytes(1, 1)), TIMEOUT_MILLIS)))
                     .isEqualTo(new Failure.Unreachable());
-            assertThat(peer.counts.opened.get()).isZero();
+            assertThat(peer.counts.openedConnections.get()).isZero();
         }
         assertThat(one.counts.refusals)
                 .contains("other_cluster", "wrong_secret", "duplicate_identity")

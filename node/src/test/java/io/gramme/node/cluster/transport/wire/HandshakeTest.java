@@ -26,7 +26,7 @@ class HandshakeTest {
     private static final byte[] CERTIFICATE = {1, 2, 3};
     private static final byte[] ATTACKER_CERTIFICATE = {1, 2, 4};
 
-    private static Hello runHandshake(long node, @Nullable ClusterId cluster) {
+    private static Hello hello(long node, @Nullable ClusterId cluster) {
         return new Hello(
                 cluster,
                 new Hello.ProcessId(new NodeId(0, node), 3, 4),
@@ -50,8 +50,7 @@ class HandshakeTest {
     }
 
     private static Handshake.Parameters parameters(int node, int challenge, int minVersion, int maxVersion) {
-        return new Handshake.Parameters(
-                SECRET, runHandshake(node, CLUSTER), challenge(challenge), minVersion, maxVersion);
+        return new Handshake.Parameters(SECRET, hello(node, CLUSTER), challenge(challenge), minVersion, maxVersion);
     }
 
     private static byte[] frame(Step step) {
@@ -100,11 +99,11 @@ class HandshakeTest {
         Handshake dialer = dialer(1);
         Handshake acceptor = acceptor(2);
         byte[] challenge = frame(feed(acceptor, frame(dialer.firstFrame())));
-        assertThat(feed(dialer, challenge)).isEqualTo(new Step.CheckPolicy(runHandshake(2, CLUSTER)));
+        assertThat(feed(dialer, challenge)).isEqualTo(new Step.CheckPolicy(hello(2, CLUSTER)));
         byte[] proof = frame(dialer.onVerdict(Verdict.ACCEPTED));
-        assertThat(feed(acceptor, proof)).isEqualTo(new Step.CheckPolicy(runHandshake(1, CLUSTER)));
+        assertThat(feed(acceptor, proof)).isEqualTo(new Step.CheckPolicy(hello(1, CLUSTER)));
         Step welcome = acceptor.onVerdict(Verdict.ACCEPTED);
-        assertThat(((Step.Send) welcome).opens()).isTrue();
+        assertThat(((Step.Send) welcome).opensConnection()).isTrue();
         assertThat(feed(dialer, frame(welcome))).isEqualTo(new Step.Open());
     }
 
@@ -183,10 +182,9 @@ class HandshakeTest {
     @Test
     void opensWithoutAClusterIdIfOneSideHasNone() throws BrokenStream {
         for (ClusterSecret secret : new ClusterSecret[] {SECRET, ClusterSecret.none()}) {
-            Handshake dialer = Handshake.dial(
-                    new Handshake.Parameters(secret, runHandshake(1, CLUSTER), challenge(1), 1, 2), null);
-            Handshake acceptor =
-                    Handshake.accept(new Handshake.Parameters(secret, runHandshake(2, null), challenge(2), 1, 2));
+            Handshake dialer =
+                    Handshake.dial(new Handshake.Parameters(secret, hello(1, CLUSTER), challenge(1), 1, 2), null);
+            Handshake acceptor = Handshake.accept(new Handshake.Parameters(secret, hello(2, null), challenge(2), 1, 2));
             byte[] challenge = frame(feed(acceptor, frame(dialer.firstFrame())));
             assertThat(feed(dialer, challenge)).isInstanceOf(Step.CheckPolicy.class);
             assertThat(dialer.lacksClusterId()).isTrue();
@@ -248,9 +246,9 @@ class HandshakeTest {
     @Test
     void needsNoEncryptionWithoutASecret() throws BrokenStream {
         Handshake.Parameters one =
-                new Handshake.Parameters(ClusterSecret.none(), runHandshake(1, CLUSTER), challenge(1), 1, 2);
+                new Handshake.Parameters(ClusterSecret.none(), hello(1, CLUSTER), challenge(1), 1, 2);
         Handshake.Parameters two =
-                new Handshake.Parameters(ClusterSecret.none(), runHandshake(2, CLUSTER), challenge(2), 1, 2);
+                new Handshake.Parameters(ClusterSecret.none(), hello(2, CLUSTER), challenge(2), 1, 2);
         assertThat(runHandshake(Handshake.dial(one, null), PLAIN, Handshake.accept(two), PLAIN))
                 .isEqualTo("open 2");
     }

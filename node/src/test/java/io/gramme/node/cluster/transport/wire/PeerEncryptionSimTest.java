@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gramme.node.cluster.transport.ClockMessage.ClockReply;
 import io.gramme.node.cluster.transport.ClusterSecret;
 import io.gramme.node.cluster.transport.Failure;
-import io.gramme.node.cluster.transport.Outcome;
 import io.gramme.node.cluster.transport.PeerDirectory;
+import io.gramme.node.cluster.transport.PeerOutcome;
 import io.gramme.node.cluster.transport.sim.Link;
 import io.gramme.node.cluster.transport.sim.SimManInTheMiddle;
 import io.gramme.node.cluster.transport.sim.SimSockets;
@@ -21,7 +21,7 @@ class PeerEncryptionSimTest {
     private final SimPeers peers = new SimPeers();
 
     private void assertReplies(Peer sender, int peer) {
-        List<Outcome> outcomes = sender.requestClock(peer);
+        List<PeerOutcome> outcomes = sender.requestClock(peer);
         peers.run(100);
         assertThat(outcomes).containsExactly(new ClockReply(peer));
     }
@@ -42,7 +42,7 @@ class PeerEncryptionSimTest {
         SimPeers others = new SimPeers();
         Peer unencrypted = others.new Peer(1, ClusterSecret.none(), false);
         others.new Peer(2, ClusterSecret.none(), false);
-        List<Outcome> outcomes = unencrypted.requestClock(2);
+        List<PeerOutcome> outcomes = unencrypted.requestClock(2);
         others.run(100);
         assertThat(outcomes).containsExactly(new ClockReply(2));
         assertThat(unencrypted.sockets.open(true)).isZero();
@@ -97,8 +97,8 @@ class PeerEncryptionSimTest {
         one.transport.requireEncryption("9.9");
         peers.run(1_000);
         assertThat(one.sockets.open(false)).isZero();
-        List<Outcome> outbound = one.requestClock(2);
-        List<Outcome> inbound = two.requestClock(1);
+        List<PeerOutcome> outbound = one.requestClock(2);
+        List<PeerOutcome> inbound = two.requestClock(1);
         peers.run(10_000);
         assertThat(outbound).containsExactly(Failure.Unreachable.UNREACHABLE);
         assertThat(inbound).containsExactly(Failure.Unreachable.UNREACHABLE);
@@ -169,7 +169,7 @@ class PeerEncryptionSimTest {
                     peers.network.open(SimPeers.address(9), List.of(three.executor)), SimPeers.address(2), encrypted);
             one.transport.publish(
                     PeerDirectory.of(Map.of(SimPeers.id(2), SimPeers.address(9), SimPeers.id(3), SimPeers.address(3))));
-            List<Outcome> intercepted = one.requestClock(2);
+            List<PeerOutcome> intercepted = one.requestClock(2);
             assertReplies(one, 3);
             peers.run(10_000);
             assertThat(attacker.forwardCount()).isPositive();

@@ -9,7 +9,7 @@ import io.gramme.node.cluster.transport.ClockMessage.ClockReply;
 import io.gramme.node.cluster.transport.Failure;
 import io.gramme.node.cluster.transport.ForwardMessage.Forward;
 import io.gramme.node.cluster.transport.ForwardMessage.ForwardReply;
-import io.gramme.node.cluster.transport.Outcome;
+import io.gramme.node.cluster.transport.PeerOutcome;
 import io.gramme.node.cluster.transport.sim.Link;
 import io.gramme.node.cluster.transport.sim.SimNetwork;
 import io.gramme.node.cluster.transport.wire.SimPeers.Peer;
@@ -38,19 +38,19 @@ class PeerLinkSimTest {
     void aPeerThatReturnsDuringAFailingDialIsReachedAtOnce() {
         Peer one = peers.start(1);
         Peer two = peers.start(2);
-        List<Outcome> first = one.requestClock(2);
+        List<PeerOutcome> first = one.requestClock(2);
         run(100);
         assertThat(first).containsExactly(new ClockReply(2));
         two.losePower();
         for (int offsetMillis = 0; offsetMillis < 10_000; offsetMillis += 370) {
             run(30_000 + offsetMillis);
-            List<Outcome> whileDown = one.requestClock(2);
+            List<PeerOutcome> whileDown = one.requestClock(2);
             run(100);
             assertThat(whileDown).containsExactly(Failure.Unreachable.UNREACHABLE);
 
             two = peers.start(2);
             one.executor.execute(() -> one.transport.shard(0).onPeerAlive(SimPeers.id(2)));
-            List<Outcome> afterRestart = one.requestClock(2);
+            List<PeerOutcome> afterRestart = one.requestClock(2);
             run(100);
             assertThat(afterRestart).as("restarted after " + offsetMillis).containsExactly(new ClockReply(2));
             two.losePower();
@@ -61,7 +61,7 @@ class PeerLinkSimTest {
     private static final class SentRequest {
         final byte[] body;
         final long deadlineNanos;
-        final List<Outcome> outcomes = new ArrayList<>();
+        final List<PeerOutcome> outcomes = new ArrayList<>();
         long endedNanos;
         int serveCount;
 
@@ -94,7 +94,7 @@ class PeerLinkSimTest {
         Set<Class<?>> outcomeTypes = new HashSet<>();
         for (SentRequest request : requests) {
             assertThat(request.outcomes).hasSize(1);
-            Outcome outcome = request.outcomes.get(0);
+            PeerOutcome outcome = request.outcomes.get(0);
             outcomeTypes.add(outcome.getClass());
             assertThat(request.endedNanos).isLessThanOrEqualTo(request.deadlineNanos + 20_000_000);
             if (outcome instanceof ForwardReply reply) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.SeededRandomness;
 import io.gramme.node.cluster.transport.Failure;
-import io.gramme.node.cluster.transport.Outcome;
+import io.gramme.node.cluster.transport.PeerOutcome;
 import io.gramme.node.cluster.transport.wire.PendingRequests.Pending;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class PendingRequestsTest {
-    private static final Outcome TIMED_OUT = new Failure.TimedOut();
+    private static final PeerOutcome TIMED_OUT = new Failure.TimedOut();
 
     private final PendingRequests.Owner owner = pending -> {};
 
@@ -59,7 +59,7 @@ class PendingRequestsTest {
     }
 
     private static void onOutcome(
-            Map<Long, Long> deadlines, long id, long nowMillis, Outcome outcome, List<String> violations) {
+            Map<Long, Long> deadlines, long id, long nowMillis, PeerOutcome outcome, List<String> violations) {
         Long deadline = deadlines.remove(id);
         if (deadline == null) {
             violations.add("unknown " + id);
@@ -71,7 +71,7 @@ class PendingRequestsTest {
     @Test
     void allowsCallbacksToAddAndCompleteOtherRequests() {
         PendingRequests table = new PendingRequests(0);
-        List<Outcome> outcomes = new ArrayList<>();
+        List<PeerOutcome> outcomes = new ArrayList<>();
         Pending[] second = new Pending[1];
         table.add(
                 0,

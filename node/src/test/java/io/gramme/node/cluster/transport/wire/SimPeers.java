@@ -13,9 +13,9 @@ import io.gramme.node.cluster.transport.ClusterSecret;
 import io.gramme.node.cluster.transport.HandshakePolicy.Verdict;
 import io.gramme.node.cluster.transport.Hello;
 import io.gramme.node.cluster.transport.NodeTransport;
-import io.gramme.node.cluster.transport.Outcome;
 import io.gramme.node.cluster.transport.PeerAddress;
 import io.gramme.node.cluster.transport.PeerDirectory;
+import io.gramme.node.cluster.transport.PeerOutcome;
 import io.gramme.node.cluster.transport.kryo.KryoCodec;
 import io.gramme.node.cluster.transport.sim.SimNetwork;
 import io.gramme.node.cluster.transport.sim.SimSockets;
@@ -111,8 +111,8 @@ final class SimPeers {
             sockets.close();
         }
 
-        List<Outcome> requestClock(int peer) {
-            List<Outcome> outcomes = new ArrayList<>();
+        List<PeerOutcome> requestClock(int peer) {
+            List<PeerOutcome> outcomes = new ArrayList<>();
             executor.execute(() -> transport.shard(0).request(id(peer), new ClockRequest(), 2_000, outcomes::add));
             return outcomes;
         }

@@ -2,7 +2,7 @@ package io.gramme.node.replication.coordinator.list;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.runtime.sim.SimClock;
 import io.gramme.node.base.runtime.sim.SimExecutor;
 import io.gramme.node.base.runtime.sim.SimLoop;
@@ -80,7 +80,7 @@ class SweepTest {
     private static ListRequest request(int timeoutMillis) {
         Selection selection = new Selection.OfBucket(new byte[] {'b'}, new byte[0], true);
         return new ListRequest(
-                selection, ListPosition.START, 1_000, Detail.VALUES, null, timeoutMillis, "id", new Phases());
+                selection, ListPosition.START, 1_000, Detail.VALUES, null, timeoutMillis, "id", new RequestTimeline());
     }
 
     private void completeList(int keys, @Nullable Integer nextHash, int unreadPartitions) {
@@ -112,13 +112,13 @@ class SweepTest {
         completeList(5, 7, 0);
         completeDeletes(WRITTEN);
         completeList(100, null, 0);
-        assertThat(pendingDeletes).hasSize(Sweep.MAX_DELETES);
+        assertThat(pendingDeletes).hasSize(Sweep.MAX_DELETES_IN_FLIGHT);
 
         pendingDeletes.remove().accept(FAILURE);
         assertThat(results).as("waits for the deletes in flight").isEmpty();
         completeDeletes(WRITTEN);
 
-        assertStep(5 + Sweep.MAX_DELETES - 1, 7);
+        assertStep(5 + Sweep.MAX_DELETES_IN_FLIGHT - 1, 7);
     }
 
     @Test
@@ -140,7 +140,7 @@ class SweepTest {
         loop.runFor(Duration.ofMillis(1_100));
         completeDeletes(WRITTEN);
 
-        assertStep(Sweep.MAX_DELETES, 0);
+        assertStep(Sweep.MAX_DELETES_IN_FLIGHT, 0);
     }
 
     @Test

@@ -32,7 +32,7 @@ class FallbackOrderTest {
                 base.current(partition), ReplicaSet.of(fallbacks[0], fallbacks[1], fallbacks[2]));
         Epoch epoch = base.epoch().next();
         Ownership ownership = base.ownership().with(Map.of(partition, replicaSets), epoch);
-        return new Ring(base.shape(), epoch, base.members(), ownership, base.group(), base.level());
+        return new Ring(base.shape(), epoch, base.members(), ownership, base.voters(), base.level());
     }
 
     @Test
@@ -51,6 +51,6 @@ class FallbackOrderTest {
         Member leaving = Objects.requireNonNull(first.member(2)).withState(MemberState.LEAVING);
         Members members = first.members().with(List.of(leaving));
         assertMatchesRing(new Ring(
-                first.shape(), first.epoch().next(), members, first.ownership(), first.group(), first.level()));
+                first.shape(), first.epoch().next(), members, first.ownership(), first.voters(), first.level()));
     }
 }

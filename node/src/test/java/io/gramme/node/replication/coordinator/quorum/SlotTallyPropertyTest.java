@@ -41,7 +41,7 @@ class SlotTallyPropertyTest {
                         .as("seed %d", seed)
                         .isEqualTo(maxMatching(new ArrayList<>(pairs), 0, new HashSet<>()));
             }
-            assertThat(tally.owners()).as("seed %d", seed).isEqualTo((int)
+            assertThat(tally.ownerCount()).as("seed %d", seed).isEqualTo((int)
                     pairs.stream().filter(pair -> pair.node >= 10).count());
         }
     }
@@ -62,7 +62,7 @@ class SlotTallyPropertyTest {
         tally.addFallback(7, new int[] {1, 2, 3});
         tally.addFallback(7, new int[] {3});
         assertThat(tally.count()).isEqualTo(1);
-        assertThat(tally.owners()).isZero();
+        assertThat(tally.ownerCount()).isZero();
     }
 
     private static int maxMatching(List<Pair> pairs, int from, Set<Integer> used) {

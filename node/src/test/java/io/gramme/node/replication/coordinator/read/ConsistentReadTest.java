@@ -76,7 +76,7 @@ class ConsistentReadTest {
         ReadCore core = core(1);
         assertThat(core.onRecord(3, new int[] {0}, OLD)).isEmpty();
         assertThat(returnedRecord(core.onRecord(1, OWNER, NEW))).isEqualTo(NEW);
-        assertThat(core.achieved(Epoch.FIRST).replies()).isEqualTo(2);
+        assertThat(core.achievedQuorum(Epoch.FIRST).replies()).isEqualTo(2);
     }
 
     @Test

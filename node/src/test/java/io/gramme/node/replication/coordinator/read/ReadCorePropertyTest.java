@@ -180,7 +180,7 @@ class ReadCorePropertyTest {
                     tally.add(owner ? Set.of(node) : copies.get(node).hintedFor);
                 }
             }
-            return tally.count() >= scenario.level.count() && owners >= scenario.level.owners();
+            return tally.count() >= scenario.level.count() && owners >= scenario.level.ownersNeeded();
         }
 
         boolean isCovered() {

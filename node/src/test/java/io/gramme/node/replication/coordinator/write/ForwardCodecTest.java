@@ -76,15 +76,17 @@ class ForwardCodecTest {
     @Test
     void encodesARepeatInAThirdVersion() throws MalformedRecordException {
         String firstVersionHex = "010162016b00000000000000000100000000000000020000000172d00fd00f0401016101620176";
-        assertEncoding(PUT, null, Options.DEFAULT.withAttempt(WriteRequest.Attempt.REPEAT), "0300" + firstVersionHex);
-        assertEncoding(PUT, null, Options.DEFAULT.withAttempt(WriteRequest.Attempt.LATE), "0301" + firstVersionHex);
+        assertEncoding(
+                PUT, null, Options.DEFAULT.withRetryStatus(WriteRequest.RetryStatus.REPEAT), "0300" + firstVersionHex);
+        assertEncoding(
+                PUT, null, Options.DEFAULT.withRetryStatus(WriteRequest.RetryStatus.LATE), "0301" + firstVersionHex);
     }
 
     private static void assertEncoding(Mutation mutation, @Nullable CausalContext context, Options options, String hex)
             throws MalformedRecordException {
         WriteRequest request = new WriteRequest(Key.of("b", "k"), mutation, context, ID, options, 500, "r");
         assertThat(HexFormat.of().formatHex(ForwardCodec.encode(request, ID))).isEqualTo(hex);
-        assertThat(ForwardCodec.decode(HexFormat.of().parseHex(hex), 500, request.phases()))
+        assertThat(ForwardCodec.decode(HexFormat.of().parseHex(hex), 500, request.timeline()))
                 .isEqualTo(request);
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gramme.node.replication.coordinator.quorum.ConsistencyLevel;
 import io.gramme.node.replication.coordinator.quorum.PreferenceList;
 import io.gramme.node.replication.coordinator.write.WriteEffect.Respond;
-import io.gramme.node.replication.coordinator.write.WriteEffect.SendMarked;
+import io.gramme.node.replication.coordinator.write.WriteEffect.SendMissMark;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.ReplicaSet;
 import java.util.List;
@@ -33,8 +33,8 @@ class TargetQuorumTest {
         core.onAck(3, true);
         assertThat(hasResult(core.onAck(1, true))).isFalse();
         assertThat(hasResult(core.onAck(0, true))).isTrue();
-        assertThat(core.achieved(EPOCH).replies()).isEqualTo(3);
-        assertThat(core.achieved(EPOCH).owners()).isEqualTo(1);
+        assertThat(core.achievedQuorum(EPOCH).replies()).isEqualTo(3);
+        assertThat(core.achievedQuorum(EPOCH).owners()).isEqualTo(1);
     }
 
     @Test
@@ -45,10 +45,10 @@ class TargetQuorumTest {
         core.onAck(1, true);
         assertThat(hasResult(core.onAck(0, true))).isFalse();
         List<WriteEffect> effects = core.onFailed(4, "down", false);
-        assertThat(effects).contains(new SendMarked(0), new SendMarked(1));
-        assertThat(hasResult(core.onMarked(0, true))).isFalse();
-        assertThat(hasResult(core.onMarked(1, true))).isTrue();
-        assertThat(core.achieved(EPOCH).owners()).isEqualTo(2);
+        assertThat(effects).contains(new SendMissMark(0), new SendMissMark(1));
+        assertThat(hasResult(core.onMissMarkResult(0, true))).isFalse();
+        assertThat(hasResult(core.onMissMarkResult(1, true))).isTrue();
+        assertThat(core.achievedQuorum(EPOCH).owners()).isEqualTo(2);
     }
 
     @Test

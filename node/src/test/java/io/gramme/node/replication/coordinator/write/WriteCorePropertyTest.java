@@ -125,7 +125,7 @@ class WriteCorePropertyTest {
 
         boolean isQuorumReached() {
             return tally(ReplyKind.ACKED).count() >= scenario.level.count()
-                    && ownerCount(false) >= scenario.level.owners();
+                    && ownerCount(false) >= scenario.level.ownersNeeded();
         }
 
         private NaiveTally bestCaseTally(ReplyKind... counted) {
@@ -142,7 +142,7 @@ class WriteCorePropertyTest {
 
         boolean isImpossible() {
             return bestCaseTally(ReplyKind.ACKED).count() < scenario.level.count()
-                    || ownerCount(true) < scenario.level.owners();
+                    || ownerCount(true) < scenario.level.ownersNeeded();
         }
 
         /** Whether the quorum may have been reached by nodes whose replies were lost. */
@@ -152,7 +152,7 @@ class WriteCorePropertyTest {
                     .filter(node -> replies.get(node) != ReplyKind.REFUSED)
                     .count();
             return bestCaseTally(ReplyKind.ACKED, ReplyKind.LOST).count() >= scenario.level.count()
-                    && owners >= scenario.level.owners();
+                    && owners >= scenario.level.ownersNeeded();
         }
 
         /** Every owner that did not acknowledge the record must have a hint on some node. */
@@ -220,7 +220,7 @@ class WriteCorePropertyTest {
             }
             if (scenario.replicaSet.size() != 3 && choices.rarely()) {
                 model.ownersSlow = true;
-                QuorumResult slowResult = model.apply(core.onSlow());
+                QuorumResult slowResult = model.apply(core.onOwnersSlow());
                 if (result != null) {
                     assertThat(slowResult).isNull();
                 } else {

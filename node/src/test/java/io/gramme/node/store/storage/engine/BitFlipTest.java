@@ -56,7 +56,7 @@ class BitFlipTest {
         int detected = 0;
         for (String path : filesIn(intact)) {
             for (int i = 0; i < (path.startsWith("log") ? 12 : 4); i++) {
-                SimFiles corrupt = intact.image(Crash.syncedOnly());
+                SimFiles corrupt = intact.crashImage(Crash.syncedOnly());
                 long offset = (long) (randomness.nextDouble() * corrupt.size(path));
                 corrupt.flipBit(path, offset, randomness.nextInt(8));
                 EngineFixture fixture = new EngineFixture(corrupt, 13);
@@ -107,7 +107,7 @@ class BitFlipTest {
         int detected = 0;
         for (String path : filesIn(intact)) {
             for (int i = 0; path.endsWith(".run") && i < 6; i++) {
-                SimFiles corrupt = intact.image(Crash.syncedOnly());
+                SimFiles corrupt = intact.crashImage(Crash.syncedOnly());
                 corrupt.delete(path.substring(0, path.lastIndexOf('/')) + "/trees");
                 long offset = (long) (randomness.nextDouble() * corrupt.size(path));
                 corrupt.flipBit(path, offset, randomness.nextInt(8));
@@ -116,7 +116,7 @@ class BitFlipTest {
                 keysPerPartition.forEach((partition, count) -> assertThat(fixture.engine
                                 .trees(IndexGroups.shardOf(IndexGroups.ofPartition(partition), 2))
                                 .tree(partition)
-                                .count())
+                                .keyCount())
                         .as("partition %s, %s at %s", partition, path, offset)
                         .isEqualTo(count));
             }
@@ -143,7 +143,7 @@ class BitFlipTest {
         for (String path : segments) {
             for (long offset = 0; offset < intact.size(path); offset += 4096) {
                 long sectorStart = offset;
-                SimFiles corrupt = intact.image(Crash.syncedOnly());
+                SimFiles corrupt = intact.crashImage(Crash.syncedOnly());
                 corrupt.inject(new DiskFaults() {
                     @Override
                     public boolean failsRead(String readPath, long position, long bytes) {

@@ -43,7 +43,7 @@ class ChangeLogTest {
             seenKeys.add(change.getKey());
         }
         position = steps.get(0).next();
-        return position.position() == steps.get(0).end();
+        return position.position() == steps.get(0).syncedEnd();
     }
 
     private void catchUp() {

@@ -88,7 +88,7 @@ class CrashPropertyTest {
             for (int i = 0; i < 16; i++) {
                 int prefix = operations - randomness.nextInt(operations * 3 / 4);
                 EngineFixture rebuilt = new EngineFixture(
-                        withoutRuns(files.atPrefix(prefix).image(Crash.arbitrary(randomness))), seed + i);
+                        withoutRuns(files.atPrefix(prefix).crashImage(Crash.arbitrary(randomness))), seed + i);
                 assertThat(workload.verify(rebuilt, prefix))
                         .as("seed %s, prefix %s", seed, prefix)
                         .isNull();
@@ -117,7 +117,7 @@ class CrashPropertyTest {
                 new Crash.Prefix(randomness.nextInt(unsynced + 1), randomness.nextInt(400)));
         for (Crash crash : crashes) {
             try {
-                EngineFixture recovered = new EngineFixture(filesAtPrefix.image(crash), prefix);
+                EngineFixture recovered = new EngineFixture(filesAtPrefix.crashImage(crash), prefix);
                 String violation = workload.verify(recovered, prefix);
                 if (violation == null && !(recovered.logDamage.isEmpty() && recovered.indexDamage.isEmpty())) {
                     violation = "damage reported: " + recovered.logDamage + recovered.indexDamage;
@@ -137,7 +137,7 @@ class CrashPropertyTest {
     /** Recovered data survives an immediate second power loss. */
     private static @Nullable String verifySecondCrash(CrashWorkload workload, EngineFixture recovered) {
         var before = workload.contents(recovered);
-        EngineFixture restarted = new EngineFixture(recovered.files.image(Crash.syncedOnly()), 1);
+        EngineFixture restarted = new EngineFixture(recovered.files.crashImage(Crash.syncedOnly()), 1);
         var after = workload.contents(restarted);
         return before.equals(after) ? null : "the second start holds " + after + " instead of " + before;
     }

@@ -11,7 +11,7 @@ import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.MergePolicy;
 import io.gramme.node.store.storage.NameCursor;
 import io.gramme.node.store.storage.NameRange;
-import io.gramme.node.store.storage.Names;
+import io.gramme.node.store.storage.ShardNameIndex;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.log.LogDamage;
 import io.gramme.node.store.storage.log.LogSettings;
@@ -201,7 +201,7 @@ final class EngineFixture {
         int examined = 0;
         for (int shard = 0; shard < shards; shard++) {
             for (boolean finished = false; !finished; loops.settle()) {
-                Names.Fill step = engine.storage(shard).names().fill(50);
+                ShardNameIndex.BackfillStep step = engine.storage(shard).names().backfill(50);
                 examined += step.examined();
                 finished = step.finished();
             }

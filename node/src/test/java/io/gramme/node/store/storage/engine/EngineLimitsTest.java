@@ -369,10 +369,10 @@ class EngineLimitsTest {
         fixture.put(KeySpace.LIVE, EngineFixture.key("k"), new byte[] {'v'}, reported::add);
         fixture.loops.settle();
         assertThat(reported).containsExactly(Storage.Durability.BUFFERED);
-        assertThat(new EngineFixture(files.image(Crash.syncedOnly()), 2).get("k"))
+        assertThat(new EngineFixture(files.crashImage(Crash.syncedOnly()), 2).get("k"))
                 .isNull();
         fixture.loops.advance(10);
-        assertThat(new EngineFixture(files.image(Crash.syncedOnly()), 3).get("k"))
+        assertThat(new EngineFixture(files.crashImage(Crash.syncedOnly()), 3).get("k"))
                 .isEqualTo("v");
     }
 
@@ -387,7 +387,7 @@ class EngineLimitsTest {
             fixture.put(KeySpace.LIVE, EngineFixture.key("k"), new byte[] {'v'}, durability -> {});
             fixture.loops.settle();
             long syncedEnd = fixture.engine.syncedEnd();
-            assertThat(new EngineFixture(files.image(Crash.syncedOnly()), 2, EngineFixture.settings(1))
+            assertThat(new EngineFixture(files.crashImage(Crash.syncedOnly()), 2, EngineFixture.settings(1))
                             .engine.logEndAtOpen())
                     .isGreaterThanOrEqualTo(syncedEnd);
             fixture.loops.advance(3);
@@ -416,7 +416,7 @@ class EngineLimitsTest {
                 1,
                 1,
                 0);
-        assertThatThrownBy(() -> new EngineFixture(files.image(Crash.everything()), 2, other))
+        assertThatThrownBy(() -> new EngineFixture(files.crashImage(Crash.everything()), 2, other))
                 .hasMessageContaining("32 partitions, but the configuration has 64");
         new DurableCell(files, "", "MANIFEST")
                 .write(ByteBuffer.allocate(4).putInt(2).array());

@@ -97,7 +97,7 @@ class EngineModelTest {
                 assertThat(cursor.payloadBytes()).isEqualTo(payload.length);
                 found.add(cursor.key() + "=" + Arrays.hashCode(payload));
             }
-            assertThat(cursor.interruption()).isNull();
+            assertThat(cursor.readFailure()).isNull();
         }
         assertThat(found).isEqualTo(expected);
     }

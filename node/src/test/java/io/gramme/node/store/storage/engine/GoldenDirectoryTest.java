@@ -80,7 +80,8 @@ class GoldenDirectoryTest {
         EngineFixture fixture = open(LEVEL_4);
 
         int partition = EngineFixture.PARTITIONS.of(COLLECTION_KEY);
-        assertThat(fixture.storage(partition).names().hasPlainKeys(partition)).isTrue();
+        assertThat(fixture.storage(partition).names().hasIndexedPlainKeys(partition))
+                .isTrue();
         assertThat(fixture.nameIndexKeys(partition))
                 .containsExactly(COLLECTION_KEY, COLLECTION_KEY.item("b"), COLLECTION_KEY.item("c"));
         assertThat(fixture.storage(partition).read(KeySpace.LIVE, COLLECTION_KEY.item("b")))
@@ -114,7 +115,7 @@ class GoldenDirectoryTest {
                         .text())
                 .isEqualTo("42");
         assertThat(data.request("DELETE", "/v1/strong/b/sum", Map.of("Gramme-Fence", "6"), new byte[0])
-                        .problem())
+                        .problemType())
                 .isEqualTo("fenced");
         assertThat(Objects.requireNonNull(cluster.node(0).records(0))
                         .purgedRecord(Key.of("b", "gone").strong()))

@@ -64,7 +64,7 @@ class GroupCommitTest {
         Storage storage = open();
         settle();
         List<String> fsyncs = new ArrayList<>();
-        files.slowDown(new SlowFsyncs(() -> {
+        files.setLatency(new SlowFsyncs(() -> {
             fsyncs.add("fsync of what was there before " + events);
             if (fsyncs.size() == 1) {
                 put(storage, "b");

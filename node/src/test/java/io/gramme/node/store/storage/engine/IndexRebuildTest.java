@@ -168,7 +168,7 @@ class IndexRebuildTest {
         fixture.put(name, "new");
         ShardLog log = ((ShardStorage) fixture.storage(old.key())).log();
         log.reserve(old.frameBytes());
-        log.move(old, new ShardLog.AppendReservation(old.frameBytes(), (position, durability) -> {}));
+        log.appendMoved(old, new ShardLog.AppendReservation(old.frameBytes(), (position, durability) -> {}));
         fixture.flush();
 
         assertThat(new EngineFixture(deleteIndex(fixture), 3, SMALL_HEAP).get(name))

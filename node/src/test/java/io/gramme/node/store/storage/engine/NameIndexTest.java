@@ -11,7 +11,7 @@ import io.gramme.node.store.storage.IndexCursor;
 import io.gramme.node.store.storage.IndexKey;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.NameRange;
-import io.gramme.node.store.storage.Names;
+import io.gramme.node.store.storage.ShardNameIndex;
 import io.gramme.ring.Key;
 import java.io.IOException;
 import java.util.List;
@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class NameIndexTest {
     private EngineFixture fixture = new EngineFixture(SimFiles.empty(), 1, EngineFixture.settings(1));
 
-    private Names names() {
+    private ShardNameIndex names() {
         return fixture.storage(0).names();
     }
 
@@ -47,7 +47,7 @@ class NameIndexTest {
                     .containsExactlyInAnyOrderElementsOf(
                             live.stream().filter(Key::isItem).toList());
             assertThat(live).containsAll(indexed);
-            if (names().hasPlainKeys(partition)) {
+            if (names().hasIndexedPlainKeys(partition)) {
                 assertThat(indexed).hasSameSizeAs(live);
             }
         }
@@ -80,7 +80,7 @@ class NameIndexTest {
             for (int i = 0; i < 120; i++) {
                 applyRandomChange(random);
                 if (restarts > 0 && random.nextInt(4) == 0) {
-                    names().fill(1 + random.nextInt(8));
+                    names().backfill(1 + random.nextInt(8));
                 }
                 for (int tasks = random.nextInt(12); tasks > 0; tasks--) {
                     fixture.loops.runOne();
@@ -116,24 +116,24 @@ class NameIndexTest {
             }
         }
         assertThat(fixture.engine.indexEntries()).isBetween(200L, 201L);
-        assertThat(names().hasPlainKeys(0)).isFalse();
+        assertThat(names().hasIndexedPlainKeys(0)).isFalse();
     }
 
     @Test
     void aKeyDeletedDuringTheFillIsNotIndexed() {
         putPlainKeys(200);
-        for (int i = 0; !names().fill(5).finished(); i++) {
+        for (int i = 0; !names().backfill(5).finished(); i++) {
             fixture.putTombstone(EngineFixture.key("k" + 2 * i));
             fixture.remove("k" + (2 * i + 1));
         }
-        assertThat(names().hasPlainKeys(0)).isTrue();
+        assertThat(names().hasIndexedPlainKeys(0)).isTrue();
         assertNamesMatch();
     }
 
     @Test
     void theFillResumesWhereItsLastFlushEnded() {
         putPlainKeys(400);
-        int examinedBefore = names().fill(250).examined();
+        int examinedBefore = names().backfill(250).examined();
         fixture.put("k0", "moves the log on, so that every group flushes");
         fixture.flush();
         restart(Crash.syncedOnly(), 2);
@@ -145,13 +145,13 @@ class NameIndexTest {
 
     @Test
     void anEmptyStoreIsFilledAtOnceAndStaysEmpty() {
-        assertThat(names().fill(1)).isEqualTo(new Names.Fill(0, true));
+        assertThat(names().backfill(1)).isEqualTo(new ShardNameIndex.BackfillStep(0, true));
         assertThat(fixture.engine.indexEntries()).isZero();
 
         putPlainKeys(400);
         fixture.flush();
         restart(Crash.syncedOnly(), 2);
-        assertThat(names().hasPlainKeys(0)).isTrue();
+        assertThat(names().hasIndexedPlainKeys(0)).isTrue();
         assertNamesMatch();
     }
 
@@ -173,10 +173,10 @@ class NameIndexTest {
     void theFillWaitsWhileFlushesAreBehind() {
         putPlainKeys(6_000);
         fixture.flush();
-        Names.Fill fill = names().fill(10);
+        ShardNameIndex.BackfillStep fill = names().backfill(10);
         // The background threads do not run, so no flush finishes.
         while (fill.examined() > 0) {
-            fill = names().fill(10);
+            fill = names().backfill(10);
         }
         assertThat(fill.finished()).isFalse();
         assertThat(fixture.engine.groups())
@@ -193,18 +193,18 @@ class NameIndexTest {
         fixture.files.setOtherUsageBytes((1L << 30) - (8 << 20));
         fixture.loops.advance(2_000);
         fixture.put("k0", "clients can still write");
-        assertThat(names().fill(1_000)).isEqualTo(new Names.Fill(0, false));
+        assertThat(names().backfill(1_000)).isEqualTo(new ShardNameIndex.BackfillStep(0, false));
 
         fixture.files.setOtherUsageBytes(0);
         fixture.loops.advance(2_000);
-        assertThat(names().fill(1_000).finished()).isTrue();
+        assertThat(names().backfill(1_000).finished()).isTrue();
     }
 
     @Test
     void aClosedStoreHasNoNameIndex() {
         fixture.fillNameIndex();
         fixture.close();
-        assertThat(names().hasPlainKeys(0)).isFalse();
+        assertThat(names().hasIndexedPlainKeys(0)).isFalse();
         assertThat(names().scan(0, NameRange.ofKeys(new byte[] {'b'}, new byte[0]), 0))
                 .isNull();
     }

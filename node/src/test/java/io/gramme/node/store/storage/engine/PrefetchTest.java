@@ -36,7 +36,7 @@ class PrefetchTest {
             fixture.put("key" + i, VALUE);
         }
         fixture.flush();
-        fixture.files.slowDown(clock);
+        fixture.files.setLatency(clock);
         fixture.get("key0");
     }
 

@@ -89,7 +89,7 @@ class SnapshotTest {
         fill(fixture, 0);
         takeSnapshot(fixture, "s");
         fixture.loops.settle();
-        SimFiles incomplete = fixture.files.image(Crash.syncedOnly());
+        SimFiles incomplete = fixture.files.crashImage(Crash.syncedOnly());
         incomplete.delete("snapshots/s/SNAPSHOT");
         SimFiles target = SimFiles.empty();
         assertThatThrownBy(() -> Restore.copy(incomplete, "snapshots/s", target))

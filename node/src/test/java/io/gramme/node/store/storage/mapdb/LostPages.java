@@ -38,7 +38,7 @@ final class LostPages {
     /** When the file is truncated. */
     enum TruncationTime {
         /** No page has been read since the run was opened. */
-        BEFORE_THE_FIRST_LOOK,
+        BEFORE_FIRST_READ,
         /** All pages have been verified, and the code that reads them is JIT-compiled. */
         AFTER_MANY_READS
     }

@@ -15,7 +15,7 @@ class LostPagesIT {
 
     @Test
     void survivesTheLossOfPagesThatWereNeverRead() throws Exception {
-        assertThat(runScenario(TruncationTime.BEFORE_THE_FIRST_LOOK, RunFormat.RUN_SUFFIX))
+        assertThat(runScenario(TruncationTime.BEFORE_FIRST_READ, RunFormat.RUN_SUFFIX))
                 .isEqualTo("right false, damaged true, wrong 0, scan DAMAGED");
     }
 
@@ -27,7 +27,7 @@ class LostPagesIT {
 
     @Test
     void theSideFileIsNotNeededAgainOnceTheRunIsOpen() throws Exception {
-        assertThat(runScenario(TruncationTime.BEFORE_THE_FIRST_LOOK, RunFormat.SIDE_SUFFIX))
+        assertThat(runScenario(TruncationTime.BEFORE_FIRST_READ, RunFormat.SIDE_SUFFIX))
                 .isEqualTo("right true, damaged false, wrong 0, scan END");
     }
 

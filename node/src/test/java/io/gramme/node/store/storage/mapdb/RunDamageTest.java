@@ -78,7 +78,7 @@ class RunDamageTest {
      * scrub.
      */
     private IndexDamage assertDetected(String path, long offset, int bit) throws Exception {
-        SimFiles files = pristine.image(Crash.everything());
+        SimFiles files = pristine.crashImage(Crash.everything());
         files.flipBit(path, offset, bit);
         IndexGroup group = IndexGroup.open(runStore(files), MergePolicy.DEFAULT, List.of(RUN));
         IndexDamage damage = null;
@@ -135,7 +135,7 @@ class RunDamageTest {
     void aMissingOrTruncatedFileMakesOnlyItsRunUnreadable() throws Exception {
         for (String path : List.of(RUN_FILE, SIDE_FILE)) {
             for (boolean truncate : new boolean[] {false, true}) {
-                SimFiles files = pristine.image(Crash.everything());
+                SimFiles files = pristine.crashImage(Crash.everything());
                 if (truncate) {
                     files.truncate(path, files.size(path) - 1);
                 } else {
@@ -155,7 +155,7 @@ class RunDamageTest {
 
     @Test
     void openingReadsNoPage() throws Exception {
-        SimFiles files = pristine.image(Crash.everything());
+        SimFiles files = pristine.crashImage(Crash.everything());
         for (int page = 0; page < files.size(RUN_FILE) / RunFormat.PAGE_BYTES; page++) {
             files.flipBit(RUN_FILE, (long) page * RunFormat.PAGE_BYTES + 100, 0);
         }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * All changes ever made, in files {@code journal-00000001} and on, one per start. Frame: length of the body (4 bytes),
  * CRC32C of the body (4), body; big-endian. A start truncates the torn tail of the newest file and begins another.
  */
-final class Journal implements Commits {
+final class Journal implements BatchCommitter {
     private static final String PREFIX = "journal-";
     private static final int FRAME_HEADER_BYTES = 8;
     private static final int KEY_HEADER_BYTES = 5;

@@ -33,7 +33,7 @@ public final class MemoryStorage implements Storage {
     private final NavigableMap<byte[], Entry> records;
     private final NavigableMap<byte[], Unreadable> readFailures = new TreeMap<>(IndexKey::compare);
     private final SortedMap<byte[], Entry> durable;
-    private final Commits commits;
+    private final BatchCommitter commits;
     private Batch nextBatch = new Batch();
     private Batch inFlightBatch = new Batch();
     private boolean stopped;

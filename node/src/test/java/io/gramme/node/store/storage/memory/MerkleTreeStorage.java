@@ -128,7 +128,7 @@ public final class MerkleTreeStorage implements Storage, MerkleTrees {
                 count++;
             }
         }
-        return tree.correct(leaf, sum, count) ? CheckResult.MATCHED : CheckResult.CORRECTED;
+        return tree.correctLeaf(leaf, sum, count) ? CheckResult.MATCHED : CheckResult.CORRECTED;
     }
 
     @Override

@@ -1,0 +1,158 @@
+package io.gramme.chaos.documents;
+
+import io.gramme.chaos.oracle.Responders;
+import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.ring.Key;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** One patch, put or delete of a document, and what the responses to its attempts have revealed. */
+final class DocumentChange {
+    final int number;
+    final Key key;
+    final List<Fact> facts = new ArrayList<>();
+    final List<Removal> removals = new ArrayList<>(0);
+    final List<WriteResult.Written> acks = new ArrayList<>(1);
+
+    /** The responders of each acknowledgement. */
+    final List<Responders> ackResponders = new ArrayList<>(1);
+
+    /** The read whose context the change carries. */
+    final @Nullable DocumentView contextView;
+
+    /** The wall clock when it began. */
+    final long wallMillis;
+
+    final long startNanos;
+
+    /** The read whose ETag is its condition, or that found no document. */
+    @Nullable
+    DocumentView conditionView;
+
+    /** The latest expiry that it can have inherited. */
+    long latestExpiryMillis = Long.MAX_VALUE;
+
+    /** Whether it contains an operation that must be refused. */
+    boolean invalid;
+
+    /** Whether one of its copies was on no owner when the receipts of the others became old. */
+    boolean hasStrayCopy;
+
+    /** Whether the nodes' clocks jumped or disagreed while it could be retried, so that its receipt seemed old. */
+    boolean hadClockSkew;
+
+    /** Whether the document may have been folded after its context was read. */
+    boolean mayFollowFold;
+
+    /** Whether its receipts may be evicted, and a retry may have reached a coordinator that could not know. */
+    boolean mayLoseReceipt;
+    /** Whether it began below feature level 5, where receipts do not record what their patch has seen. */
+    boolean belowLevel5;
+    /** Whether it wrote a plain value, before the bucket became a merge bucket. */
+    boolean wrotePlainValue;
+
+    int attempts;
+    int refusals;
+    int forwards;
+
+    /** The time at which the client stopped sending it. */
+    long endedNanos = Long.MAX_VALUE;
+
+    /**
+     * The part of a document that a change removes or overwrites.
+     *
+     * @param path a JSON pointer, which includes everything below it
+     * @param element the only element that is removed, or {@code null} for the whole field
+     */
+    record Removal(String path, @Nullable String element) {
+        boolean includes(Fact fact) {
+            if (element != null) {
+                return fact.path.equals(path) && fact.json.equals(element);
+            }
+            return fact.path.startsWith(path)
+                    && (fact.path.length() == path.length() || fact.path.charAt(path.length()) == '/');
+        }
+    }
+
+    DocumentChange(int number, Key key, @Nullable DocumentView contextView, long wallMillis, long startNanos) {
+        this.number = number;
+        this.key = key;
+        this.contextView = contextView;
+        this.wallMillis = wallMillis;
+        this.startNanos = startNanos;
+    }
+
+    /** Identifies its requests in forwarded messages. */
+    String requestId() {
+        return "change-" + number;
+    }
+
+    boolean removes(Fact fact) {
+        return fact.change.number != number && removals.stream().anyMatch(removal -> removal.includes(fact));
+    }
+
+    /** Whether several coordinators may have received it. */
+    boolean wasDuplicated() {
+        return attempts > 1 || forwards > 1;
+    }
+
+    /** Whether it is outside the guarantee that a retried change is applied once. */
+    boolean mayApplyTwice() {
+        return wasDuplicated() && (hasStrayCopy || hadClockSkew || mayLoseReceipt);
+    }
+
+    /** Whether its only coordinator held an acknowledged copy of another change. */
+    boolean follows(DocumentChange other) {
+        return number != other.number
+                && !wasDuplicated()
+                && !acks.isEmpty()
+                && other.acks.stream().anyMatch(ack -> acks.get(0).context().covers(ack.dot()));
+    }
+
+    /** Whether one of its attempts may have been applied after another change began. */
+    boolean mayFollow(DocumentChange other) {
+        return number != other.number && (mayBeInFlight() || other.startNanos <= lastResponseNanos());
+    }
+
+    /** A paused node may apply and acknowledge a change after its client has given up. */
+    private long lastResponseNanos() {
+        return ackResponders.stream().mapToLong(Responders::responseNanos).reduce(endedNanos, Math::max);
+    }
+
+    boolean sets(String path) {
+        return facts.stream().anyMatch(fact -> fact.kind == Fact.Kind.FIELD && fact.path.equals(path));
+    }
+
+    /** Whether every attempt was reported as not applied, and no further one will be sent. */
+    boolean isRefused() {
+        return endedNanos != Long.MAX_VALUE && refusals == attempts;
+    }
+
+    /** Whether an attempt may still be in flight, also one that a forwarding node has abandoned. */
+    boolean mayBeInFlight() {
+        return endedNanos == Long.MAX_VALUE || refusals + acks.size() < attempts || forwards > 1;
+    }
+
+    /** Whether some coordinator may have had the fact when it applied this change. */
+    boolean mayHaveSeen(Fact fact) {
+        if (contextView == null) {
+            return mayBeInFlight() || attempts > 1 || fact.change.startNanos <= lastResponseNanos();
+        }
+        // A context also covers values that a concurrent write hides.
+        boolean mayBeHidden = fact.kind == Fact.Kind.FIELD && fact.change.startNanos <= contextView.endedNanos();
+        return mayBeHidden || contextView.contains(fact);
+    }
+
+    @Override
+    public String toString() {
+        return String.format(
+                "change %d (at %.3f s; %d attempts, %d refused, %d forwards, acknowledged as %s)",
+                number,
+                startNanos / 1e9,
+                attempts,
+                refusals,
+                forwards,
+                acks.stream().map(WriteResult.Written::dot).toList());
+    }
+}
