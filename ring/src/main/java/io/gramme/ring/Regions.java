@@ -20,7 +20,7 @@ public final class Regions {
     public static final int MAX = 5;
 
     private final List<Region> all;
-    private final List<Region> others;
+    private final List<Region> remoteRegions;
     private final Region home;
     private final Region local;
     private final int nextId;
@@ -37,7 +37,8 @@ public final class Regions {
     private Regions(List<Region> all, int homeId, int localId, int nextId, HomeChange homeChange) {
         this.homeChange = homeChange;
         this.all = all.stream().sorted(Comparator.comparingInt(Region::id)).toList();
-        this.others = this.all.stream().filter(region -> region.id() != localId).toList();
+        this.remoteRegions =
+                this.all.stream().filter(region -> region.id() != localId).toList();
         this.nextId = nextId;
         if (all.size() > MAX) {
             throw new IllegalArgumentException(all.size() + " regions, at most " + MAX + " are allowed");
@@ -86,8 +87,8 @@ public final class Regions {
     }
 
     /** All regions except the local one. Allocates nothing. */
-    public List<Region> others() {
-        return others;
+    public List<Region> remoteRegions() {
+        return remoteRegions;
     }
 
     /** The region from which the ring is seen. */
@@ -123,7 +124,7 @@ public final class Regions {
     }
 
     public boolean isMultiRegion() {
-        return !others.isEmpty();
+        return !remoteRegions.isEmpty();
     }
 
     /** The region with an id, or null. Allocates nothing. */

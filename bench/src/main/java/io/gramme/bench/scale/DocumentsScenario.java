@@ -23,15 +23,15 @@ final class DocumentsScenario {
         MeasuredCluster cluster = run.cluster(run.builds.get(0), NODES).start();
         cluster.createBucket(BUCKET, "merge");
         long warmUpEndNanos = BenchmarkRun.deadlineAfter(run.intOption("warm"));
-        DocumentCluster gramme = new DocumentCluster(run, cluster, workloads);
-        ComparedStore store = gramme.store;
-        Stream<String> baselines = workloads.stream().map(DocumentCluster::baseline);
+        DocumentWorkloads grammeWorkloads = new DocumentWorkloads(run, cluster, workloads);
+        ComparedStore store = grammeWorkloads.store;
+        Stream<String> baselines = workloads.stream().map(DocumentWorkloads::baseline);
         store.warmUp(Stream.concat(baselines, workloads.stream()).distinct().toList(), warmUpEndNanos);
-        cluster.awaitQuiet();
+        cluster.awaitIdle();
         for (String name : workloads) {
-            new Comparison(store.comparisonSide(name), store.comparisonSide(DocumentCluster.baseline(name)))
+            new Comparison(store.comparisonSide(name), store.comparisonSide(DocumentWorkloads.baseline(name)))
                     .measure(run);
         }
-        gramme.verifyCounters();
+        grammeWorkloads.verifyCounters();
     }
 }

@@ -29,7 +29,7 @@ final class FeedScenario {
         warmUp(gramme, workloads, BenchmarkRun.deadlineAfter(run.intOption("warm")));
         for (String workload : workloads) {
             Comparison comparison = gramme.prepare(workload);
-            cluster.awaitQuiet();
+            cluster.awaitIdle();
             comparison.measure(run);
         }
         System.out.println(gramme.takeReport().table());

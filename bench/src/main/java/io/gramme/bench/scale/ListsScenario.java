@@ -23,8 +23,8 @@ final class ListsScenario {
                         .add("among " + run.intOption("few") + " keys", prepare(run, small, run.intOption("few")))
                         .add("among " + run.intOption("keys") + " keys", prepare(run, large, run.intOption("keys")));
                 comparison.warmUp();
-                small.awaitQuiet();
-                large.awaitQuiet();
+                small.awaitIdle();
+                large.awaitIdle();
                 comparison.measure();
             }
         }

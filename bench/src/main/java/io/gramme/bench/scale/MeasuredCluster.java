@@ -144,7 +144,7 @@ final class MeasuredCluster implements AutoCloseable {
     }
 
     /** Waits for background work to end, so that it does not disturb the next measurement; at most {@code --warm}. */
-    void awaitQuiet() throws InterruptedException {
+    void awaitIdle() throws InterruptedException {
         for (int i = 0; i < Math.min(MAX_QUIET_WAIT_SECONDS, options.number("warm")); i++) {
             long cpuNanosBefore = cpuNanos();
             TimeUnit.SECONDS.sleep(1);

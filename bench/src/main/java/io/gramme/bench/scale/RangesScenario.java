@@ -69,7 +69,7 @@ final class RangesScenario {
                 .add("range behind deleted items in reverse", pastDeletedInReverse);
         comparison.once("the first range behind deleted items, before the warm-up", pastDeleted);
         comparison.warmUp();
-        cluster.awaitQuiet();
+        cluster.awaitIdle();
         comparison.measure();
     }
 

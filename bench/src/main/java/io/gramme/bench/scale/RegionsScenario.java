@@ -98,7 +98,7 @@ final class RegionsScenario {
     private void settle(int roundTripMillis) throws IOException, InterruptedException {
         regions.configureWan(roundTripMillis, false);
         regions.awaitCaughtUp();
-        regions.cluster.awaitQuiet();
+        regions.cluster.awaitIdle();
         System.gc();
     }
 

@@ -47,7 +47,7 @@ final class ReplaceScenario {
         RealNode target = prepare(cluster.nodes.node(3), "n4");
         PhaseStats beforeMove =
                 KeyRange.runAtRate(keys.uniformWorkload(50), run.intOption("rate"), run.intOption("seconds"));
-        cluster.awaitQuiet();
+        cluster.awaitIdle();
         commit(cluster.nodes.node(3), target);
         if (monitorMove(target, "idle")) {
             verify(target);

@@ -33,7 +33,7 @@ final class SpeedScenarios {
                         new WarmCluster(large, large.fill("key", largeKeyCount)));
                 for (WarmCluster target : pair) {
                     target.keys.saturate(target.keys.uniformWorkload(READ_PERCENT), run.intOption("warm"));
-                    target.cluster.awaitQuiet();
+                    target.cluster.awaitIdle();
                 }
                 for (int round = 0; round < run.intOption("rounds"); round++) {
                     double baselineRate = measureThroughput(run, pair.get(0), smallKeyCount);
@@ -54,7 +54,7 @@ final class SpeedScenarios {
                 target.cluster.build,
                 "read from disk (0 if cached), MB",
                 (bytesReadFromDisk(target.cluster.first()) - readBefore) / BenchmarkRun.MB);
-        target.cluster.awaitQuiet();
+        target.cluster.awaitIdle();
         return result.perSecond();
     }
 
@@ -76,7 +76,7 @@ final class SpeedScenarios {
             MeasuredCluster cluster = run.cluster(build, 3).start();
             KeyRange keys = cluster.fill("key", run.intOption("keys"));
             keys.saturate(keys.skewedWorkload(READ_PERCENT), run.intOption("warm"));
-            cluster.awaitQuiet();
+            cluster.awaitIdle();
             clusters.add(new WarmCluster(cluster, keys));
         }
         return clusters;
@@ -109,7 +109,7 @@ final class SpeedScenarios {
                         "CPU time of all nodes per operation, us",
                         cpuNanos / 1e3 / result.succeeded());
                 run.report.add(target.cluster.build, "failed requests", result.failed());
-                target.cluster.awaitQuiet();
+                target.cluster.awaitIdle();
             }
         }
     }
@@ -134,7 +134,7 @@ final class SpeedScenarios {
                 }
                 reportLatency(run, target.cluster.build, "reads", reads.phase());
                 reportLatency(run, target.cluster.build, "writes", writes);
-                target.cluster.awaitQuiet();
+                target.cluster.awaitIdle();
             }
         }
     }

@@ -69,7 +69,7 @@ final class StrongCluster {
             @Override
             public void restart() throws InterruptedException {
                 cluster.nodes.heal();
-                cluster.awaitQuiet();
+                cluster.awaitIdle();
             }
         };
     }

@@ -62,7 +62,7 @@ final class UncachedScenario {
             }
         }
         this.cachedKeys = cluster.fill("cached", CACHED_KEYS);
-        cluster.awaitQuiet();
+        cluster.awaitIdle();
     }
 
     private void measure() throws IOException, InterruptedException {

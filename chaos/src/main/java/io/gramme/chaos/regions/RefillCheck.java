@@ -125,7 +125,7 @@ public final class RefillCheck {
     /** Applies the rule of {@code gramme cluster wait --for caught-up}. */
     private static boolean isCaughtUp(RegionStatus status, Ring ring) {
         return ring.regions().all().stream()
-                .allMatch(from -> ring.seenFromRegion(from.id()).regions().others().stream()
+                .allMatch(from -> ring.seenFromRegion(from.id()).regions().remoteRegions().stream()
                         .map(to -> status.lag(from.id(), to.id()))
                         .allMatch(lag -> lag != null
                                 && !lag.partial()

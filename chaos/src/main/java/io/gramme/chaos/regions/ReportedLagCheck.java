@@ -120,7 +120,7 @@ final class ReportedLagCheck {
                 continue;
             }
             for (Region other :
-                    ring == null ? List.<Region>of() : ring.regions().others()) {
+                    ring == null ? List.<Region>of() : ring.regions().remoteRegions()) {
                 RegionLag lag = status.localLag(other.id());
                 // A filling region also awaits the writes of partitions that this node no longer owns.
                 if (lag != null && lag.completeUntilMillis() > 0 && other.isServing()) {

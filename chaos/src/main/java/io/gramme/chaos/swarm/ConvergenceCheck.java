@@ -188,7 +188,7 @@ final class ConvergenceCheck {
     }
 
     private static boolean hasPartitionsDue(RunningNode node, Ring ring) {
-        return ring.regions().others().stream()
+        return ring.regions().remoteRegions().stream()
                 .map(region -> node.node().regionStatus().localLag(region.id()))
                 .anyMatch(lag -> lag != null && lag.partitionsDue() > 0);
     }

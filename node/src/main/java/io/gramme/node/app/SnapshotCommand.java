@@ -1,7 +1,7 @@
 package io.gramme.node.app;
 
 import io.gramme.common.text.FileErrors;
-import io.gramme.node.api.http.data.ExportLines;
+import io.gramme.node.api.http.data.ExportFormatter;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.DurableCell;
 import io.gramme.node.base.runtime.nio.NioFiles;
@@ -187,14 +187,14 @@ final class SnapshotCommand {
                         == 1;
     }
 
-    private static List<SnapshotMerger.PartDirectory> parts(List<Path> directories) throws IOException {
-        List<SnapshotMerger.PartDirectory> parts = new ArrayList<>();
+    private static List<SnapshotMerger.NodeDirectory> parts(List<Path> directories) throws IOException {
+        List<SnapshotMerger.NodeDirectory> parts = new ArrayList<>();
         for (Path directory : directories) {
             if (!Files.isDirectory(directory)) {
                 throw new IOException(directory + " is not a directory");
             }
             NioFiles files = new NioFiles(directory);
-            parts.add(new SnapshotMerger.PartDirectory(directory.toString(), files, NodeDisk.Cell.BUCKETS.in(files)));
+            parts.add(new SnapshotMerger.NodeDirectory(directory.toString(), files, NodeDisk.Cell.BUCKETS.in(files)));
         }
         return parts;
     }
@@ -202,11 +202,11 @@ final class SnapshotCommand {
     private static int export(List<Path> directories, Clock clock, PrintStream out, PrintStream errors) {
         try (SnapshotMerger snapshot = SnapshotMerger.open(parts(directories), clock)) {
             snapshot.warnings().forEach(warning -> errors.println("! " + warning));
-            ExportLines lines = new ExportLines();
+            ExportFormatter lines = new ExportFormatter();
             AtomicLong keyCount = new AtomicLong();
             try (OutputStream buffered = new BufferedOutputStream(out, BUFFER_BYTES)) {
                 snapshot.read((key, view) -> {
-                    if (ExportLines.includes(key, view)) {
+                    if (ExportFormatter.includes(key, view)) {
                         buffered.write(lines.line(key, view));
                         keyCount.incrementAndGet();
                     }

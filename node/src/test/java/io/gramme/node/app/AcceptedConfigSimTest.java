@@ -2,7 +2,7 @@ package io.gramme.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.node.api.http.SimHttp;
+import io.gramme.node.api.http.SimHttpCluster;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,7 +46,7 @@ class AcceptedConfigSimTest {
         String name = column == 1 ? "a" : "a".repeat(63);
         settings.putAll(Map.of("cluster.name", name, "node.name", name, "node.zone", name));
 
-        SimHttp cluster = SimHttp.start(1, settings);
+        SimHttpCluster cluster = SimHttpCluster.start(1, settings);
 
         var putResponse = cluster.data(0).send("PUT", "/v1/kv/b/k", "value");
         assertThat(putResponse.status()).as(putResponse.text()).isBetween(200, 204);

@@ -121,7 +121,7 @@ class PlanLivenessSimTest {
 
     @Test
     void refusesAHandoverOfStrongKeysWhoseOwnersAreDown() {
-        RegionFixture fixture = new StrongRegionFixture("eu:3,us:3").regions;
+        RegionFixture fixture = new StrongRegionFixture("eu:3,us:3").regionFixture;
         killAndWait(fixture, 1, 2);
 
         assertThat(new PlanCalls(fixture, 0).expectProblem("plan/region/set", "{'region':'us','home':true}"))
@@ -130,7 +130,7 @@ class PlanLivenessSimTest {
 
     @Test
     void statusShowsAHandoverThatACutHasInterrupted() {
-        RegionFixture fixture = new StrongRegionFixture("eu:3,us:3").regions;
+        RegionFixture fixture = new StrongRegionFixture("eu:3,us:3").regionFixture;
         PlanCalls operator = new PlanCalls(fixture, 0);
         JsonNode plan = operator.stage("region/set", "{'region':'us','home':true}");
         fixture.cut("us");
@@ -239,9 +239,9 @@ class PlanLivenessSimTest {
     }
 
     private static RegionFixture withOneNodeRestartedAlone() {
-        RegionFixture fixture = new StrongRegionFixture("eu:3,us:1").regions;
+        RegionFixture fixture = new StrongRegionFixture("eu:3,us:1").regionFixture;
         killAndWait(fixture, 0, 1, 2, 3);
-        fixture.http.launch(0);
+        fixture.http.startWithoutWaiting(0);
         fixture.run(DETECTION_WAIT);
         return fixture;
     }
@@ -263,8 +263,8 @@ class PlanLivenessSimTest {
     void aRecoveryWaitsForVotersThatARestartedNodeHasNotSeenYet() {
         RegionFixture fixture = withOneNodeRestartedAlone();
         fixture.cluster.loop.schedule(Duration.ofSeconds(1).toNanos(), "start", () -> {
-            fixture.http.launch(1);
-            fixture.http.launch(2);
+            fixture.http.startWithoutWaiting(1);
+            fixture.http.startWithoutWaiting(2);
         });
 
         assertThat(new PlanCalls(fixture, 0).expectProblem("recover", "{'lostRegion':'us'}"))

@@ -275,7 +275,7 @@ class PushRoundsSimTest {
         IntStream.range(0, 3).forEach(fixture.nodes::kill);
         fixture.nodes.replaceDisk(0, backup);
 
-        fixture.http.launch(0);
+        fixture.http.startWithoutWaiting(0);
         fixture.run(Duration.ofSeconds(40));
         assertThat(replicas.countStoring("k", 3, 4, 5)).isZero();
 

@@ -1,6 +1,6 @@
 package io.gramme.node.app;
 
-import io.gramme.node.api.http.SimHttp;
+import io.gramme.node.api.http.SimHttpCluster;
 import io.gramme.node.cluster.transport.sim.Link;
 import io.gramme.ring.Ring;
 import io.gramme.ring.plan.Edit;
@@ -24,14 +24,14 @@ public final class RegionFixture {
     public final SimCluster cluster;
     /** Stops and kills nodes, and injects the faults of single machines. */
     public final SimNodes nodes;
-    /** Sends requests, and restarts nodes with {@link SimHttp#startNodes}. */
-    public final SimHttp http;
+    /** Sends requests, and restarts nodes with {@link SimHttpCluster#startNodes}. */
+    public final SimHttpCluster http;
     /** The messages between regions since the bootstrap finished. */
     public final CrossRegionTraffic crossRegion;
 
     private RegionFixture(long seed, List<String> regions, Duration roundTrip, Map<String, String> settings) {
         nodes = new SimNodes(seed, regions.size(), settings);
-        http = new SimHttp(nodes);
+        http = new SimHttpCluster(nodes);
         cluster = nodes.cluster();
         crossRegion = new CrossRegionTraffic(cluster);
         cluster.net.setWideAreaLink(Link.withRoundTrip(roundTrip));
@@ -76,7 +76,7 @@ public final class RegionFixture {
     public int startNode(String region) {
         int node = nodes.add();
         placeInRegion(node, region);
-        http.launch(node);
+        http.startWithoutWaiting(node);
         runUntil("the new node has the ring", () -> process(node).ring() != null);
         run(GOSSIP_WAIT);
         return node;

@@ -45,7 +45,7 @@ class RegionHandoverLoadSimTest {
     @MethodSource("seeds")
     void countersStayLinearizable(int seed) throws IOException {
         StrongRegionFixture strongFixture = new StrongRegionFixture(seed, "eu:3,us:3");
-        fixture = strongFixture.regions;
+        fixture = strongFixture.regionFixture;
         random = new Random(seed * 7919L);
         // A restored disk needs anti-entropy to be trusted again.
         strongFixture.blockReplication(node -> seed % 2 == 0 && !isRestoring);
@@ -90,7 +90,7 @@ class RegionHandoverLoadSimTest {
             fixture.nodes.replaceDisk(victim, backup);
         }
         if (down.get(victim)) {
-            fixture.http.launch(victim);
+            fixture.http.startWithoutWaiting(victim);
             down.clear();
         }
     }

@@ -21,7 +21,7 @@ class RegionHandoverSimTest {
 
     private void bootstrap(String layout) {
         strong = new StrongRegionFixture(layout);
-        fixture = strong.regions;
+        fixture = strong.regionFixture;
     }
 
     private void handOver(int node, String region) {
@@ -90,7 +90,7 @@ class RegionHandoverSimTest {
         strong.killRegion("us");
         for (int node : fixture.nodesIn("us")) {
             fixture.nodes.replaceDisk(node, snapshots.get(node - 3));
-            fixture.http.launch(node);
+            fixture.http.startWithoutWaiting(node);
         }
         fixture.run(Duration.ofSeconds(30));
 
@@ -123,7 +123,7 @@ class RegionHandoverSimTest {
         assertThat(strong.health(3)).contains("strong-handover", "start n2, n3");
         assertThat(IntStream.of(fixture.nodesIn("us")).allMatch(fixture.nodes::isReady))
                 .isTrue();
-        fixture.http.launch(2);
+        fixture.http.startWithoutWaiting(2);
         assertThat(strong.readWhenAvailable(3).text()).isEqualTo("new");
         assertThat(strong.lossAlarms()).isEmpty();
     }
@@ -139,7 +139,7 @@ class RegionHandoverSimTest {
         for (int node = 1; node <= 2; node++) {
             fixture.nodes.stop(node);
             fixture.nodes.replaceDisk(node, backups.get(node - 1));
-            fixture.http.launch(node);
+            fixture.http.startWithoutWaiting(node);
         }
         fixture.run(Duration.ofSeconds(20));
 
@@ -164,7 +164,7 @@ class RegionHandoverSimTest {
         strong.killRegion("eu");
         fixture.nodes.kill(4);
 
-        fixture.http.launch(5);
+        fixture.http.startWithoutWaiting(5);
 
         assertThat(strong.readWhenAvailable(3).text()).isEqualTo("value");
         assertThat(strong.storedValue(5)).isEqualTo("value");
@@ -183,7 +183,7 @@ class RegionHandoverSimTest {
         fixture.nodes.stop(5);
         for (int node = 4; node <= 5; node++) {
             fixture.nodes.replaceDisk(node, backups.get(node - 4));
-            fixture.http.launch(node);
+            fixture.http.startWithoutWaiting(node);
         }
         fixture.run(Duration.ofSeconds(40));
 

@@ -114,7 +114,7 @@ class RegionLagSimTest {
         fixture.run(Duration.ofMinutes(1));
 
         fixture.nodes.kill(0);
-        fixture.http.launch(0);
+        fixture.http.startWithoutWaiting(0);
         fixture.run(Duration.ofSeconds(10));
         assertThat(replicas.lag(0, "us").millis()).isBetween(68_000L, 71_000L);
         assertThat(replicas.lag(0, "us").completeUntilMillis()).isBetween(writeMillis - 100, writeMillis + 100);
@@ -133,7 +133,7 @@ class RegionLagSimTest {
 
         fixture.nodes.kill(0);
         fixture.nodes.kill(1);
-        fixture.http.launch(1);
+        fixture.http.startWithoutWaiting(1);
         fixture.run(Duration.ofSeconds(10));
 
         assertThat(replicas.lag(1, "us").millis()).isBetween(68_000L, 72_000L);
@@ -147,7 +147,7 @@ class RegionLagSimTest {
 
         fixture.cut("us");
         fixture.nodes.kill(1);
-        fixture.http.launch(1);
+        fixture.http.startWithoutWaiting(1);
         fixture.run(Duration.ofSeconds(10));
 
         assertThat(replicas.lag(1, "us").millis()).isLessThan(25_000);

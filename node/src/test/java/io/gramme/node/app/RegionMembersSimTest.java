@@ -152,7 +152,7 @@ class RegionMembersSimTest {
         IntStream.range(0, KEY_COUNT).forEach(i -> put(3, "k" + i));
         fixture.nodes.kill(4);
         fixture.cut("us");
-        fixture.http.launch(4);
+        fixture.http.startWithoutWaiting(4);
         fixture.run(Duration.ofSeconds(4));
 
         assertThat(Readiness.unmetConditions(fixture.node(4))).isEmpty();
@@ -269,7 +269,7 @@ class RegionMembersSimTest {
         fixture.run(Duration.ofSeconds(3));
         fixture.heal();
         fixture.nodes.kill(4);
-        fixture.http.launch(4);
+        fixture.http.startWithoutWaiting(4);
         fixture.crossRegion.reset();
         fixture.run(Duration.ofSeconds(40));
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.node.api.http.Response;
-import io.gramme.node.api.http.SimHttp;
+import io.gramme.node.api.http.SimHttpCluster;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Member;
 import io.gramme.ring.Region;
@@ -52,7 +52,7 @@ class RegionPlansSimTest {
     void refusesEveryRegionEditBelowFeatureLevelFour() {
         SimNodes nodes = new SimNodes(1, Map.of());
         nodes.setMaxLevel(0, new FeatureLevel(3, "0.3.0"));
-        SimHttp http = new SimHttp(nodes);
+        SimHttpCluster http = new SimHttpCluster(nodes);
         http.startNodes(0);
 
         Map.of(
@@ -218,7 +218,7 @@ class RegionPlansSimTest {
 
     private static void assertRefusedOnReturn(RegionFixture fixture, String region, int survivor) {
         List<Member> members = fixture.ring(survivor).members().all();
-        Arrays.stream(fixture.nodesIn(region)).forEach(fixture.http::launch);
+        Arrays.stream(fixture.nodesIn(region)).forEach(fixture.http::startWithoutWaiting);
         fixture.run(Duration.ofSeconds(30));
 
         assertThat(fixture.ring(survivor).members().all()).isEqualTo(members);

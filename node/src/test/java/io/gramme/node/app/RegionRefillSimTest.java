@@ -105,7 +105,7 @@ class RegionRefillSimTest {
         fixture.run(Duration.ofSeconds(20));
         assertRejectsReads(6);
         IntStream.of(6, 7, 8).forEach(fixture.nodes::kill);
-        IntStream.of(6, 7, 8).forEach(fixture.http::launch);
+        IntStream.of(6, 7, 8).forEach(fixture.http::startWithoutWaiting);
         fixture.run(Duration.ofSeconds(20));
 
         assertRejectsReads(6);
@@ -230,7 +230,7 @@ class RegionRefillSimTest {
         storeOnlyOn(0, 1);
 
         backups.forEach(fixture.nodes::replaceDisk);
-        backups.keySet().forEach(fixture.http::launch);
+        backups.keySet().forEach(fixture.http::startWithoutWaiting);
 
         awaitAllKeys(3);
     }
@@ -248,7 +248,7 @@ class RegionRefillSimTest {
         storeOnlyOn(6);
 
         backups.forEach(fixture.nodes::replaceDisk);
-        backups.keySet().forEach(fixture.http::launch);
+        backups.keySet().forEach(fixture.http::startWithoutWaiting);
         fixture.run(Duration.ofSeconds(1));
 
         awaitAllKeys(0);
@@ -264,7 +264,7 @@ class RegionRefillSimTest {
         reportLogDamage(2);
         assertThat(purgeFixture.get(2, "k0").status()).isEqualTo(503);
         fixture.nodes.kill(2);
-        fixture.http.launch(2);
+        fixture.http.startWithoutWaiting(2);
         fixture.run(DETECTION_WAIT);
         assertThat(purgeFixture.get(2, "k0").status()).isEqualTo(503);
 
@@ -300,7 +300,7 @@ class RegionRefillSimTest {
         reportLogDamage(0);
 
         fixture.nodes.replaceDisk(1, backup);
-        fixture.http.launch(1);
+        fixture.http.startWithoutWaiting(1);
         fixture.run(Duration.ofSeconds(1));
 
         awaitAllKeys(1);

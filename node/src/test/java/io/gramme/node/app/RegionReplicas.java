@@ -145,7 +145,7 @@ final class RegionReplicas {
 
     private boolean isCaughtUp(int node) {
         Ring ring = fixture.ring(node);
-        return ring.regions().others().stream()
+        return ring.regions().remoteRegions().stream()
                 .map(region -> fixture.node(node).regionStatus().localLag(region.id()))
                 .allMatch(lag -> lag != null && lag.partitionsDue() == 0);
     }

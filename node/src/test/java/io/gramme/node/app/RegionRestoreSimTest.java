@@ -42,7 +42,7 @@ class RegionRestoreSimTest {
         for (int node : nodes) {
             fixture.nodes.replaceDisk(node, backups.get(node));
         }
-        IntStream.of(nodes).forEach(fixture.http::launch);
+        IntStream.of(nodes).forEach(fixture.http::startWithoutWaiting);
         fixture.runUntil(
                 "the stores are open",
                 () -> IntStream.of(nodes).allMatch(node -> fixture.node(node).records(0) != null));

@@ -47,7 +47,8 @@ class RegionRingChangeSimTest {
                 node == outdated && message instanceof RingMessage.RingPull ? pullOfUnknownEpoch : message);
         fixture.commit(0, new Edit.AddRegion("us", 1), new Edit.Join(fixture.joiningNode(addedNode)));
         fixture.runUntil(
-                "us serves", () -> fixture.ring(0).regions().others().get(0).isServing());
+                "us serves",
+                () -> fixture.ring(0).regions().remoteRegions().get(0).isServing());
         fixture.run(Duration.ofSeconds(5));
         RegionPurgeFixture.assertSuccess(fixture.http.data(addedNode).send("PUT", "/v1/kv/b/k", "value"));
         assertThat(fixture.ring(outdated).regions().isMultiRegion()).isFalse();

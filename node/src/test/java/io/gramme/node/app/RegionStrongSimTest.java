@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Strong keys and locks with the home region eu (nodes 0 to 2) and the region us (nodes 3 to 5). */
 class RegionStrongSimTest {
     private final StrongRegionFixture strong = new StrongRegionFixture("eu:3,us:3", "repair.purgeAfter", "1m");
-    private final RegionFixture fixture = strong.regions;
+    private final RegionFixture fixture = strong.regionFixture;
 
     @Test
     void onlyTheHomeRegionVotesAndTheOtherNeedsOneRoundTrip() {

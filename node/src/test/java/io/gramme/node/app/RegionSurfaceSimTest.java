@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.node.api.http.Response;
-import io.gramme.node.api.http.SimHttp;
+import io.gramme.node.api.http.SimHttpCluster;
 import io.gramme.node.cluster.transport.FeedMessage;
 import io.gramme.node.cluster.transport.Request;
 import io.gramme.node.cluster.transport.RoundMessage;
@@ -183,7 +183,7 @@ class RegionSurfaceSimTest {
         return created.json().path("token").asText();
     }
 
-    private static int status(SimHttp.Port port, String method, String target, String token) {
+    private static int status(SimHttpCluster.Port port, String method, String target, String token) {
         return port.request(method, target, Map.of("Authorization", "Bearer " + token), new byte[0])
                 .status();
     }

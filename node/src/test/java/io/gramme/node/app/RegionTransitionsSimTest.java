@@ -154,7 +154,7 @@ class RegionTransitionsSimTest {
         assertThat(progress().get("waitingFor").toString()).isEqualTo("[\"n6\"]");
 
         failRequestsOf(5, message -> false);
-        fixture.http.launch(5);
+        fixture.http.startWithoutWaiting(5);
         fixture.cluster.runUntil("us is gone", this::isUsRemoved);
         assertThat(replicas.countStoring("only", 0, 1, 2)).isEqualTo(3);
     }

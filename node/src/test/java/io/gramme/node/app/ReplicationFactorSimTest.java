@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.node.api.http.Response;
-import io.gramme.node.api.http.SimHttp.Port;
+import io.gramme.node.api.http.SimHttpCluster.Port;
 import io.gramme.node.app.RequestInterceptor.Rule;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
 import io.gramme.node.cluster.transport.StrongMessage;

@@ -243,10 +243,10 @@ public final class SimNodes {
     }
 
     /** Takes a snapshot of a node, for an offline export. */
-    public SnapshotMerger.PartDirectory snapshotPart(int node) throws IOException {
+    public SnapshotMerger.NodeDirectory snapshotPart(int node) throws IOException {
         SimFiles part = backUp(node);
         SimSnapshots.copyFileList(disk(node), part);
-        return new SnapshotMerger.PartDirectory(specs.get(node).name, part, NodeDisk.Cell.BUCKETS.in(part));
+        return new SnapshotMerger.NodeDirectory(specs.get(node).name, part, NodeDisk.Cell.BUCKETS.in(part));
     }
 
     /** Replaces the disk of a stopped node. */

@@ -35,7 +35,7 @@ final class StrongRegionFixture {
     static final String PATH = "/v1/strong/b/k";
     static final Key KEY = Key.of("b", "k").strong();
 
-    final RegionFixture regions;
+    final RegionFixture regionFixture;
 
     /** @param settings names and values, alternating */
     StrongRegionFixture(String layout, String... settings) {
@@ -47,13 +47,13 @@ final class StrongRegionFixture {
         for (int i = 0; i < settings.length; i += 2) {
             flags.put(settings[i], settings[i + 1]);
         }
-        regions = RegionFixture.bootstrap(seed, layout, ROUND_TRIP, flags);
-        regions.cluster.enableStrongKeys();
-        regions.run(Duration.ofSeconds(3));
+        regionFixture = RegionFixture.bootstrap(seed, layout, ROUND_TRIP, flags);
+        regionFixture.cluster.enableStrongKeys();
+        regionFixture.run(Duration.ofSeconds(3));
     }
 
     Response send(int node, String method, String target, String body) {
-        return regions.http.data(node).send(method, target, body);
+        return regionFixture.http.data(node).send(method, target, body);
     }
 
     Response get(int node) {
@@ -69,26 +69,26 @@ final class StrongRegionFixture {
 
     /** Repeats a read until the key is available, and returns the first such response. */
     Response readWhenAvailable(int node) {
-        return regions.http.await("the key is served", () -> get(node), response -> response.status() < 500);
+        return regionFixture.http.await("the key is served", () -> get(node), response -> response.status() < 500);
     }
 
     Duration measure(Runnable step) {
-        long startNanos = regions.cluster.loop.nowNanos();
+        long startNanos = regionFixture.cluster.loop.nowNanos();
         step.run();
-        return Duration.ofNanos(regions.cluster.loop.nowNanos() - startNanos);
+        return Duration.ofNanos(regionFixture.cluster.loop.nowNanos() - startNanos);
     }
 
     int partition() {
-        return regions.ring(0).partition(KEY);
+        return regionFixture.ring(0).partition(KEY);
     }
 
     private int shard(int node) {
-        return new Shards(regions.node(node).shards.all().size()).of(partition());
+        return new Shards(regionFixture.node(node).shards.all().size()).of(partition());
     }
 
     @Nullable
     StoredRecord storedRecord(int node) {
-        RecordStore records = Objects.requireNonNull(regions.node(node).records(shard(node)));
+        RecordStore records = Objects.requireNonNull(regionFixture.node(node).records(shard(node)));
         return records.lookup(KeySpace.LIVE, KEY) instanceof RecordStore.Present present ? present.stored() : null;
     }
 
@@ -102,29 +102,29 @@ final class StrongRegionFixture {
 
     /** Hands a record to a node as a relay or a push round does. */
     void deliver(int node, KeyRecord record) {
-        NodeShard shard = regions.node(node).shards.get(shard(node));
+        NodeShard shard = regionFixture.node(node).shards.get(shard(node));
         Gateway.Incoming incoming =
                 new Gateway.Incoming(KEY, RecordCodec.encode(record), ReplicaMessage.WriteKind.FOREGROUND);
         shard.loop().loop().execute(() -> shard.coordinator().gateway().store(incoming, 1_000, result -> {}));
     }
 
     boolean isVoting(int node) {
-        return regions.node(node).shards.get(shard(node)).strong().canVote(partition());
+        return regionFixture.node(node).shards.get(shard(node)).strong().canVote(partition());
     }
 
     int regionId(String name) {
-        return regions.ring(0).regions().byName(name).orElseThrow().id();
+        return regionFixture.ring(0).regions().byName(name).orElseThrow().id();
     }
 
     void killRegion(String region) {
-        IntStream.of(regions.nodesIn(region)).forEach(regions.nodes::kill);
+        IntStream.of(regionFixture.nodesIn(region)).forEach(regionFixture.nodes::kill);
     }
 
     /**
      * Stops the relays, push rounds and anti-entropy of these nodes, by replacing their requests with harmless ones.
      */
     void blockReplication(IntPredicate senders) {
-        regions.nodes.intercept((node, message) -> senders.test(node) && isReplicationRequest(message)
+        regionFixture.nodes.intercept((node, message) -> senders.test(node) && isReplicationRequest(message)
                 ? new StrongMessage.TakeoverRequest(Epoch.FIRST)
                 : message);
     }
@@ -138,17 +138,17 @@ final class StrongRegionFixture {
 
     /** Runs {@code gramme cluster recover} with this request body. */
     void recover(int node, String body) {
-        Response response = regions.http.admin(node).send("POST", "/v1/admin/recover", body);
+        Response response = regionFixture.http.admin(node).send("POST", "/v1/admin/recover", body);
         assertThat(response.status()).as("%s", response).isEqualTo(200);
     }
 
     String health(int node) {
-        return regions.http.admin(node).get("/health/cluster").text();
+        return regionFixture.http.admin(node).get("/health/cluster").text();
     }
 
     /** The alarms of all running nodes about strong keys that may have lost writes. */
     List<String> lossAlarms() {
-        return regions.cluster.alive().stream()
+        return regionFixture.cluster.alive().stream()
                 .flatMap(process -> process.alarms().stream())
                 .filter(text -> text.contains("strong keys of partitions"))
                 .toList();

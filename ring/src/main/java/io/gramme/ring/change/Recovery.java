@@ -99,7 +99,7 @@ public final class Recovery {
                 .homeWithout(regionId)
                 .orElseGet(() -> ring.seenFromRegion(regionId)
                         .regions()
-                        .others()
+                        .remoteRegions()
                         .get(0)
                         .withState(RegionState.SERVING, ring.epoch().nextTerm()));
         Regions regions = ring.regions().with(home).withHome(home.id()).without(regionId);

@@ -278,7 +278,7 @@ public final class GrammeSessionRepository implements FindByIndexNameSessionRepo
             StoredSession ended = session.ended();
             if (store.write(key, ended, siblings.context(), ttl(ended)).isPresent()) {
                 extendTtlToSiblings(key, ended);
-                IndexReceipt receipt = session.receipt();
+                PrincipalIndexEntry receipt = session.receipt();
                 if (receipt != null) {
                     index.remove(receipt.collection(), key);
                 }

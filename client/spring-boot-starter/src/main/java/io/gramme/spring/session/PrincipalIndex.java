@@ -61,7 +61,7 @@ final class PrincipalIndex {
         if (principal != null) {
             return collectionKey(principal);
         }
-        IndexReceipt receipt = session.stored().receipt();
+        PrincipalIndexEntry receipt = session.stored().receipt();
         return receipt != null
                         && session.getAttributeNames().contains(SECURITY_CONTEXT)
                         && session.getAttribute(SECURITY_CONTEXT) == null
@@ -93,7 +93,7 @@ final class PrincipalIndex {
         }
         long now = dependencies.clock().millis();
         long ttlMillis = (ttl == null || ttl.compareTo(MAX_ENTRY_LIFETIME) > 0 ? MAX_ENTRY_LIFETIME : ttl).toMillis();
-        IndexReceipt receipt = session.receipt();
+        PrincipalIndexEntry receipt = session.receipt();
         if (receipt != null && receipt.collection().equals(collection) && receipt.until() >= now + ttlMillis) {
             return session;
         }
@@ -101,7 +101,7 @@ final class PrincipalIndex {
             // The margin of half a lifetime lets the writes of about one timeout pass without a renewal.
             long expiryMillis = extend(collection, key, now, now + ttlMillis + ttlMillis / 2);
             pausedUntilMillis = 0;
-            return session.withReceipt(new IndexReceipt(collection, expiryMillis));
+            return session.withReceipt(new PrincipalIndexEntry(collection, expiryMillis));
         } catch (IndexStore.NoCollectionsException e) {
             if (pausedUntilMillis == 0) {
                 LOG.info("Sessions cannot be found by principal name until the cluster has reached feature level 4");

@@ -38,7 +38,7 @@ final class SessionFormat implements Codec<StoredSession> {
                 write(out, attribute.getKey().getBytes(StandardCharsets.UTF_8));
                 write(out, attribute.getValue());
             }
-            IndexReceipt receipt = session.receipt();
+            PrincipalIndexEntry receipt = session.receipt();
             if (receipt != null || session.longestSeconds() > StoredSession.idleLimitSeconds(session.timeout())) {
                 out.writeLong(session.longestSeconds());
             }
@@ -83,7 +83,8 @@ final class SessionFormat implements Codec<StoredSession> {
                 attributes.put(readText(in), readEntry(in));
             }
             long longestSeconds = in.available() > 0 ? in.readLong() : 0;
-            IndexReceipt receipt = in.available() > 0 ? new IndexReceipt(readText(in), in.readLong()) : null;
+            PrincipalIndexEntry receipt =
+                    in.available() > 0 ? new PrincipalIndexEntry(readText(in), in.readLong()) : null;
             return new StoredSession(created, accessed, ended, secret, timeout, attributes, longestSeconds, receipt);
         } catch (IOException e) {
             throw new UncheckedIOException("the stored value is not a valid session: " + e, e);

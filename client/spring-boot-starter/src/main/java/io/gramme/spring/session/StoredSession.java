@@ -29,7 +29,7 @@ record StoredSession(
         LwwEntry timeout,
         Map<String, LwwEntry> attributes,
         long longestSeconds,
-        @Nullable IndexReceipt receipt) {
+        @Nullable PrincipalIndexEntry receipt) {
 
     StoredSession {
         longestSeconds = Math.max(longestSeconds, idleLimitSeconds(timeout));
@@ -76,7 +76,7 @@ record StoredSession(
                 LwwEntry.later(timeout, other.timeout),
                 merged,
                 Math.max(longestSeconds, other.longestSeconds),
-                IndexReceipt.later(receipt, other.receipt));
+                PrincipalIndexEntry.later(receipt, other.receipt));
     }
 
     /** Returns an ended copy without attributes. */
@@ -90,7 +90,7 @@ record StoredSession(
                 created, accessed, over, secret, timeout, attributes, Math.max(longestSeconds, seconds), receipt);
     }
 
-    StoredSession withReceipt(IndexReceipt newReceipt) {
+    StoredSession withReceipt(PrincipalIndexEntry newReceipt) {
         return new StoredSession(created, accessed, over, secret, timeout, attributes, longestSeconds, newReceipt);
     }
 

@@ -41,7 +41,7 @@ class SessionFormatTest {
 
     @Test
     void appendsTheIndexReceiptAfterTheLongestTimeout() {
-        IndexReceipt receipt = new IndexReceipt("p", 6);
+        PrincipalIndexEntry receipt = new PrincipalIndexEntry("p", 6);
         byte[] bytes = new SessionFormat().encode(SESSION.withReceipt(receipt));
         assertThat(HexFormat.of().formatHex(bytes))
                 .isEqualTo(HexFormat.of().formatHex(GOLDEN) + "0000000000000708" + "0000000170" + "0000000000000006");

@@ -1,7 +1,7 @@
 package io.gramme.node.base.admission;
 
 import io.gramme.node.base.metrics.AdmissionMetrics;
-import io.gramme.node.base.metrics.AdmissionMetrics.Kind;
+import io.gramme.node.base.metrics.AdmissionMetrics.RequestOrigin;
 import io.gramme.node.base.metrics.AdmissionMetrics.ShedReason;
 import io.gramme.node.base.runtime.Invariants;
 import java.util.ArrayList;
@@ -38,13 +38,13 @@ public final class AdmissionGate {
         this.clientLimit = clientLimit;
         this.replicaLimit = replicaLimit;
         this.metrics = metrics;
-        metrics.inFlightLimit(clientLimit);
+        metrics.setInFlightLimit(clientLimit);
     }
 
     /** Tries to admit a request. If it is admitted, the caller must call {@link #leave} exactly once. */
-    public boolean tryAdmit(Kind kind) {
-        boolean full = kind == Kind.CLIENT ? clientRequests >= clientLimit : replicaRequests >= replicaLimit;
-        if (draining && kind == Kind.CLIENT) {
+    public boolean tryAdmit(RequestOrigin kind) {
+        boolean full = kind == RequestOrigin.CLIENT ? clientRequests >= clientLimit : replicaRequests >= replicaLimit;
+        if (draining && kind == RequestOrigin.CLIENT) {
             metrics.shed(ShedReason.DRAINING);
             return false;
         }
@@ -54,7 +54,7 @@ public final class AdmissionGate {
             return false;
         }
         consecutiveRejections = 0;
-        if (kind == Kind.CLIENT) {
+        if (kind == RequestOrigin.CLIENT) {
             clientRequests++;
         } else {
             replicaRequests++;
@@ -65,24 +65,25 @@ public final class AdmissionGate {
 
     /**
      * Moves an admitted client request to the limit for requests that wait for other regions, which is as large as the
-     * limit for clients. If it returns {@code true}, the request must be released as {@link Kind#CROSS_REGION}.
+     * limit for clients. If it returns {@code true}, the request must be released as {@link
+     * RequestOrigin#CROSS_REGION}.
      */
     public boolean tryMoveToCrossRegion() {
         if (crossRegionRequests >= clientLimit) {
             metrics.shed(ShedReason.CROSS_REGION);
             return false;
         }
-        leave(Kind.CLIENT);
+        leave(RequestOrigin.CLIENT);
         crossRegionRequests++;
-        metrics.admitted(Kind.CROSS_REGION);
+        metrics.admitted(RequestOrigin.CROSS_REGION);
         return true;
     }
 
     /** Records that an admitted request has finished. */
-    public void leave(Kind kind) {
-        if (kind == Kind.CLIENT) {
+    public void leave(RequestOrigin kind) {
+        if (kind == RequestOrigin.CLIENT) {
             clientRequests--;
-        } else if (kind == Kind.REPLICA) {
+        } else if (kind == RequestOrigin.REPLICA) {
             replicaRequests--;
         } else {
             crossRegionRequests--;

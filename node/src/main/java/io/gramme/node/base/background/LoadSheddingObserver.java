@@ -32,17 +32,17 @@ final class LoadSheddingObserver implements AdmissionMetrics {
     }
 
     @Override
-    public void admitted(Kind kind) {
+    public void admitted(RequestOrigin kind) {
         delegate.admitted(kind);
     }
 
     @Override
-    public void ended(Kind kind) {
+    public void ended(RequestOrigin kind) {
         delegate.ended(kind);
     }
 
     @Override
-    public void inFlightLimit(int requests) {
-        delegate.inFlightLimit(requests);
+    public void setInFlightLimit(int requests) {
+        delegate.setInFlightLimit(requests);
     }
 }

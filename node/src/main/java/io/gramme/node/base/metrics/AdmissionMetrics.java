@@ -6,19 +6,19 @@ public interface AdmissionMetrics {
     AdmissionMetrics NONE = new AdmissionMetrics() {};
 
     /** A request was admitted; exactly one call to {@link #ended} follows. */
-    default void admitted(Kind kind) {}
+    default void admitted(RequestOrigin kind) {}
 
     /** An admitted request has completed. */
-    default void ended(Kind kind) {}
+    default void ended(RequestOrigin kind) {}
 
     /** A request was rejected. */
     default void shed(ShedReason reason) {}
 
     /** Sets the current limit on concurrent requests per shard. */
-    default void inFlightLimit(int requests) {}
+    default void setInFlightLimit(int requests) {}
 
     /** The origin of a request. */
-    enum Kind implements Label {
+    enum RequestOrigin implements Label {
         CLIENT("client"),
         REPLICA("replica"),
         /** A client request that waits for other regions. */
@@ -26,7 +26,7 @@ public interface AdmissionMetrics {
 
         private final String text;
 
-        Kind(String text) {
+        RequestOrigin(String text) {
             this.text = text;
         }
 

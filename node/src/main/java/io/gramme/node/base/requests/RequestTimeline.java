@@ -28,13 +28,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequestTimeline {
     /** The time of an event that has not happened yet. */
-    public static final long NOT_YET = Long.MIN_VALUE;
+    public static final long UNSET = Long.MIN_VALUE;
 
     private final long arrivedNanos;
     private final long dispatchedNanos;
     private final @Nullable OpenSpan span;
-    private long startedNanos = NOT_YET;
-    private long decidedNanos = NOT_YET;
+    private long startedNanos = UNSET;
+    private long decidedNanos = UNSET;
     private boolean crossesRegions;
     private @Nullable PendingReplicaRequest lastRequest;
 
@@ -55,7 +55,7 @@ public final class RequestTimeline {
 
     /** Creates a timeline that is never read. */
     public RequestTimeline() {
-        this(NOT_YET, NOT_YET);
+        this(UNSET, UNSET);
     }
 
     /** The kind of request sent to a replica. */
@@ -93,7 +93,7 @@ public final class RequestTimeline {
      *
      * @param node the replica's name
      * @param sentNanos when the request was sent
-     * @param repliedNanos when the response arrived, or {@link #NOT_YET} if none arrived before the result
+     * @param repliedNanos when the response arrived, or {@link #UNSET} if none arrived before the result
      * @param failure the reason for a failure in two or three words, or {@code null}
      */
     public record Replica(
@@ -129,7 +129,7 @@ public final class RequestTimeline {
     }
 
     private boolean hasResult() {
-        return decidedNanos != NOT_YET;
+        return decidedNanos != UNSET;
     }
 
     /** Records a replica request. The caller reports its outcome on the returned object. */
@@ -149,7 +149,7 @@ public final class RequestTimeline {
         private final String node;
         private final long sentNanos;
         private final @Nullable OpenSpan span;
-        private long repliedNanos = NOT_YET;
+        private long repliedNanos = UNSET;
         private @Nullable String failure;
         private @Nullable PendingReplicaRequest previous;
 
@@ -198,12 +198,12 @@ public final class RequestTimeline {
         return dispatchedNanos;
     }
 
-    /** Returns {@link #NOT_YET} if no coordinator has started the request. */
+    /** Returns {@link #UNSET} if no coordinator has started the request. */
     public long startedNanos() {
         return startedNanos;
     }
 
-    /** Returns {@link #NOT_YET} until there is a result. */
+    /** Returns {@link #UNSET} until there is a result. */
     public long decidedNanos() {
         return decidedNanos;
     }

@@ -22,7 +22,7 @@ public final class SpanNames {
     public static void endCoordinatorSpan(
             RequestTimeline phases, String operation, byte[] bucket, @Nullable String error) {
         OpenSpan span = phases.span();
-        if (span == null || phases.decidedNanos() == RequestTimeline.NOT_YET) {
+        if (span == null || phases.decidedNanos() == RequestTimeline.UNSET) {
             return;
         }
         String collection = new String(bucket, StandardCharsets.UTF_8);

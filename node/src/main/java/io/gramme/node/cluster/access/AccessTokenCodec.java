@@ -56,7 +56,7 @@ final class AccessTokenCodec {
             text(out, bucket);
         }
         out.writeLong(spec.requestsPerSecond());
-        out.writeLong(spec.bytes());
+        out.writeLong(spec.bytesPerSecond());
         text(out, entry.createdBy());
         out.writeLong(entry.createdTimestamp());
         out.writeLong(entry.expiresMillis());

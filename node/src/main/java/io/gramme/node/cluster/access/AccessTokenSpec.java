@@ -13,17 +13,17 @@ import java.util.Set;
  * @param permissions not empty
  * @param buckets empty for all buckets
  * @param requestsPerSecond requests per second on each node, or 0 for unlimited
- * @param bytes request and response body bytes per second on each node, or 0 for unlimited
+ * @param bytesPerSecond request and response body bytes per second on each node, or 0 for unlimited
  */
 public record AccessTokenSpec(
-        String name, Set<Permission> permissions, List<String> buckets, long requestsPerSecond, long bytes) {
+        String name, Set<Permission> permissions, List<String> buckets, long requestsPerSecond, long bytesPerSecond) {
     /** Maximum number of buckets per token, so that all tokens fit into one message. */
     public static final int MAX_BUCKETS = 32;
 
     public AccessTokenSpec {
-        if (name.isEmpty() || permissions.isEmpty() || requestsPerSecond < 0 || bytes < 0) {
+        if (name.isEmpty() || permissions.isEmpty() || requestsPerSecond < 0 || bytesPerSecond < 0) {
             throw new IllegalArgumentException("invalid token " + name + " with permissions and limits " + permissions
-                    + ", " + requestsPerSecond + ", " + bytes);
+                    + ", " + requestsPerSecond + ", " + bytesPerSecond);
         }
         permissions = Collections.unmodifiableSet(EnumSet.copyOf(permissions));
         buckets = List.copyOf(buckets);

@@ -15,7 +15,7 @@ public final class AccessTokenState {
     private final Grant grant;
     private final long expiresMillis;
     private final @Nullable RateLimit requestLimit;
-    private final @Nullable RateLimit bytes;
+    private final @Nullable RateLimit byteLimit;
     private final AtomicLong lastUsedMillis = new AtomicLong();
 
     AccessTokenState(AccessTokenSpec spec, long expiresMillis) {
@@ -23,7 +23,7 @@ public final class AccessTokenState {
         this.grant = Grant.of(spec.sortedPermissions(), spec.buckets());
         this.expiresMillis = expiresMillis;
         this.requestLimit = spec.requestsPerSecond() == 0 ? null : new RateLimit(spec.requestsPerSecond());
-        this.bytes = spec.bytes() == 0 ? null : new RateLimit(spec.bytes());
+        this.byteLimit = spec.bytesPerSecond() == 0 ? null : new RateLimit(spec.bytesPerSecond());
     }
 
     public AccessTokenSpec spec() {
@@ -57,18 +57,18 @@ public final class AccessTokenState {
 
     /** Returns the nanoseconds until the byte rate limit allows more, or 0 if it does now. */
     public long byteDelayNanos(long nowNanos) {
-        return bytes == null ? 0 : bytes.nanosUntilAvailable(nowNanos);
+        return byteLimit == null ? 0 : byteLimit.nanosUntilAvailable(nowNanos);
     }
 
     /** Whether the token has a byte rate limit. */
     public boolean hasByteLimit() {
-        return bytes != null;
+        return byteLimit != null;
     }
 
     /** Charges received or sent bytes to the byte rate limit. */
     public void charge(long nowNanos, long amount) {
-        if (bytes != null) {
-            bytes.charge(nowNanos, amount);
+        if (byteLimit != null) {
+            byteLimit.charge(nowNanos, amount);
         }
     }
 

@@ -15,7 +15,7 @@ import java.util.function.IntPredicate;
  */
 public record OwnerLiveness(ClusterView view, Ring ring) {
     /** Two of the cycles in which running nodes contact a dead member and exchange their state with a live one. */
-    public static final long DISCOVERY_MILLIS = 70_000;
+    public static final long PEER_DISCOVERY_MILLIS = 70_000;
 
     /** Whether a member is this node, or is alive or only suspected and was not declared lost. */
     public boolean isUp(int node) {

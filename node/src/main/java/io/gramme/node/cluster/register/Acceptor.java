@@ -53,7 +53,8 @@ public final class Acceptor {
         if (!mayVote) {
             return new Reply.Abstained(id, ballot, Reason.MAY_NOT_VOTE);
         }
-        if (!state.open().containsKey(id) && state.open().size() >= AcceptorState.MAX_OPEN) {
+        if (!state.undecidedRegisters().containsKey(id)
+                && state.undecidedRegisters().size() >= AcceptorState.MAX_OPEN) {
             return new Reply.Abstained(id, ballot, Reason.TOO_MANY_OPEN);
         }
         Ballot promised = state.stateOf(id).promised();

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * {@link #MAX_OPEN} are open. A decision closes every register of its cluster up to its own id.
  *
  * @param newest the latest decision, or {@code null} before the first
- * @param open promises and accepted values of undecided registers, by id; unmodifiable
+ * @param undecidedRegisters promises and accepted values of undecided registers, by id; unmodifiable
  */
-public record AcceptorState(@Nullable Decision newest, SortedMap<RegisterId, RegisterState> open) {
+public record AcceptorState(@Nullable Decision newest, SortedMap<RegisterId, RegisterState> undecidedRegisters) {
     /** Maximum number of open registers. One is normal; failed bootstraps and recoveries leave more. */
     public static final int MAX_OPEN = 8;
 
@@ -23,15 +23,15 @@ public record AcceptorState(@Nullable Decision newest, SortedMap<RegisterId, Reg
 
     /** @throws IllegalArgumentException if more than {@link #MAX_OPEN} registers are open, or a decided one is open */
     public AcceptorState {
-        if (open.size() > MAX_OPEN) {
-            throw new IllegalArgumentException(open.size() + " open registers exceed " + MAX_OPEN);
+        if (undecidedRegisters.size() > MAX_OPEN) {
+            throw new IllegalArgumentException(undecidedRegisters.size() + " open registers exceed " + MAX_OPEN);
         }
-        for (RegisterId id : open.keySet()) {
+        for (RegisterId id : undecidedRegisters.keySet()) {
             if (newest != null && newest.closes(id)) {
                 throw new IllegalArgumentException("register " + id + " is open below the decision " + newest.id());
             }
         }
-        open = Collections.unmodifiableSortedMap(new TreeMap<>(open));
+        undecidedRegisters = Collections.unmodifiableSortedMap(new TreeMap<>(undecidedRegisters));
     }
 
     /**
@@ -52,11 +52,11 @@ public record AcceptorState(@Nullable Decision newest, SortedMap<RegisterId, Reg
     }
 
     RegisterState stateOf(RegisterId id) {
-        return open.getOrDefault(id, RegisterState.NONE);
+        return undecidedRegisters.getOrDefault(id, RegisterState.NONE);
     }
 
     AcceptorState with(RegisterId id, RegisterState register) {
-        SortedMap<RegisterId, RegisterState> registers = new TreeMap<>(open);
+        SortedMap<RegisterId, RegisterState> registers = new TreeMap<>(undecidedRegisters);
         registers.put(id, register);
         return new AcceptorState(newest, registers);
     }
@@ -64,7 +64,7 @@ public record AcceptorState(@Nullable Decision newest, SortedMap<RegisterId, Reg
     /** Returns the state after learning a decision, without the registers that it closes. */
     AcceptorState withDecision(Decision decision) {
         SortedMap<RegisterId, RegisterState> remaining = new TreeMap<>();
-        for (Map.Entry<RegisterId, RegisterState> entry : open.entrySet()) {
+        for (Map.Entry<RegisterId, RegisterState> entry : undecidedRegisters.entrySet()) {
             if (!decision.closes(entry.getKey())) {
                 remaining.put(entry.getKey(), entry.getValue());
             }

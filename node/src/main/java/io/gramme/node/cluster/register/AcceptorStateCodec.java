@@ -29,8 +29,9 @@ public final class AcceptorStateCodec {
         if (newest != null) {
             RegisterBytes.putDecision(out, newest);
         }
-        out.fixed8(state.open().size());
-        for (Map.Entry<RegisterId, RegisterState> entry : state.open().entrySet()) {
+        out.fixed8(state.undecidedRegisters().size());
+        for (Map.Entry<RegisterId, RegisterState> entry :
+                state.undecidedRegisters().entrySet()) {
             RegisterBytes.putId(out, entry.getKey());
             RegisterBytes.putBallot(out, entry.getValue().promised());
             RegisterBytes.putVote(out, entry.getValue().accepted());

@@ -46,9 +46,9 @@ final class RestoreTermProposer {
     private long delayMillis = INITIAL_DELAY_MILLIS;
     private Epoch abstainingEpoch = Epoch.NONE;
     /** The regions that were unreachable at the previous attempt; {@code null} before the first. */
-    private @Nullable List<String> unreachableBefore;
+    private @Nullable List<String> previouslyUnreachable;
 
-    private long discoveryLeftMillis = OwnerLiveness.DISCOVERY_MILLIS;
+    private long discoveryLeftMillis = OwnerLiveness.PEER_DISCOVERY_MILLIS;
     private boolean stopped;
 
     /** The dependencies. */
@@ -114,12 +114,12 @@ final class RestoreTermProposer {
     /** The contact must have lasted since the previous check, so that a newer ring has had time to arrive. */
     private boolean reachesAllRegions(Ring ring) {
         Set<Integer> missing = missingMembers(ring);
-        List<String> unreachable = ring.regions().others().stream()
+        List<String> unreachable = ring.regions().remoteRegions().stream()
                 .filter(region -> region.state() != RegionState.FILLING && isUnreachable(ring, region, missing))
                 .map(Region::name)
                 .toList();
-        List<String> before = unreachableBefore;
-        unreachableBefore = unreachable;
+        List<String> before = previouslyUnreachable;
+        previouslyUnreachable = unreachable;
         if (!unreachable.isEmpty() && !unreachable.equals(before)) {
             ports.events()
                     .report("this node was restored, and begins no new term while these regions are unreachable: "

@@ -33,7 +33,7 @@ public final class ServingCheck {
         if (region.state() == RegionState.SERVING) {
             return null;
         }
-        String serving = ring.regions().others().stream()
+        String serving = ring.regions().remoteRegions().stream()
                 .filter(other -> other.state() == RegionState.SERVING)
                 .map(Region::name)
                 .collect(Collectors.joining(", "));

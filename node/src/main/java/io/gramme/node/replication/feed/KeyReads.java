@@ -61,8 +61,8 @@ final class KeyReads {
     private record Claim(
             Batch batch, @Nullable NodeId member, @Nullable Notice notice, int misses, boolean overwritten) {
         /** A read that shows none of the noticed changes would report a new key as deleted. */
-        boolean needsEvent(KeyState state) {
-            return notice == null || state.covers(notice) || (overwritten && !state.equals(KeyState.ABSENT));
+        boolean needsEvent(LastReadSummary state) {
+            return notice == null || state.covers(notice) || (overwritten && !state.equals(LastReadSummary.ABSENT));
         }
     }
 
@@ -120,7 +120,7 @@ final class KeyReads {
         entry.claims.add(claim);
     }
 
-    private boolean isAccountedFor(Claim claim, @Nullable KeyState state) {
+    private boolean isAccountedFor(Claim claim, @Nullable LastReadSummary state) {
         return state != null && (claim.notice == null || state.accountsFor(claim.notice, ports.wallMillis()));
     }
 
@@ -169,9 +169,10 @@ final class KeyReads {
     /** @param earlierClaims the number of claims that were made before the read began */
     private void onRead(PendingKey entry, int earlierClaims, StateRead.Read read) {
         pendingReads.remove(entry.key);
-        KeyState state = read.state();
+        LastReadSummary state = read.state();
         if (entry.claims.stream().anyMatch(claim -> claim.needsEvent(state))) {
-            KeyState earlier = states.put(entry.key, state, ports.limits().stateBytes());
+            LastReadSummary earlier =
+                    states.put(entry.key, state, ports.limits().stateBytes());
             if (earlier == null || state.differsFrom(earlier)) {
                 feed.onChange(read.change());
             }

@@ -234,8 +234,8 @@ public final class NoticeService {
      * Removals need no notice: a purge leaves a ledger entry, and a partition that moves is in its new owners' logs.
      */
     private static @Nullable Notice noticeOf(Frame frame) {
-        boolean live = frame.space() == KeySpace.LIVE;
-        if (!frame.type().hasRecord() || frame.key().isStrong() || !(live || frame.space() == KeySpace.LEDGER)) {
+        boolean live = frame.keySpace() == KeySpace.LIVE;
+        if (!frame.type().hasRecord() || frame.key().isStrong() || !(live || frame.keySpace() == KeySpace.LEDGER)) {
             return null;
         }
         ByteBuffer record = frame.recordView();

@@ -10,11 +10,11 @@ final class RecentStates {
     private static final int ENTRY_BYTES = 384;
     private static final int ACTOR_BYTES = 16;
 
-    private final Map<Key, KeyState> states = new LinkedHashMap<>();
+    private final Map<Key, LastReadSummary> states = new LinkedHashMap<>();
     private long bytes;
 
     @Nullable
-    KeyState get(Key key) {
+    LastReadSummary get(Key key) {
         return states.get(key);
     }
 
@@ -24,8 +24,8 @@ final class RecentStates {
      * @return the key's earlier state, or {@code null}
      */
     @Nullable
-    KeyState put(Key key, KeyState state, long maxBytes) {
-        KeyState earlier = states.remove(key);
+    LastReadSummary put(Key key, LastReadSummary state, long maxBytes) {
+        LastReadSummary earlier = states.remove(key);
         states.put(key, state);
         bytes += bytesOf(key, state) - (earlier == null ? 0 : bytesOf(key, earlier));
         shrinkTo(maxBytes);
@@ -34,13 +34,14 @@ final class RecentStates {
 
     void shrinkTo(long maxBytes) {
         while (bytes > maxBytes) {
-            Map.Entry<Key, KeyState> oldest = states.entrySet().iterator().next();
+            Map.Entry<Key, LastReadSummary> oldest =
+                    states.entrySet().iterator().next();
             bytes -= bytesOf(oldest.getKey(), oldest.getValue());
             states.remove(oldest.getKey());
         }
     }
 
-    private static long bytesOf(Key key, KeyState state) {
+    private static long bytesOf(Key key, LastReadSummary state) {
         return ENTRY_BYTES
                 + 2L * key.fieldBytes()
                 + (long) ACTOR_BYTES * state.context().size();

@@ -26,7 +26,7 @@ record StateRead(Key key, int budgetMillis, RequestTimeline timeline) implements
     /** A state or a failure. */
     sealed interface Result {}
 
-    record Read(Change change, KeyState state) implements Result {}
+    record Read(Change change, LastReadSummary state) implements Result {}
 
     record Failed(RequestFailure failure) implements Result {}
 
@@ -65,19 +65,19 @@ record StateRead(Key key, int budgetMillis, RequestTimeline timeline) implements
     }
 
     private Result resultOf(QuorumRead outcome, Shard shard, ShardStore store) {
-        if (outcome instanceof QuorumRead.Missed missed) {
+        if (outcome instanceof QuorumRead.Failed missed) {
             return failed(missed.failure());
         }
         KeyRecord record = ((QuorumRead.Merged) outcome).merged();
         if (record == null) {
-            return new Read(new Change(key, null, Change.Kind.PURGED), KeyState.ABSENT);
+            return new Read(new Change(key, null, Change.Kind.PURGED), LastReadSummary.ABSENT);
         }
         long nowMillis = shard.ports.clock().wallMillis();
         LiveView view = shard.liveView(record, shard.ports.buckets().settings(key.bucket()));
         Change change = view.isNotFound()
                 ? new Change(key, null, removalKind(record))
                 : new Change(key, view, Change.Kind.VALUE);
-        return new Read(change, KeyState.of(store.records().versionHash(record), record, view, nowMillis));
+        return new Read(change, LastReadSummary.of(store.records().versionHash(record), record, view, nowMillis));
     }
 
     /** The newest version decides. The receipts and resets of a live document are tombstones too. */

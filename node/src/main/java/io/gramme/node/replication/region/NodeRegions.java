@@ -131,7 +131,7 @@ public final class NodeRegions {
     }
 
     private void reportLostRegions(Ring oldRing, Ring newRing) {
-        for (Region region : oldRing.regions().others()) {
+        for (Region region : oldRing.regions().remoteRegions()) {
             if (region.isServing() && newRing.regions().byId(region.id()) == null) {
                 OptionalLong sinceMillis =
                         new RegionStatus(snapshot(oldRing), writeQuorum).missingSinceMillis(region.id());
@@ -320,7 +320,7 @@ public final class NodeRegions {
         Set<String> names = new HashSet<>();
         for (Region region : lagReports == null
                 ? List.<Region>of()
-                : lagReports.ring().regions().others()) {
+                : lagReports.ring().regions().remoteRegions()) {
             RegionLag lag = status.localLag(region.id());
             if (lag != null) {
                 names.add(region.name());

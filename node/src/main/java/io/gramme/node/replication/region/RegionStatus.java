@@ -168,7 +168,7 @@ public final class RegionStatus {
      * filling region does not count, because the lags towards it omit old writes of partitions that have moved.
      */
     private static List<Region> survivors(Ring ring, int lostRegion) {
-        List<Region> others = ring.regions().seenFrom(lostRegion).others();
+        List<Region> others = ring.regions().seenFrom(lostRegion).remoteRegions();
         List<Region> serving = others.stream().filter(Region::isServing).toList();
         return serving.isEmpty()
                 ? others.stream()

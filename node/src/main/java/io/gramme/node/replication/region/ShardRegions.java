@@ -212,7 +212,7 @@ public final class ShardRegions implements RelayLog, RegionPushes {
         Ring ring = multiRegionRing(view);
         return ring == null || ring.region().state() == RegionState.FILLING
                 ? List.of()
-                : ring.regions().others().stream()
+                : ring.regions().remoteRegions().stream()
                         .filter(region -> region.state() != RegionState.LEAVING)
                         .map(Region::id)
                         .toList();
@@ -375,7 +375,7 @@ public final class ShardRegions implements RelayLog, RegionPushes {
             ledgers.startCopies(view, ring);
         } else if (ring.region().state() == RegionState.LEAVING) {
             flushed |= services.coordinator().shard().ports.gate().clientsInFlight() == 0;
-        } else if (!flushed && ring.regions().others().stream().anyMatch(other -> !other.isServing())) {
+        } else if (!flushed && ring.regions().remoteRegions().stream().anyMatch(other -> !other.isServing())) {
             flushed = isAllDelivered(new OwnerLiveness(view, ring)::isUp);
         }
     }

@@ -192,7 +192,7 @@ final class RegionRestore {
     }
 
     private static IntStream remoteOwners(Ring ring, int partition) {
-        return ring.regions().others().stream()
+        return ring.regions().remoteRegions().stream()
                 .filter(region -> region.state() != RegionState.FILLING)
                 .flatMapToInt((Region region) ->
                         Arrays.stream(region.current(partition).toArray()));

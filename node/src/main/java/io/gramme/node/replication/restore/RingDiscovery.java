@@ -39,7 +39,7 @@ final class RingDiscovery {
         }
         boolean isolated = new OwnerLiveness(view, ring).mayMissRunningCluster();
         if (state == State.IDLE && isolated) {
-            endAfter(State.WAITING, OwnerLiveness.DISCOVERY_MILLIS);
+            endAfter(State.WAITING, OwnerLiveness.PEER_DISCOVERY_MILLIS);
         } else if (state == State.WAITING && !isolated) {
             endAfter(State.FETCHING, FETCH_MILLIS);
         }

@@ -70,7 +70,7 @@ record Witnesses(List<Integer> nodes, boolean remote) {
 
     /** Returns the witnesses of a region without a trusted owner, or {@code null} if the check must wait. */
     static @Nullable Witnesses fromOtherRegions(Responses responses) {
-        List<Region> others = responses.ring.regions().others();
+        List<Region> others = responses.ring.regions().remoteRegions();
         if (others.stream().anyMatch(responses::hasTrusted)) {
             return new Witnesses(responses.checkedOwners(), true);
         }

@@ -50,7 +50,7 @@ public final class SnapshotMerger implements AutoCloseable {
      * @param name the directory's name, for messages
      * @param buckets the cell in it that holds the bucket settings
      */
-    public record PartDirectory(String name, Files files, DurableCell buckets) {}
+    public record NodeDirectory(String name, Files files, DurableCell buckets) {}
 
     /** Receives the keys, in partition order. */
     @FunctionalInterface
@@ -59,11 +59,11 @@ public final class SnapshotMerger implements AutoCloseable {
     }
 
     /** @throws IOException if a directory is not a complete snapshot part; the message names it */
-    public static SnapshotMerger open(List<PartDirectory> directories, Clock clock) throws IOException {
+    public static SnapshotMerger open(List<NodeDirectory> directories, Clock clock) throws IOException {
         SnapshotMerger merger = new SnapshotMerger(clock);
         try {
             List<ClusterManifest> manifests = new ArrayList<>();
-            for (PartDirectory directory : directories) {
+            for (NodeDirectory directory : directories) {
                 try {
                     merger.readers.add(SnapshotReader.open(directory.files, MapDbRuns::new));
                 } catch (IOException e) {
@@ -81,7 +81,7 @@ public final class SnapshotMerger implements AutoCloseable {
     }
 
     /** Loads the bucket settings, which affect reads. Snapshots from earlier releases have none. */
-    private void readBuckets(PartDirectory directory) {
+    private void readBuckets(NodeDirectory directory) {
         try {
             directory.buckets.read().ifPresent(buckets::add);
         } catch (IOException | IllegalArgumentException e) {

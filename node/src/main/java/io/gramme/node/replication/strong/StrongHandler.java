@@ -131,13 +131,13 @@ final class StrongHandler {
         AdmissionGate gate = shard.ports.gate();
         if (route == null || !proposer.mayPropose(route) || gate.isDraining()) {
             responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
-        } else if (!gate.tryAdmit(AdmissionMetrics.Kind.CLIENT)) {
+        } else if (!gate.tryAdmit(AdmissionMetrics.RequestOrigin.CLIENT)) {
             responder.reply(new ForwardReply(ProposalCodec.encode(new Undecided(Cause.OVERLOADED, false))));
         } else {
             Job job = new Job(
                     propose.key(), responder.deadlineNanos(), propose.relayed() ? 2 : 1, false, new RequestTimeline());
             new StrongOperation(dependencies, proposer, job, proposal, outcome -> {
-                        gate.leave(AdmissionMetrics.Kind.CLIENT);
+                        gate.leave(AdmissionMetrics.RequestOrigin.CLIENT);
                         responder.reply(new ForwardReply(ProposalCodec.encode(outcome)));
                     })
                     .start(route);

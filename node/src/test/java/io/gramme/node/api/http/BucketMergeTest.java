@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BucketMergeTest {
     private static final String BUCKET = "/v1/buckets/b";
 
-    private SimHttp cluster;
+    private SimHttpCluster cluster;
 
     private void changeSettings(int node, String method, String settings) {
         assertThat(cluster.data(node)
@@ -32,7 +32,7 @@ class BucketMergeTest {
         changeSettings(0, "PATCH", patch);
         cluster.nodes().stop(0);
         cluster.nodes().stop(1);
-        cluster.launch(2);
+        cluster.startWithoutWaiting(2);
         cluster.run(Duration.ofSeconds(5));
         changeSettings(2, laterMethod, laterSettings);
         cluster.startNodes(0, 1);
@@ -46,7 +46,7 @@ class BucketMergeTest {
 
     @Test
     void changesOfDifferentSettingsAreBothKept() {
-        cluster = SimHttp.start(3);
+        cluster = SimHttpCluster.start(3);
         changeSettings(0, "PATCH", "{'ttl':'1m'}");
         changeConcurrently("{'ttl':null,'writeRegions':'each'}", "PATCH", "{'r':1}");
         assertSettings("'ttl':null", "'writeRegions':'each'", "'r':1");
@@ -54,7 +54,7 @@ class BucketMergeTest {
 
     @Test
     void aLaterPatchWinsEvenIfItsNodeAlreadyHadTheValue() {
-        cluster = SimHttp.start(3);
+        cluster = SimHttpCluster.start(3);
         changeSettings(0, "PATCH", "{'w':3}");
         changeConcurrently("{'ttl':'1m','w':1,'r':1}", "PATCH", "{'ttl':null,'w':3}");
         assertSettings("'ttl':null", "'w':3", "'r':1");
@@ -63,7 +63,7 @@ class BucketMergeTest {
     @ParameterizedTest
     @ValueSource(strings = {"PUT", "DELETE"})
     void aLaterReplacementOrResetAppliesToAllSettings(String method) {
-        cluster = SimHttp.start(3);
+        cluster = SimHttpCluster.start(3);
         changeSettings(0, "PATCH", "{'siblings':'lww'}");
         changeConcurrently("{'ttl':'1m'}", method, method.equals("PUT") ? "{}" : "");
         assertSettings("'ttl':null", "'siblings':'lww'");
@@ -71,14 +71,14 @@ class BucketMergeTest {
 
     @Test
     void aLaterResetWinsEvenIfItsNodeHadNoSettingsForTheBucket() {
-        cluster = SimHttp.start(3);
+        cluster = SimHttpCluster.start(3);
         changeConcurrently("{'ttl':'1m','siblings':'lww'}", "DELETE", "");
         assertSettings("'ttl':null");
     }
 
     @Test
     void keepsTheOldFormatAtLevel4AndMergesOldEntriesPerSettingAfterTheUpgrade() {
-        cluster = SimHttp.startAt(FeatureLevel.SUPPORTED.atMost(4), 3, Map.of());
+        cluster = SimHttpCluster.startAt(FeatureLevel.SUPPORTED.atMost(4), 3, Map.of());
         Set<Integer> formats = new HashSet<>();
         cluster.nodes().intercept((node, message) -> {
             if (message instanceof SettingsPush push) {

@@ -17,7 +17,8 @@ class ChangeResponseTest {
     private static final byte[] EMPTY_BODY = {};
     private static final int MEBIBYTE = 1 << 20;
 
-    private final SimHttp cluster = SimHttp.start(1, Map.of("limits.feeds", "4", "listen.allowedOrigins", PAGE_ORIGIN));
+    private final SimHttpCluster cluster =
+            SimHttpCluster.start(1, Map.of("limits.feeds", "4", "listen.allowedOrigins", PAGE_ORIGIN));
     private Map<String, String> rootHeaders = Map.of();
 
     private void put(String key, int bytes) {

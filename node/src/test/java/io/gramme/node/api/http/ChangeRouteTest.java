@@ -19,8 +19,8 @@ class ChangeRouteTest {
     private static final String POLL = "/v1/changes/shop?follow=false";
     private static final byte[] EMPTY_BODY = {};
 
-    private final SimHttp cluster = SimHttp.start(3, Map.of("repair.ledgerKeep", "2m"));
-    private final SimHttp.Port port = cluster.data(0);
+    private final SimHttpCluster cluster = SimHttpCluster.start(3, Map.of("repair.ledgerKeep", "2m"));
+    private final SimHttpCluster.Port port = cluster.data(0);
 
     private void put(String target, String type, byte[] value) {
         Response stored = port.request("PUT", target, Map.of("Content-Type", type), value);
@@ -117,7 +117,7 @@ class ChangeRouteTest {
         String cursor = SimFeed.lastCursor(port.get(POLL));
         put("new");
 
-        for (SimHttp.Port other : List.of(cluster.data(1), cluster.admin(2))) {
+        for (SimHttpCluster.Port other : List.of(cluster.data(1), cluster.admin(2))) {
             assertThat(SimFeed.keys(other.get(POLL + "&cursor=" + cursor))).containsExactly("new");
         }
     }

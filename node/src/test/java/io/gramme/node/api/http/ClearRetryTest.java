@@ -32,7 +32,7 @@ class ClearRetryTest {
     }
 
     /** Runs a clear from the beginning, and returns its count, or -1 if a step fails. */
-    private static int clear(SimHttp cluster, String target) {
+    private static int clear(SimHttpCluster cluster, String target) {
         int deleted = 0;
         String cursor = "";
         for (int steps = 0; steps < 100; steps++) {
@@ -143,7 +143,7 @@ class ClearRetryTest {
 
     @Test
     void deletesADocumentWhoseCounterKeepsChanging() {
-        SimHttp cluster = SimHttp.start(3);
+        SimHttpCluster cluster = SimHttpCluster.start(3);
         DocumentClient documents = DocumentClient.of(cluster, 1).withMergeBucket();
         String post = "/v1/kv/posts/42";
         documents.patch(204, post, "{'merge':{'email':'x'},'inc':{'/views':1}}");

@@ -31,8 +31,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The collection {@code chat/room7} in a {@link SimHttp} cluster. A test can store different records on each owner, and
- * count the messages that a request causes.
+ * The collection {@code chat/room7} in a {@link SimHttpCluster} cluster. A test can store different records on each
+ * owner, and count the messages that a request causes.
  */
 final class CollectionFixture {
     static final Key KEY = Key.of("chat", "room7");
@@ -41,17 +41,17 @@ final class CollectionFixture {
     /** The records stored in one event loop task, which must fit the log's queue. */
     private static final int BATCH_SIZE = 1_000;
 
-    final SimHttp cluster;
+    final SimHttpCluster cluster;
     private final List<Message> sent = new ArrayList<>();
 
-    CollectionFixture(SimHttp cluster) {
+    CollectionFixture(SimHttpCluster cluster) {
         this.cluster = cluster;
         intercept((node, message) -> message);
     }
 
     /** Three nodes, which are all owners. */
     static CollectionFixture ofThree() {
-        return new CollectionFixture(SimHttp.start(3));
+        return new CollectionFixture(SimHttpCluster.start(3));
     }
 
     /** Sets an interceptor and keeps counting messages. */

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 class CollectionMoveTest {
     private static final List<String> ITEMS = numbered("s", 60);
 
-    private final SimHttp cluster = SimHttp.start(4, Map.of("repair.purgeAfter", "1m", "repair.throttle", "64KiB/s"));
+    private final SimHttpCluster cluster =
+            SimHttpCluster.start(4, Map.of("repair.purgeAfter", "1m", "repair.throttle", "64KiB/s"));
     private final CollectionFixture collection = new CollectionFixture(cluster);
     private final int[] owners =
             collection.owners(0).stream().mapToInt(Integer::intValue).toArray();

@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.gramme.node.api.http.data.ExportLines;
+import io.gramme.node.api.http.data.ExportFormatter;
 import io.gramme.node.replication.snapshot.SnapshotMerger;
 import java.io.IOException;
 import java.time.Duration;
@@ -30,7 +30,7 @@ class CollectionSurfaceTest {
             "POST /v1/clear/chat", "read write",
             "POST /v1/clear/chat/room7", "read write"));
 
-    private final SimHttp cluster = SimHttp.start(2, Map.of("replication.n", "2"));
+    private final SimHttpCluster cluster = SimHttpCluster.start(2, Map.of("replication.n", "2"));
     private final CollectionFixture collection = new CollectionFixture(cluster);
     private String rootToken = "";
 
@@ -188,7 +188,7 @@ class CollectionSurfaceTest {
         List<String> lines = new ArrayList<>();
         try (SnapshotMerger snapshot = SnapshotMerger.open(
                 List.of(cluster.nodes().snapshotPart(0), cluster.nodes().snapshotPart(1)), cluster.clock(0))) {
-            ExportLines format = new ExportLines();
+            ExportFormatter format = new ExportFormatter();
             snapshot.read((key, view) -> lines.add(new String(format.line(key, view), UTF_8)));
         }
 

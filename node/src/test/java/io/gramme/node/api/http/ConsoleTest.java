@@ -17,7 +17,7 @@ class ConsoleTest {
     private static final long MAX_BYTES = 240_000;
     private static final byte[] EMPTY_BODY = {};
 
-    private final SimHttp cluster = SimHttp.start(1);
+    private final SimHttpCluster cluster = SimHttpCluster.start(1);
 
     private static List<Path> files() throws Exception {
         URI directory = Objects.requireNonNull(ConsoleRoutes.class.getResource(ConsoleRoutes.DIRECTORY))

@@ -38,7 +38,7 @@ class ContractTest {
     private static final Set<String> TESTED_ELSEWHERE =
             Set.of("401", "403", "405", "414", "428", "429", "431", "503", "504", "507");
 
-    private final SimHttp cluster = SimHttp.start(3);
+    private final SimHttpCluster cluster = SimHttpCluster.start(3);
 
     private final Map<String, Object> document = load();
     private final Map<String, String> variables = new HashMap<>();
@@ -119,7 +119,7 @@ class ContractTest {
                 ? new byte[(Integer) example.get("repeat")]
                 : example.getOrDefault("body", "").toString().getBytes(StandardCharsets.UTF_8);
         Arrays.fill(body, 0, example.containsKey("repeat") ? body.length : 0, (byte) 'x');
-        SimHttp.Port port = operation.admin ? cluster.admin(0) : cluster.data(0);
+        SimHttpCluster.Port port = operation.admin ? cluster.admin(0) : cluster.data(0);
         if (example.containsKey("waits")) {
             awaitState(port, path, example.get("waits").toString());
         }
@@ -152,7 +152,7 @@ class ContractTest {
         return Integer.toString(response.status());
     }
 
-    private void awaitState(SimHttp.Port port, String path, String state) {
+    private void awaitState(SimHttpCluster.Port port, String path, String state) {
         cluster.await(
                 path + " is " + state, () -> port.get(path).json().path("state").asText(), state::equals);
     }
@@ -193,7 +193,7 @@ class ContractTest {
 
     @Test
     void collectionAndFeedRoutesRespondWithOlderMembersBelowLevelFour() {
-        SimHttp olderCluster = SimHttp.startAt(new FeatureLevel(3, "0.3.0"), 3, Map.of());
+        SimHttpCluster olderCluster = SimHttpCluster.startAt(new FeatureLevel(3, "0.3.0"), 3, Map.of());
         List<Operation> gated = operations().stream()
                 .filter(operation -> operation.path.matches("/v1/(items|count|clear|changes)/.*")
                         && !operation.method.equals("head"))
@@ -214,7 +214,7 @@ class ContractTest {
 
     @Test
     void strongRoutesExplainWhyTheyAreNotAvailable() {
-        SimHttp olderCluster = SimHttp.startAt(new FeatureLevel(3, "0.3.0"), 3, Map.of());
+        SimHttpCluster olderCluster = SimHttpCluster.startAt(new FeatureLevel(3, "0.3.0"), 3, Map.of());
         List<Operation> gated = operations().stream()
                 .filter(operation ->
                         operation.path.matches("/v1/(strong|locks)/.*") && !operation.method.equals("head"))
@@ -244,7 +244,7 @@ class ContractTest {
         }
         for (Map.Entry<String, Set<String>> entry : documented.entrySet()) {
             String path = samplePath(entry.getKey());
-            SimHttp.Port port = adminByPath.get(entry.getKey()) ? cluster.admin(0) : cluster.data(0);
+            SimHttpCluster.Port port = adminByPath.get(entry.getKey()) ? cluster.admin(0) : cluster.data(0);
             Response response = port.request("BREW", path, Map.of(), new byte[0]);
             assertThat(response.status()).as(path).isEqualTo(405);
             Set<String> allowed = new TreeSet<>(List.of(response.header("Allow").split(", ")));

@@ -11,7 +11,7 @@ class CrossOriginTest {
     private static final String PAGE_ORIGIN = "https://app.example.org";
     private static final byte[] EMPTY_BODY = {};
 
-    private static Response preflight(SimHttp.Port port, String origin) {
+    private static Response preflight(SimHttpCluster.Port port, String origin) {
         Map<String, String> headers = Map.of(
                 "Origin",
                 origin,
@@ -25,8 +25,8 @@ class CrossOriginTest {
     @Test
     void allowsConfiguredOrigins() {
         Map<String, String> settings = Map.of("listen.allowedOrigins", PAGE_ORIGIN + "/, http://LOCALHOST:5173");
-        SimHttp cluster = SimHttp.start(1, settings);
-        for (SimHttp.Port port : List.of(cluster.data(0), cluster.admin(0))) {
+        SimHttpCluster cluster = SimHttpCluster.start(1, settings);
+        for (SimHttpCluster.Port port : List.of(cluster.data(0), cluster.admin(0))) {
             Response allowed = preflight(port, PAGE_ORIGIN);
             assertThat(allowed.status()).isEqualTo(204);
             assertThat(allowed.header("Access-Control-Allow-Origin")).isEqualTo(PAGE_ORIGIN);
@@ -39,7 +39,7 @@ class CrossOriginTest {
                     .doesNotContainKey("access-control-allow-origin");
         }
         Map<String, String> originHeader = Map.of("Origin", PAGE_ORIGIN);
-        SimHttp.Port port = cluster.data(0);
+        SimHttpCluster.Port port = cluster.data(0);
         Response put = port.request("PUT", "/v1/kv/pages/k", originHeader, "v".getBytes());
         assertThat(put.status()).isEqualTo(204);
         Response response = port.request("GET", "/v1/kv/pages/k", originHeader, EMPTY_BODY);
@@ -57,7 +57,7 @@ class CrossOriginTest {
 
     @Test
     void allowsNoOriginByDefault() {
-        SimHttp.Port port = SimHttp.start(1).data(0);
+        SimHttpCluster.Port port = SimHttpCluster.start(1).data(0);
         Response preflight = preflight(port, PAGE_ORIGIN);
         assertThat(preflight.headers()).doesNotContainKey("access-control-allow-origin");
         assertThat(port.request("GET", "/v1/ring", Map.of("Origin", PAGE_ORIGIN), EMPTY_BODY)

@@ -11,7 +11,7 @@ record DocumentClient(SimHttpClient http) {
     static final String PATCH_TYPE = "application/vnd.gramme.patch+json";
     static final String INCREMENT_VIEWS = "{'inc':{'/views':1}}";
 
-    static DocumentClient of(SimHttp cluster, int node) {
+    static DocumentClient of(SimHttpCluster cluster, int node) {
         return new DocumentClient(new SimHttpClient(cluster.data(node)));
     }
 

@@ -16,10 +16,10 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Changes and inspects the documents of one bucket on one node of a {@link SimHttp} cluster, across its restarts. JSON
- * is written with single quotes. A target is a key or {@code key/sort}, with an optional query.
+ * Changes and inspects the documents of one bucket on one node of a {@link SimHttpCluster} cluster, across its
+ * restarts. JSON is written with single quotes. A target is a key or {@code key/sort}, with an optional query.
  */
-public record DocumentNode(SimHttp cluster, int node) {
+public record DocumentNode(SimHttpCluster cluster, int node) {
     private static final String BUCKET = "posts";
 
     public void createMergeBucket() {

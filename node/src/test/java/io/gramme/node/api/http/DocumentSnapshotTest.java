@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.gramme.node.api.http.data.ExportLines;
+import io.gramme.node.api.http.data.ExportFormatter;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.replication.snapshot.SnapshotMerger;
-import io.gramme.node.replication.snapshot.SnapshotMerger.PartDirectory;
+import io.gramme.node.replication.snapshot.SnapshotMerger.NodeDirectory;
 import io.gramme.node.store.storage.engine.Restore;
 import java.io.IOException;
 import java.time.Duration;
@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DocumentSnapshotTest {
     private static final String INCREMENT = "{'inc':{'':1}}";
 
-    private final SimHttp cluster = SimHttp.start(
+    private final SimHttpCluster cluster = SimHttpCluster.start(
             3, Map.of("repair.purgeAfter", "1m", "repair.ledgerKeep", "5m", "replication.partitions", "8"));
     private final DocumentNode a = new DocumentNode(cluster, 0);
     private final DocumentNode b = new DocumentNode(cluster, 1);
@@ -89,7 +89,7 @@ class DocumentSnapshotTest {
 
     @Test
     void aRestoredClusterCountsAPatchOnceIfTwoPartsContainIt() throws IOException {
-        List<PartDirectory> parts = divergentParts();
+        List<NodeDirectory> parts = divergentParts();
         for (int node = 0; node < 3; node++) {
             SimFiles restored = SimFiles.empty();
             Restore.copy(parts.get(node).files(), "", restored);
@@ -136,14 +136,14 @@ class DocumentSnapshotTest {
     }
 
     /** Both sides of a partition apply the same increment, and each applies a change that the other lacks. */
-    private List<PartDirectory> divergentParts() throws IOException {
+    private List<NodeDirectory> divergentParts() throws IOException {
         a.createMergeBucket();
         a.patch("post?w=3", "{'add':{'/tags':['old','kept']},'inc':{'/views':1}}");
         cluster.nodes().stop(1);
         cluster.nodes().stop(2);
         a.patch("post?w=1", "{'inc':{'/views':10}}", "Idempotency-Key", "repeated");
         a.patch("post?w=1", "{'add':{'/tags':['new']}}");
-        PartDirectory first = cluster.nodes().snapshotPart(0);
+        NodeDirectory first = cluster.nodes().snapshotPart(0);
         cluster.nodes().stop(0);
         cluster.startNodes(1, 2);
         b.patch("post", "{'inc':{'/views':10}}", "Idempotency-Key", "repeated");
@@ -171,9 +171,9 @@ class DocumentSnapshotTest {
         return cluster.admin(0).get("/v1/admin/explain/posts/" + key).json();
     }
 
-    private List<String> export(List<PartDirectory> parts) throws IOException {
+    private List<String> export(List<NodeDirectory> parts) throws IOException {
         List<String> lines = new ArrayList<>();
-        ExportLines format = new ExportLines();
+        ExportFormatter format = new ExportFormatter();
         try (SnapshotMerger snapshot = SnapshotMerger.open(parts, cluster.clock(1))) {
             snapshot.read((key, view) -> lines.add(new String(format.line(key, view), UTF_8).replace('"', '\'')));
         }

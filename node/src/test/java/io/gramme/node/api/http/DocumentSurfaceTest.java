@@ -21,7 +21,7 @@ class DocumentSurfaceTest {
     private static final String ITEM = "/v1/items/posts/42/a";
     private static final String MERGED = "{'likes':1,'views':2}";
 
-    private final SimHttp cluster = SimHttp.start(3, Map.of("listen.allowedOrigins", "*"));
+    private final SimHttpCluster cluster = SimHttpCluster.start(3, Map.of("listen.allowedOrigins", "*"));
     private final DocumentClient client = DocumentClient.of(cluster, 0).withMergeBucket();
     private final DocumentClient other = DocumentClient.of(cluster, 1);
     private final SimHttpClient http = client.http();

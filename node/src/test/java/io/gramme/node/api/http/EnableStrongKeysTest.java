@@ -16,13 +16,13 @@ import org.junit.jupiter.api.Test;
 class EnableStrongKeysTest {
     private static final String ENABLE = "/v1/admin/cluster/strong";
 
-    private static Ring ring(SimHttp cluster, int node) {
+    private static Ring ring(SimHttpCluster cluster, int node) {
         return Objects.requireNonNull(cluster.node(node).views(0).current().ring());
     }
 
     @Test
     void enablesStrongKeysOnceOnAllNodes() {
-        SimHttp cluster = SimHttp.start(3);
+        SimHttpCluster cluster = SimHttpCluster.start(3);
         assertThat(cluster.admin(1).get("/v1/admin/cluster").text()).contains("\"strongKeys\":false");
         assertThat(cluster.admin(1).get("/v1/admin/explain/b/k?strong=true").problemType())
                 .isEqualTo("strong-disabled");
@@ -45,7 +45,7 @@ class EnableStrongKeysTest {
 
     @Test
     void concurrentRequestsAllSucceed() {
-        SimHttp cluster = SimHttp.start(3);
+        SimHttpCluster cluster = SimHttpCluster.start(3);
         List<PlanResult> results = new ArrayList<>();
         IntStream.range(0, 3)
                 .mapToObj(cluster::node)
@@ -57,7 +57,7 @@ class EnableStrongKeysTest {
 
     @Test
     void refusesBelowFeatureLevelFour() {
-        SimHttp cluster = SimHttp.startAt(FeatureLevel.SUPPORTED.atMost(3), 3, Map.of());
+        SimHttpCluster cluster = SimHttpCluster.startAt(FeatureLevel.SUPPORTED.atMost(3), 3, Map.of());
         Response refused = cluster.admin(0).send("POST", ENABLE, "");
         assertThat(refused.status()).isEqualTo(409);
         assertThat(refused.problemType()).isEqualTo("older-members");

@@ -7,7 +7,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class EventRouteTest {
-    private final SimHttp cluster = SimHttp.start(3);
+    private final SimHttpCluster cluster = SimHttpCluster.start(3);
 
     @Test
     void listsEventsOldestFirstAndResumes() {
@@ -27,8 +27,8 @@ class EventRouteTest {
 
     @Test
     void drainingIsATaskAndFailsReadiness() {
-        SimHttp.Port admin = cluster.admin(2);
-        SimHttp.Port data = cluster.data(2);
+        SimHttpCluster.Port admin = cluster.admin(2);
+        SimHttpCluster.Port data = cluster.data(2);
         Response accepted = admin.send("POST", "/v1/admin/drain", "");
         assertThat(accepted.status()).isEqualTo(202);
         assertThat(accepted.header("Location")).startsWith("/v1/admin/tasks/");
@@ -48,7 +48,7 @@ class EventRouteTest {
     }
 
     /** Waits until a node reports the conditions of n3, which its peers receive by gossip. */
-    private void awaitConditionsOfN3(SimHttp.Port admin, String expected) {
+    private void awaitConditionsOfN3(SimHttpCluster.Port admin, String expected) {
 
         cluster.await(
                 "conditions " + expected,

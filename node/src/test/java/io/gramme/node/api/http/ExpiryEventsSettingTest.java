@@ -8,13 +8,13 @@ import org.junit.jupiter.api.Test;
 
 /** The bucket setting {@code expiryEvents}. */
 class ExpiryEventsSettingTest {
-    private static String settingsAt(SimHttp cluster, int node) {
+    private static String settingsAt(SimHttpCluster cluster, int node) {
         return DocumentClient.of(cluster, node).read("/v1/buckets/offers");
     }
 
     @Test
     void theSettingReachesEveryNodeAndSurvivesOtherChanges() {
-        SimHttp cluster = SimHttp.start(3);
+        SimHttpCluster cluster = SimHttpCluster.start(3);
         SimHttpClient http = new SimHttpClient(cluster.data(0));
 
         http.expect(201, json("PATCH /v1/buckets/offers {'expiryEvents':'Yes'}"));
@@ -32,7 +32,7 @@ class ExpiryEventsSettingTest {
     /** Older nodes cannot decode the setting, even if it is false. */
     @Test
     void theSettingIsRejectedUntilTheUpgradeIsFinalized() {
-        SimHttp cluster = MergeBucketTest.upgradedButNotFinalized(3);
+        SimHttpCluster cluster = MergeBucketTest.upgradedButNotFinalized(3);
         SimHttpClient http = new SimHttpClient(cluster.data(0));
 
         for (String value : List.of("true", "false")) {

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ExplainRouteTest {
-    private final SimHttp cluster = SimHttp.start(3);
+    private final SimHttpCluster cluster = SimHttpCluster.start(3);
 
     @Test
     void showsEveryReplicaWithItsDotsAndVersions() {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class HttpSemanticsTest {
     private static final String SIBLINGS_TYPE = "application/vnd.gramme.siblings+json";
 
-    private final SimHttp cluster = SimHttp.start(3);
+    private final SimHttpCluster cluster = SimHttpCluster.start(3);
 
     private Response send(String method, String target, String body, String... headerLines) {
         Map<String, String> headers = new LinkedHashMap<>();

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class ItemRouteTest {
     private static final String ROOM = "/v1/items/chat/room7";
 
-    private final SimHttp cluster = SimHttp.start(4);
+    private final SimHttpCluster cluster = SimHttpCluster.start(4);
 
     private Response put(String target, String value) {
         Map<String, String> text = Map.of("Content-Type", "text/plain");

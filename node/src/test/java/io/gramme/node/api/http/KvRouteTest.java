@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class KvRouteTest {
     private static final String SIBLINGS_TYPE = "application/vnd.gramme.siblings+json";
 
-    private final SimHttp cluster = SimHttp.start(3);
+    private final SimHttpCluster cluster = SimHttpCluster.start(3);
 
     private Response send(String method, String key, Map<String, String> headers, String body) {
         byte[] bytes = body.getBytes(StandardCharsets.UTF_8);

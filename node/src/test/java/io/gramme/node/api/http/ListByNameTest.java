@@ -37,7 +37,7 @@ class ListByNameTest {
 
     @Test
     void theCostOfASmallBucketDoesNotDependOnOtherBuckets() {
-        CollectionFixture fixture = new CollectionFixture(SimHttp.start(2, Map.of("replication.n", "2")));
+        CollectionFixture fixture = new CollectionFixture(SimHttpCluster.start(2, Map.of("replication.n", "2")));
         fixture.storeKeys(List.of(Key.of("mid", "a"), Key.of("mid", "b"), Key.of("mid", "c")), value(1, "v"), 0, 1);
         List<Integer> baseline = scanReplySizes(fixture);
 
@@ -68,7 +68,7 @@ class ListByNameTest {
 
     @Test
     void pagesOfAnySizeAndJsonLinesListEachKeyAndItemOnceAcrossShards() {
-        CollectionFixture fixture = new CollectionFixture(SimHttp.start(4, Map.of("node.shards", "2")));
+        CollectionFixture fixture = new CollectionFixture(SimHttpCluster.start(4, Map.of("node.shards", "2")));
         List<String> expected = new ArrayList<>();
         for (int i = 0; i < 150; i++) {
             String name = i % 2 == 0 ? "k" + i : "k" + i % 8 + "/" + i;
@@ -113,8 +113,8 @@ class ListByNameTest {
 
     @Test
     void partitionsWithoutAQuorumMakeTheCoveragePartial() {
-        CollectionFixture fixture = new CollectionFixture(SimHttp.start(4));
-        SimHttp.Port http = fixture.cluster.data(0);
+        CollectionFixture fixture = new CollectionFixture(SimHttpCluster.start(4));
+        SimHttpCluster.Port http = fixture.cluster.data(0);
         List<String> readable = new ArrayList<>();
         for (String key : numbered("k", 40)) {
             fixture.put(0, "/v1/kv/chat/" + key + "?w=3", "v");
@@ -143,7 +143,7 @@ class ListByNameTest {
 
     @Test
     void aKeyThatDiffersAndCannotBeReadMakesTheCoveragePartial() {
-        CollectionFixture fixture = new CollectionFixture(SimHttp.start(2, Map.of("replication.n", "2")));
+        CollectionFixture fixture = new CollectionFixture(SimHttpCluster.start(2, Map.of("replication.n", "2")));
         fixture.store(List.of("a", "c"), value(1, "v"), 0, 1);
         fixture.store(List.of("b"), value(1, "v"), 0);
         fixture.intercept((node, message) ->

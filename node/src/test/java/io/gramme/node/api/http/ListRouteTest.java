@@ -14,11 +14,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ListRouteTest {
-    private final SimHttp cluster = SimHttp.start(3);
+    private final SimHttpCluster cluster = SimHttpCluster.start(3);
 
     @BeforeEach
     void fill() {
-        SimHttp.Port http = cluster.data(0);
+        SimHttpCluster.Port http = cluster.data(0);
         for (int i = 0; i < 25; i++) {
             http.request("PUT", "/v1/kv/listed/" + (i % 2 == 0 ? "even" : "odd") + i, Map.of(), "v".getBytes());
         }

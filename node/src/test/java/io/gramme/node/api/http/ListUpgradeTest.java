@@ -32,8 +32,8 @@ class ListUpgradeTest {
     private static final int PARTITIONS = 16;
     private static final byte[] NO_PREFIX = {};
 
-    private final SimHttp cluster =
-            SimHttp.startAt(FeatureLevel.SUPPORTED.atMost(3), 3, Map.of("repair.throttle", "64KiB/s"));
+    private final SimHttpCluster cluster =
+            SimHttpCluster.startAt(FeatureLevel.SUPPORTED.atMost(3), 3, Map.of("repair.throttle", "64KiB/s"));
     private final SimNodes nodes = cluster.nodes();
     private final CollectionFixture fixture = new CollectionFixture(cluster);
     private final List<String> keys = new ArrayList<>(CollectionFixture.numbered("k", 1_000));

@@ -14,7 +14,7 @@ class LockRouteTest {
     private static final String LOCK = "/v1/locks/jobs/a%2Fb";
     private static final String LOCK_KEY = "/v1/strong/jobs/a%2Fb";
 
-    private final SimHttp cluster = SimHttp.start(3).withStrongKeys();
+    private final SimHttpCluster cluster = SimHttpCluster.start(3).withStrongKeys();
     private final SimHttpClient holder = new SimHttpClient(cluster.data(0));
     private final SimHttpClient contender = new SimHttpClient(cluster.data(1));
 

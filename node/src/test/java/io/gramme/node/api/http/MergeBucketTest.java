@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class MergeBucketTest {
     private static final String KEY = "/v1/kv/posts/42";
 
-    private static List<SimRequest> patchAtEveryNode(SimHttp cluster, int nodes) {
+    private static List<SimRequest> patchAtEveryNode(SimHttpCluster cluster, int nodes) {
         List<SimRequest> patches = IntStream.range(0, nodes)
                 .mapToObj(node -> DocumentClient.of(cluster, node).begin(KEY, INCREMENT_VIEWS))
                 .toList();
@@ -25,7 +25,7 @@ class MergeBucketTest {
 
     @Test
     void everyNodeAcceptsAPatchAsSoonAsTheBucketIsCreated() {
-        SimHttp cluster = SimHttp.start(5);
+        SimHttpCluster cluster = SimHttpCluster.start(5);
         cluster.nodes().addLatency(4, Duration.ofMillis(50));
         DocumentClient client = DocumentClient.of(cluster, 0).withMergeBucket();
 
@@ -37,7 +37,8 @@ class MergeBucketTest {
 
     @Test
     void theSettingIsPermanentAndDoesNotAffectStrongKeys() {
-        SimHttpClient http = new SimHttpClient(SimHttp.start(3).withStrongKeys().data(0));
+        SimHttpClient http =
+                new SimHttpClient(SimHttpCluster.start(3).withStrongKeys().data(0));
         assertThat(http.expectRejected(400, "invalid-parameter", json("PUT /v1/buckets/posts {'siblings':'crdt'}"))
                         .text())
                 .contains("merge");
@@ -51,8 +52,8 @@ class MergeBucketTest {
     }
 
     /** Returns a cluster at level 3 whose nodes support the next level. */
-    static SimHttp upgradedButNotFinalized(int nodes) {
-        SimHttp cluster = SimHttp.startAt(FeatureLevel.SUPPORTED.atMost(3), nodes, Map.of());
+    static SimHttpCluster upgradedButNotFinalized(int nodes) {
+        SimHttpCluster cluster = SimHttpCluster.startAt(FeatureLevel.SUPPORTED.atMost(3), nodes, Map.of());
         for (int node = 0; node < nodes; node++) {
             cluster.nodes().stop(node);
             cluster.nodes().setMaxLevel(node, FeatureLevel.SUPPORTED);
@@ -63,7 +64,7 @@ class MergeBucketTest {
 
     @Test
     void everyNodeAcceptsAPatchRightAfterTheUpgradeIsFinalized() {
-        SimHttp cluster = upgradedButNotFinalized(8);
+        SimHttpCluster cluster = upgradedButNotFinalized(8);
         new SimHttpClient(cluster.admin(0)).expect(200, "POST /v1/admin/upgrade");
         DocumentClient.of(cluster, 0).withMergeBucket();
 
@@ -74,7 +75,7 @@ class MergeBucketTest {
 
     @Test
     void rejectsDocumentsUntilTheUpgradeIsFinalized() {
-        SimHttp cluster = upgradedButNotFinalized(3);
+        SimHttpCluster cluster = upgradedButNotFinalized(3);
         DocumentClient client = DocumentClient.of(cluster, 0);
 
         for (String method : List.of("PUT", "PATCH")) {

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 class OperateStrongKeysTest {
     private static final String KEY = "/v1/strong/b/k";
 
-    private static SimHttp start(int size) {
-        SimHttp cluster = SimHttp.start(size);
+    private static SimHttpCluster start(int size) {
+        SimHttpCluster cluster = SimHttpCluster.start(size);
         assertThat(cluster.admin(0).send("POST", "/v1/admin/cluster/strong", "").status())
                 .isEqualTo(200);
         cluster.runUntil(
@@ -29,25 +29,25 @@ class OperateStrongKeysTest {
         return cluster;
     }
 
-    private static Ring ring(SimHttp cluster, int node) {
+    private static Ring ring(SimHttpCluster cluster, int node) {
         return Objects.requireNonNull(cluster.node(node).views(0).current().ring());
     }
 
-    private static String awaitText(SimHttp cluster, int node, String path, String expected) {
+    private static String awaitText(SimHttpCluster cluster, int node, String path, String expected) {
         return cluster.await(
                 path + " reports " + expected,
                 () -> cluster.admin(node).get(path).text(),
                 text -> text.contains(expected));
     }
 
-    private static void restore(SimHttp cluster, int node, SimFiles backup) {
+    private static void restore(SimHttpCluster cluster, int node, SimFiles backup) {
         cluster.nodes().stop(node);
         cluster.nodes().replaceDisk(node, backup);
-        cluster.launch(node);
+        cluster.startWithoutWaiting(node);
     }
 
     /** Stops one node as soon as another is ready, and changes keys in all partitions through the latter. */
-    private static void assertServedWithout(SimHttp cluster, int ready, int stopped) {
+    private static void assertServedWithout(SimHttpCluster cluster, int ready, int stopped) {
         cluster.runUntil("the node is ready", () -> cluster.nodes().isReady(ready));
         cluster.nodes().kill(stopped);
         for (int i = 0; i < 40; i++) {
@@ -58,22 +58,22 @@ class OperateStrongKeysTest {
 
     @Test
     void aRestartedNodeVotesOnceItIsReady() {
-        SimHttp cluster = start(3);
+        SimHttpCluster cluster = start(3);
         cluster.nodes().stop(1);
-        cluster.launch(1);
+        cluster.startWithoutWaiting(1);
         assertServedWithout(cluster, 1, 2);
     }
 
     @Test
     void aRestoredNodeIsReadyOnlyAfterItsRejoin() throws IOException {
-        SimHttp cluster = start(3);
+        SimHttpCluster cluster = start(3);
         restore(cluster, 1, cluster.nodes().backUp(1));
         assertServedWithout(cluster, 1, 2);
     }
 
     @Test
     void aRejoinThatWaitsForAnOwnerDoesNotBlockReadiness() throws IOException {
-        SimHttp cluster = start(3);
+        SimHttpCluster cluster = start(3);
         SimFiles backup = cluster.nodes().backUp(1);
         cluster.nodes().stop(2);
         restore(cluster, 1, backup);
@@ -89,7 +89,7 @@ class OperateStrongKeysTest {
 
     @Test
     void aRestoredMajorityWaitsForARecoveryWithoutLostMembers() throws IOException {
-        SimHttp cluster = start(5);
+        SimHttpCluster cluster = start(5);
         Ring ring = ring(cluster, 0);
         List<Integer> restored = IntStream.range(0, 5)
                 .filter(node -> !ring.voters()
@@ -118,7 +118,7 @@ class OperateStrongKeysTest {
             cluster.nodes().stop(node);
             cluster.nodes().replaceDisk(node, backup);
         }
-        restored.forEach(cluster::launch);
+        restored.forEach(cluster::startWithoutWaiting);
         awaitText(cluster, other, "/health/cluster", "strong-needs-recovery");
         cluster.run(Duration.ofSeconds(5));
         assertThat(restored).allMatch(cluster.nodes()::isReady);
@@ -137,7 +137,7 @@ class OperateStrongKeysTest {
 
     @Test
     void explainsVotesAndCopies() {
-        SimHttp cluster = start(3);
+        SimHttpCluster cluster = start(3);
         cluster.nodes().stop(2);
         Response put = cluster.data(0).request("PUT", KEY, Map.of("Gramme-Fence", "7"), new byte[1]);
         cluster.startNodes(2);

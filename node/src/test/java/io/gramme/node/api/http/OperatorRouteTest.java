@@ -9,7 +9,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class OperatorRouteTest {
-    private final SimHttp cluster = SimHttp.start(3);
+    private final SimHttpCluster cluster = SimHttpCluster.start(3);
 
     @AfterEach
     void resetLogLevel() {

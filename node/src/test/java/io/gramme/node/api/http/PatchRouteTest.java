@@ -39,7 +39,7 @@ class PatchRouteTest {
             {}                 {"a":{"bb":{"ccc":null}}}  {"a":{"bb":{}}}
             """;
 
-    private final SimHttp cluster = SimHttp.start(3);
+    private final SimHttpCluster cluster = SimHttpCluster.start(3);
     private final DocumentClient client = DocumentClient.of(cluster, 0).withMergeBucket();
     private final DocumentClient other = DocumentClient.of(cluster, 1);
     private final SimHttpClient http = client.http();

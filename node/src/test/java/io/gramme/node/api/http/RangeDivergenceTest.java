@@ -28,7 +28,7 @@ class RangeDivergenceTest {
     private static final KeyRecord DELETED = tombstone(2);
 
     private final CollectionFixture collection = CollectionFixture.ofThree();
-    private final SimHttp cluster = collection.cluster;
+    private final SimHttpCluster cluster = collection.cluster;
 
     @ParameterizedTest
     @CsvSource({"0,true", "1,true", "0,false", "1,false"})

@@ -26,8 +26,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RangeLimitsTest {
     private static final int MIB = 1 << 20;
 
-    private final SimHttp cluster =
-            SimHttp.start(2, Map.of("replication.n", "2", "storage.segment", "64MiB", "limits.inflight", "16"));
+    private final SimHttpCluster cluster =
+            SimHttpCluster.start(2, Map.of("replication.n", "2", "storage.segment", "64MiB", "limits.inflight", "16"));
     private final CollectionFixture collection = new CollectionFixture(cluster);
 
     private static List<Integer> sizes(List<JsonNode> pages) {

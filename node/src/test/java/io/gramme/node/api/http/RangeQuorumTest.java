@@ -29,7 +29,7 @@ class RangeQuorumTest {
     private static final List<String> ITEMS = List.of("a", "b", "c");
     private static final Duration UNRESPONSIVE_LAG = Duration.ofHours(1);
 
-    private final SimHttp cluster = SimHttp.start(4, Map.of("limits.inflight", "32"));
+    private final SimHttpCluster cluster = SimHttpCluster.start(4, Map.of("limits.inflight", "32"));
     private final SimNodes nodes = cluster.nodes();
     private final CollectionFixture collection = new CollectionFixture(cluster);
     private final int[] owners =

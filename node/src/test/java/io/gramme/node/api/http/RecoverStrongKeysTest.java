@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** {@code POST /v1/admin/recover} and the health reports that lead to it, with strong keys enabled. */
 class RecoverStrongKeysTest {
-    private final SimHttp cluster = SimHttp.start(3);
+    private final SimHttpCluster cluster = SimHttpCluster.start(3);
 
     private void enableStrongKeys() {
         assertThat(cluster.admin(0).send("POST", "/v1/admin/cluster/strong", "").status())

@@ -259,7 +259,7 @@ class RegionQuorumRouteTest {
 
     @Test
     void aSingleRegionSatisfiesAnyRegionQuorumWithoutAHeaderEvenWithOlderMembers() {
-        SimHttp cluster = SimHttp.startAt(new FeatureLevel(3, "0.3.0"), 4, Map.of());
+        SimHttpCluster cluster = SimHttpCluster.startAt(new FeatureLevel(3, "0.3.0"), 4, Map.of());
         cluster.nodes().intercept((node, message) -> {
             assertThat(message).isNotInstanceOf(RelayMessage.class);
             assertThat(!(message instanceof ForwardMessage.Forward forward) || forward.body()[0] == 1)
@@ -279,7 +279,7 @@ class RegionQuorumRouteTest {
     @Test
     void theParameterIsRejectedWhereItCannotApply() {
         SimHttpClient client =
-                new SimHttpClient(SimHttp.start(1).withStrongKeys().data(0));
+                new SimHttpClient(SimHttpCluster.start(1).withStrongKeys().data(0));
         for (String line : List.of(
                 "GET /v1/kv/cart",
                 "GET /v1/items/chat/room",

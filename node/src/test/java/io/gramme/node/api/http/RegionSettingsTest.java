@@ -8,13 +8,13 @@ import org.junit.jupiter.api.Test;
 
 /** The bucket settings {@code readRegions} and {@code writeRegions}. */
 class RegionSettingsTest {
-    private static String settingsAt(SimHttp cluster, int node) {
+    private static String settingsAt(SimHttpCluster cluster, int node) {
         return DocumentClient.of(cluster, node).read("/v1/buckets/cart");
     }
 
     @Test
     void theSettingsReachEveryNodeAndSurviveOtherChanges() {
-        SimHttp cluster = SimHttp.start(3);
+        SimHttpCluster cluster = SimHttpCluster.start(3);
         SimHttpClient http = new SimHttpClient(cluster.data(0));
 
         http.expect(201, json("PATCH /v1/buckets/cart {'readRegions':'Local','writeRegions':'each'}"));

@@ -9,16 +9,16 @@ import org.junit.jupiter.api.Test;
 
 /** A body that is too large or malformed is rejected with the problem and the remedy. */
 class RejectedBodiesTest {
-    private final SimHttp cluster = SimHttp.start(1);
+    private final SimHttpCluster cluster = SimHttpCluster.start(1);
 
-    private static String send(SimHttp.Port port, String method, String target, String body) {
+    private static String send(SimHttpCluster.Port port, String method, String target, String body) {
         byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
         return port.request(method, target, Map.of(), bytes).text();
     }
 
     @Test
     void namesTheBucketTheSizeTheLimitAndItsSetting() {
-        SimHttp.Port port = cluster.data(0);
+        SimHttpCluster.Port port = cluster.data(0);
         assertThat(send(port, "PUT", "/v1/kv/b/k", "x".repeat(1_048_577)))
                 .contains(
                         "the value has 1048577 bytes, but the bucket b accepts at most 1048576 (the node's limits.maxValue)");

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class RemainingTtlTest {
     private static final long MINUTE_MILLIS = 60_000;
 
-    private final SimHttp cluster = SimHttp.start(3);
+    private final SimHttpCluster cluster = SimHttpCluster.start(3);
 
     private void put(String target, String body) {
         byte[] bytes = body.getBytes(StandardCharsets.UTF_8);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** Request timing, hot keys, objectives and slow requests. */
 class RequestRouteTest {
-    private final SimHttp cluster = SimHttp.start(3);
+    private final SimHttpCluster cluster = SimHttpCluster.start(3);
 
     private static final Map<String, String> TIMING = Map.of("Gramme-Timing", "1");
 

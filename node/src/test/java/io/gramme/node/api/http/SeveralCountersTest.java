@@ -9,7 +9,7 @@ class SeveralCountersTest {
     private static final String POST_PATH = "/v1/kv/posts/42";
     private static final String INCREMENT_BOTH = "{'inc':{'/views':7,'/likes':3}}";
 
-    private final SimHttp cluster = SimHttp.start(3);
+    private final SimHttpCluster cluster = SimHttpCluster.start(3);
 
     @Test
     void removingOneLeavesTheOtherUnchanged() {

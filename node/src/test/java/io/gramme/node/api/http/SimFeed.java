@@ -6,19 +6,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Map;
 
-/** A request for a change feed in NDJSON to a node of a {@link SimHttp} cluster. */
+/** A request for a change feed in NDJSON to a node of a {@link SimHttpCluster} cluster. */
 final class SimFeed {
-    private final SimHttp cluster;
+    private final SimHttpCluster cluster;
     private final SimRequest request;
 
     /** Sends the request and runs until the response has begun. */
-    SimFeed(SimHttp cluster, SimHttp.Port port, String target, Map<String, String> headers) {
+    SimFeed(SimHttpCluster cluster, SimHttpCluster.Port port, String target, Map<String, String> headers) {
         this.cluster = cluster;
         this.request = port.begin("GET", target, headers, new byte[0]);
         cluster.runUntil("the response begins", () -> request.writeCount() > 0);
     }
 
-    SimFeed(SimHttp cluster, String target) {
+    SimFeed(SimHttpCluster cluster, String target) {
         this(cluster, cluster.data(0), target, Map.of());
     }
 

@@ -8,8 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Sends one-line requests to a port of a {@link SimHttp} cluster. */
-record SimHttpClient(SimHttp.Port port) {
+/** Sends one-line requests to a port of a {@link SimHttpCluster} cluster. */
+record SimHttpClient(SimHttpCluster.Port port) {
     /**
      * @param line the method, the target and an optional body, separated by spaces
      * @param headers names and values, alternating

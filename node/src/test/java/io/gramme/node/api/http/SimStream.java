@@ -10,17 +10,17 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Function;
 
-/** A client stream to a node of a {@link SimHttp} cluster. The client reads all output immediately. */
+/** A client stream to a node of a {@link SimHttpCluster} cluster. The client reads all output immediately. */
 final class SimStream {
     private static final int CALL_ID = 77;
 
-    private final SimHttp cluster;
+    private final SimHttpCluster cluster;
     private final SerialExecutor loop;
     private final FrameReader reader = new FrameReader(1 << 30);
     private final Map<Integer, Frame.Response> responses = new HashMap<>();
     private final StreamSession session;
 
-    SimStream(SimHttp cluster, SerialExecutor loop, Function<StreamPort, StreamSession> open) {
+    SimStream(SimHttpCluster cluster, SerialExecutor loop, Function<StreamPort, StreamSession> open) {
         this.cluster = cluster;
         this.loop = loop;
         this.session = open.apply(new Connection());

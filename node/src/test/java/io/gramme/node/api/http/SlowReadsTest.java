@@ -16,7 +16,7 @@ class SlowReadsTest {
     private static final String VALUE = "v".repeat(8_192);
 
     private final CollectionFixture collection = CollectionFixture.ofThree();
-    private final SimHttp cluster = collection.cluster;
+    private final SimHttpCluster cluster = collection.cluster;
     private final List<String> items = numbered("s", 40);
 
     private long elapsedMillis(Runnable request) {

@@ -17,9 +17,9 @@ import org.junit.jupiter.api.Test;
  * {@link TokensIT} and {@link ConnectionLimitIT} cover the others.
  */
 class StatusTableTest {
-    private SimHttp cluster;
+    private SimHttpCluster cluster;
 
-    private static Response put(SimHttp.Port port, String target, Map<String, String> headers) {
+    private static Response put(SimHttpCluster.Port port, String target, Map<String, String> headers) {
         return port.request("PUT", target, headers, "v".getBytes(StandardCharsets.UTF_8));
     }
 
@@ -39,10 +39,10 @@ class StatusTableTest {
 
     @Test
     void reportsDeadReplicasAndRejectsStaleReads() {
-        cluster = SimHttp.start(3);
+        cluster = SimHttpCluster.start(3);
         cluster.nodes().stop(1);
         cluster.nodes().stop(2);
-        SimHttp.Port port = cluster.data(0);
+        SimHttpCluster.Port port = cluster.data(0);
         Response rejected = awaitResponse(
                 response -> response.status() == 503 && response.problemType().equals("not-enough-replicas"),
                 () -> put(port, "/v1/kv/t/few", Map.of()));
@@ -79,10 +79,10 @@ class StatusTableTest {
 
     @Test
     void fallbacksDoNotCountAsRequiredOwners() {
-        cluster = SimHttp.start(4);
+        cluster = SimHttpCluster.start(4);
         String dead = "n4";
         cluster.nodes().stop(3);
-        SimHttp.Port port = cluster.data(0);
+        SimHttpCluster.Port port = cluster.data(0);
         String key = keyOwnedBy(port, dead);
         Response noOwners = awaitResponse(
                 response -> response.status() == 503 && response.problemType().equals("primaries-unavailable"),
@@ -100,7 +100,7 @@ class StatusTableTest {
                 .isEqualTo(204);
     }
 
-    private static String keyOwnedBy(SimHttp.Port port, String owner) {
+    private static String keyOwnedBy(SimHttpCluster.Port port, String owner) {
         for (int i = 0; ; i++) {
             JsonNode location = port.get("/v1/locate/t/k" + i).json();
             for (JsonNode candidate : location.path("owners")) {
@@ -114,8 +114,8 @@ class StatusTableTest {
     /** The write was sent to reachable replicas, which distinguishes this from {@code not-enough-replicas}. */
     @Test
     void reportsAPartialWriteWhenReplicasRejectIt() {
-        cluster = SimHttp.start(3);
-        SimHttp.Port port = cluster.data(0);
+        cluster = SimHttpCluster.start(3);
+        SimHttpCluster.Port port = cluster.data(0);
 
         for (int replica = 1; replica <= 2; replica++) {
             // A node checks its free space at startup.
@@ -143,8 +143,8 @@ class StatusTableTest {
 
     @Test
     void reportsAnUnknownOutcomeAfterTheDeadline() {
-        cluster = SimHttp.start(3);
-        SimHttp.Port port = cluster.data(0);
+        cluster = SimHttpCluster.start(3);
+        SimHttpCluster.Port port = cluster.data(0);
         Response late = awaitResponse(
                 response -> response.status() == 504,
                 () -> port.request("PUT", "/v1/kv/t/late?timeout=1ms&w=3", Map.of(), new byte[1 << 20]));
@@ -153,8 +153,8 @@ class StatusTableTest {
 
     @Test
     void enforcesTheLimitsOfABucket() {
-        cluster = SimHttp.start(3);
-        SimHttp.Port port = cluster.data(0);
+        cluster = SimHttpCluster.start(3);
+        SimHttpCluster.Port port = cluster.data(0);
         Response last = null;
         for (int i = 0; i <= 100; i++) {
             last = port.request("PUT", "/v1/kv/t/many", Map.of(), ("v" + i).getBytes());
@@ -175,12 +175,12 @@ class StatusTableTest {
 
     @Test
     void aFullDiskRejectsOnlyNewData() {
-        cluster = SimHttp.start(1);
+        cluster = SimHttpCluster.start(1);
         put(cluster.data(0), "/v1/kv/t/before", Map.of());
         cluster.nodes().stop(0);
         cluster.nodes().fillDisk(0);
         cluster.startNodes(0);
-        SimHttp.Port port = cluster.data(0);
+        SimHttpCluster.Port port = cluster.data(0);
         Response full = awaitResponse(response -> response.status() == 507, () -> put(port, "/v1/kv/t/full", Map.of()));
         assertProblem(full, 507, "disk-full", "none");
         Response health = awaitResponse(
@@ -196,7 +196,7 @@ class StatusTableTest {
 
     @Test
     void aNodeWithoutAClusterReportsStarting() {
-        cluster = SimHttp.startFirstOf(3);
+        cluster = SimHttpCluster.startFirstOf(3);
         assertProblem(put(cluster.data(0), "/v1/kv/t/k", Map.of()), 503, "starting", "none");
         assertThat(cluster.admin(0).get("/health/ready").status()).isEqualTo(503);
         assertThat(cluster.admin(0).get("/health/live").status()).isEqualTo(200);
@@ -205,7 +205,7 @@ class StatusTableTest {
 
     @Test
     void aDrainingNodeRejectsWrites() {
-        cluster = SimHttp.start(3);
+        cluster = SimHttpCluster.start(3);
         cluster.node(0).drain();
         Response draining = awaitResponse(
                 response -> response.status() == 503, () -> put(cluster.data(0), "/v1/kv/t/draining", Map.of()));

@@ -20,7 +20,7 @@ class StoredBytesTest {
     private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
     private static final Map<String, String> JSON_LINES = Map.of("Content-Type", "application/x-ndjson");
 
-    private final SimHttp cluster = SimHttp.start(3);
+    private final SimHttpCluster cluster = SimHttpCluster.start(3);
 
     private Response send(String method, String target, Map<String, String> headers, byte[] body) {
         return cluster.data(0).request(method, target, headers, body);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** The data routes over a client stream. */
 class StreamRouteTest {
-    private final SimHttp cluster = SimHttp.start(3);
+    private final SimHttpCluster cluster = SimHttpCluster.start(3);
 
     @Test
     void responsesMatchThoseOfHttp() {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Operations on strong keys in {@code POST /v1/batch}. */
 class StrongBatchTest {
-    private final SimHttp cluster = SimHttp.start(3).withStrongKeys();
+    private final SimHttpCluster cluster = SimHttpCluster.start(3).withStrongKeys();
     private final SimHttpClient client = new SimHttpClient(cluster.data(0));
 
     private static String strongOp(String op, String fields) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** {@code GET /v1/strong/{bucket}} and {@code GET /v1/locks/{bucket}}. */
 class StrongListTest {
-    private static SimHttpClient client(SimHttp cluster, int node) {
+    private static SimHttpClient client(SimHttpCluster cluster, int node) {
         return new SimHttpClient(cluster.data(node));
     }
 
@@ -31,7 +31,7 @@ class StrongListTest {
 
     @Test
     void listsEachStrongKeyOrLockOnceAcrossPages() {
-        SimHttpClient client = client(SimHttp.start(3).withStrongKeys(), 0);
+        SimHttpClient client = client(SimHttpCluster.start(3).withStrongKeys(), 0);
         List<String> keys = CollectionFixture.numbered("k", 30);
         List<String> locks = CollectionFixture.numbered("lock", 10);
         keys.forEach(key -> client.expect(204, "PUT /v1/strong/b/" + key + " v", "Content-Type", "text/plain"));
@@ -60,7 +60,7 @@ class StrongListTest {
 
     @Test
     void plainListsCountsAndClearsIgnoreStrongKeys() {
-        SimHttpClient client = client(SimHttp.start(3).withStrongKeys(), 0);
+        SimHttpClient client = client(SimHttpCluster.start(3).withStrongKeys(), 0);
         for (String target : List.of("strong/b/both", "strong/b/strong", "kv/b/both", "items/b/both/item")) {
             client.expect(204, "PUT /v1/" + target + " v");
         }
@@ -73,7 +73,7 @@ class StrongListTest {
 
     @Test
     void resolvesDivergentKeysWithAMajorityRead() {
-        SimHttp cluster = SimHttp.start(3).withStrongKeys();
+        SimHttpCluster cluster = SimHttpCluster.start(3).withStrongKeys();
         SimHttpClient client = client(cluster, 0);
         client.expect(201, "PATCH /v1/buckets/b {\"r\":3,\"pr\":3}");
         List<String> keys = List.of("changed", "deleted", "created");
@@ -101,7 +101,7 @@ class StrongListTest {
 
     @Test
     void oneOwnerIsNotEnoughEvenIfTheBucketAllowsIt() {
-        SimHttp cluster = SimHttp.start(3).withStrongKeys();
+        SimHttpCluster cluster = SimHttpCluster.start(3).withStrongKeys();
         client(cluster, 0).expect(201, "PATCH /v1/buckets/b {\"r\":1}");
         cluster.nodes().stop(1);
         cluster.nodes().stop(2);
@@ -112,7 +112,7 @@ class StrongListTest {
 
     @Test
     void omitsExpiredKeysAndLeases() {
-        SimHttp cluster = SimHttp.start(3).withStrongKeys();
+        SimHttpCluster cluster = SimHttpCluster.start(3).withStrongKeys();
         SimHttpClient client = client(cluster, 0);
         client.expect(204, "PUT /v1/strong/b/key?ttl=1s v");
         client.expect(201, "POST /v1/locks/b/lock?ttl=1s");

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class StrongRouteTest {
     private static final String KEY = "/v1/strong/shop/lamp";
 
-    private final SimHttp cluster = SimHttp.start(3).withStrongKeys();
+    private final SimHttpCluster cluster = SimHttpCluster.start(3).withStrongKeys();
     private final SimHttpClient client = new SimHttpClient(cluster.data(0));
     private final SimHttpClient other = new SimHttpClient(cluster.data(1));
 

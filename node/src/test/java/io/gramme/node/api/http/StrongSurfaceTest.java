@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.common.stream.Fields;
 import io.gramme.common.stream.Frame;
-import io.gramme.node.api.http.data.ExportLines;
+import io.gramme.node.api.http.data.ExportFormatter;
 import io.gramme.node.replication.snapshot.SnapshotMerger;
 import java.io.IOException;
 import java.time.Duration;
@@ -33,7 +33,8 @@ class StrongSurfaceTest {
             "PUT /v1/locks/shop/job?token=1",
             "DELETE /v1/locks/shop/job?token=1");
 
-    private final SimHttp cluster = SimHttp.start(2, Map.of("replication.n", "2", "listen.allowedOrigins", "*"))
+    private final SimHttpCluster cluster = SimHttpCluster.start(
+                    2, Map.of("replication.n", "2", "listen.allowedOrigins", "*"))
             .withStrongKeys();
     private final SimHttpClient data = new SimHttpClient(cluster.data(0));
     private final SimHttpClient admin = new SimHttpClient(cluster.admin(0));
@@ -167,7 +168,7 @@ class StrongSurfaceTest {
     @Test
     void theRingAndLocateDescribeStrongKeys() {
         assertThat(data.expect(200, "GET /v1/ring").text()).contains("\"strongKeys\":true");
-        assertThat(SimHttp.start(1).data(0).get("/v1/ring").text()).contains("\"strongKeys\":false");
+        assertThat(SimHttpCluster.start(1).data(0).get("/v1/ring").text()).contains("\"strongKeys\":false");
 
         JsonNode plain =
                 data.expect(200, "GET /v1/locate/shop/lamp?strong=false").json();
@@ -208,9 +209,9 @@ class StrongSurfaceTest {
         List<String> lines = new ArrayList<>();
         try (SnapshotMerger snapshot = SnapshotMerger.open(
                 List.of(cluster.nodes().snapshotPart(0), cluster.nodes().snapshotPart(1)), cluster.clock(0))) {
-            ExportLines format = new ExportLines();
+            ExportFormatter format = new ExportFormatter();
             snapshot.read((key, view) -> {
-                if (ExportLines.includes(key, view)) {
+                if (ExportFormatter.includes(key, view)) {
                     lines.add(new String(format.line(key, view), UTF_8).strip());
                 }
             });

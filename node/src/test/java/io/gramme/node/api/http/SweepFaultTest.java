@@ -28,7 +28,7 @@ class SweepFaultTest {
     private static final List<String> ITEMS = numbered("s", 50);
 
     private final CollectionFixture collection = CollectionFixture.ofThree();
-    private final SimHttp cluster = collection.cluster;
+    private final SimHttpCluster cluster = collection.cluster;
 
     @BeforeEach
     void fill() {

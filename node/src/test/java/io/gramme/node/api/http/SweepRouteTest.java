@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** The routes that count and clear. */
 class SweepRouteTest {
-    private final SimHttp cluster = SimHttp.start(3);
+    private final SimHttpCluster cluster = SimHttpCluster.start(3);
 
     @BeforeEach
     void fill() {
@@ -74,7 +74,8 @@ class SweepRouteTest {
 
     @Test
     void onlyAllowedWebPagesMayClear() {
-        SimHttp corsCluster = SimHttp.start(1, Map.of("listen.allowedOrigins", "https://app.example.org"));
+        SimHttpCluster corsCluster =
+                SimHttpCluster.start(1, Map.of("listen.allowedOrigins", "https://app.example.org"));
         Map.of(
                         Map.of("Origin", "https://other.example.org", "Sec-Fetch-Site", "same-site"), 403,
                         Map.of("Origin", "null"), 403,

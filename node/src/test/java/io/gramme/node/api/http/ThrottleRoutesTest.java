@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class ThrottleRoutesTest {
     private static final String THROTTLE = "/v1/admin/throttle";
 
-    private final SimHttp cluster = SimHttp.start(3, Map.of("repair.throttle", "8MiB/s"));
+    private final SimHttpCluster cluster = SimHttpCluster.start(3, Map.of("repair.throttle", "8MiB/s"));
 
     private long limitBytesPerSecond(int node) {
         return cluster.admin(node)

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class TokenRouteTest {
     private static final String TOKENS = "/v1/admin/tokens";
 
-    private final SimHttp cluster = SimHttp.start(2, Map.of("replication.n", "2"));
+    private final SimHttpCluster cluster = SimHttpCluster.start(2, Map.of("replication.n", "2"));
     private String rootToken = "";
 
     private static Map<String, String> with(String token) {
@@ -133,7 +133,7 @@ class TokenRouteTest {
         createRoot();
         String app = createToken("{\"name\": \"app\", \"allow\": [\"read\", \"write\"]}");
         String other = createToken("{\"name\": \"other\", \"allow\": [\"read\", \"write\"], \"buckets\": [\"b\"]}");
-        SimHttp.Port port = cluster.data(1);
+        SimHttpCluster.Port port = cluster.data(1);
         assertThat(port.request("PUT", "/v1/kv/b/k", with(app), new byte[1]).status())
                 .isEqualTo(204);
         assertThat(port.request("GET", "/v1/kv/b/k", with(other), new byte[0]).status())

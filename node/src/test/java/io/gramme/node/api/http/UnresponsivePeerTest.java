@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 
 /** The response to a forwarded admin request that the target node does not serve. */
 class UnresponsivePeerTest {
-    private final SimHttp cluster = SimHttp.start(3);
+    private final SimHttpCluster cluster = SimHttpCluster.start(3);
 
     /** Returns a transport that ends every request with this outcome. */
     private static Transport transportWith(PeerOutcome outcome) {

@@ -39,7 +39,7 @@ class RequestTimelineTest {
         slow.replied(50);
         phases.startRequest(ReplicaAction.REPAIR, "n3", 51).replied(60);
         assertThat(phases.replicas())
-                .containsExactly(new Replica(ReplicaAction.READ, "n3", 2, RequestTimeline.NOT_YET, null));
+                .containsExactly(new Replica(ReplicaAction.READ, "n3", 2, RequestTimeline.UNSET, null));
     }
 
     @Test

@@ -51,7 +51,7 @@ class AcceptorTest {
         handle(new Prepare(id(1, 3), LOW_BALLOT));
         Decision decision = new Decision(id(1, 3), VALUE);
         assertThat(learn(decision)).isTrue();
-        assertThat(state.open()).isEmpty();
+        assertThat(state.undecidedRegisters()).isEmpty();
         for (long epoch = 1; epoch <= 3; epoch++) {
             assertThat(handle(new Accept(id(1, epoch), HIGH_BALLOT, VALUE)))
                     .isEqualTo(new Reply.AlreadyDecided(id(1, epoch), HIGH_BALLOT, decision));

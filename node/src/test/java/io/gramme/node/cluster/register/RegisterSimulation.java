@@ -61,7 +61,7 @@ final class RegisterSimulation {
     }
 
     private void onSynced(int acceptor, AcceptorState state) {
-        state.open().forEach((id, register) -> {
+        state.undecidedRegisters().forEach((id, register) -> {
             if (register.accepted() != null) {
                 history.onAccepted(acceptor, id, register.accepted(), majority((int) id.epoch()));
             }

@@ -46,8 +46,8 @@ class AcceptorShellTest {
 
         SimFiles afterCrash = files.crash(new Crash.SyncedOnly());
         AcceptorState recovered = AcceptorShell.read(new DurableCell(afterCrash, "", "register"));
-        assertThat(recovered.open().get(ID)).isNotNull();
-        assertThat(recovered.open().get(ID).promised()).isEqualTo(BALLOT);
-        assertThat(recovered.open().get(ID).accepted()).isNotNull();
+        assertThat(recovered.undecidedRegisters().get(ID)).isNotNull();
+        assertThat(recovered.undecidedRegisters().get(ID).promised()).isEqualTo(BALLOT);
+        assertThat(recovered.undecidedRegisters().get(ID).accepted()).isNotNull();
     }
 }

@@ -402,7 +402,7 @@ class OperationsSimTest {
     @Test
     void rejectsRequestsBeyondTheAdmissionLimitImmediately() {
         for (int i = 0; i < 1_000; i++) {
-            first.gate.tryAdmit(AdmissionMetrics.Kind.CLIENT);
+            first.gate.tryAdmit(AdmissionMetrics.RequestOrigin.CLIENT);
         }
         RequestFailure overloaded = CoordinationSimTest.failure(first.put(KEY, "v", null));
         assertThat(overloaded.reason()).isEqualTo(Reason.OVERLOADED);

@@ -2,7 +2,7 @@ package io.gramme.node.replication.strong;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.node.api.http.SimHttp;
+import io.gramme.node.api.http.SimHttpCluster;
 import io.gramme.node.cluster.transport.StrongMessage.Prepare;
 import io.gramme.node.store.causality.StrongBallot;
 import java.time.Duration;
@@ -15,7 +15,7 @@ class FullProposerTest {
 
     @Test
     void anOwnerWithAFullDiskLeavesItsPartitionsToTheNextProposer() {
-        SimHttp cluster = SimHttp.start(3);
+        SimHttpCluster cluster = SimHttpCluster.start(3);
         cluster.admin(0).send("POST", "/v1/admin/cluster/strong", "");
         cluster.nodes().fillDisk(0);
         cluster.run(Duration.ofSeconds(30));

@@ -58,14 +58,14 @@ final class DocumentHistory {
     /** What a history may contain besides patches and replication. */
     enum Event {
         RETRY,
-        CONTEXT,
+        PATCH_WITH_CONTEXT,
         CRASH,
         EXPIRY,
-        AGEING,
+        PATCH_AFTER_FULL_READ,
         FOLD,
         /** A fold whose steps alternate with patches, and whose owners hold different versions. */
-        BUSY_FOLD,
-        TRIM,
+        FOLD_DURING_PATCHES,
+        TRIM_VERSION_VECTOR,
         PURGE,
         /** Kinds and expiry times collide. The reference does not apply. */
         COLLISION
@@ -147,7 +147,7 @@ final class DocumentHistory {
         clock.millis += 1 + random.nextInt(500);
         int roll = random.nextInt(100);
         Owner owner = randomOwner();
-        if (enabledEvents.contains(Event.BUSY_FOLD) && random.nextBoolean()) {
+        if (enabledEvents.contains(Event.FOLD_DURING_PATCHES) && random.nextBoolean()) {
             stepOfBusyFold(owner);
         } else if (roll < 36) {
             request(owner, false);
@@ -160,7 +160,7 @@ final class DocumentHistory {
         } else if (roll < 85) {
             clock.millis += random.nextInt(120_000);
             trace.add("time passes until " + clock.millis);
-        } else if (roll < 88 && enabledEvents.contains(Event.AGEING)) {
+        } else if (roll < 88 && enabledEvents.contains(Event.PATCH_AFTER_FULL_READ)) {
             trace.add(owner.name + " reads all owners");
             owners.forEach(owner::receive);
             dropUncoveredCopies(owner);
@@ -177,7 +177,7 @@ final class DocumentHistory {
     private void request(Owner owner, boolean afterReadOfAll) {
         RandomPatch request = new RandomPatch(random, ++requestCount, enabledEvents.contains(Event.COLLISION));
         Copy read = null;
-        if (enabledEvents.contains(Event.CONTEXT) && request.patch.canRemove() && random.nextInt(3) == 0) {
+        if (enabledEvents.contains(Event.PATCH_WITH_CONTEXT) && request.patch.canRemove() && random.nextInt(3) == 0) {
             Owner source = randomOwner();
             Copy last = inFlight.isEmpty() ? null : inFlight.get(inFlight.size() - 1);
             boolean useLastCopy = last != null && !isOutsideGuarantee(last);
@@ -247,8 +247,8 @@ final class DocumentHistory {
         if (result instanceof Applied) {
             ReferenceDocument writer = read == null ? owner.reference.copy() : read.reference;
             request.applyTo(owner.reference, writer, owner.replica.lastTimestamp, attempt.expiryMillis);
-            recordIf(Event.CONTEXT, read != null);
-            recordIf(Event.AGEING, afterReadOfAll);
+            recordIf(Event.PATCH_WITH_CONTEXT, read != null);
+            recordIf(Event.PATCH_AFTER_FULL_READ, afterReadOfAll);
         } else if (result instanceof Refused refused && !enabledEvents.contains(Event.COLLISION)) {
             assertThat(refused.reason()).isEqualTo(Reason.CONFLICT);
             assertThat(read).isNotNull();
@@ -325,8 +325,10 @@ final class DocumentHistory {
                 && clock.millis - HybridClock.millis(common.hlc()) >= PatchReceipts.RETENTION_MILLIS;
         if (purgeable && enabledEvents.contains(Event.PURGE)) {
             onSomeOwners(Event.PURGE, DocumentReplica::purge);
-        } else if (enabledEvents.contains(Event.TRIM) && random.nextInt(3) == 0 && common.trimmed() != null) {
-            onSomeOwners(Event.TRIM, DocumentReplica::trim);
+        } else if (enabledEvents.contains(Event.TRIM_VERSION_VECTOR)
+                && random.nextInt(3) == 0
+                && common.trimmed() != null) {
+            onSomeOwners(Event.TRIM_VERSION_VECTOR, DocumentReplica::trim);
         } else if (enabledEvents.contains(Event.FOLD)) {
             foldCount++;
             onSomeOwners(Event.FOLD, replica -> {
@@ -352,7 +354,7 @@ final class DocumentHistory {
                 foldCount++;
                 owner.replica.fold();
                 owner.sync();
-                occurredEvents.addAll(List.of(Event.FOLD, Event.BUSY_FOLD));
+                occurredEvents.addAll(List.of(Event.FOLD, Event.FOLD_DURING_PATCHES));
             }
             applying = !confirmedOwners.isEmpty();
         } else if (digest != proposedDigest) {

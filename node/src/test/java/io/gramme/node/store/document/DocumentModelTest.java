@@ -25,15 +25,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 class DocumentModelTest {
     private static final int SEEDS = Integer.getInteger("gramme.model.seeds", 50);
     private static final int STEPS = Integer.getInteger("gramme.model.steps", 80);
-    private static final SipHash TREE_KEY = SipHash.withKey(1, 2);
+    private static final SipHash VERSION_HASH_KEY = SipHash.withKey(1, 2);
 
     static Stream<Set<Event>> events() {
         return Stream.of(
-                EnumSet.of(Event.CRASH, Event.CONTEXT),
-                EnumSet.of(Event.CRASH, Event.RETRY, Event.AGEING),
-                EnumSet.of(Event.CRASH, Event.FOLD, Event.TRIM),
+                EnumSet.of(Event.CRASH, Event.PATCH_WITH_CONTEXT),
+                EnumSet.of(Event.CRASH, Event.RETRY, Event.PATCH_AFTER_FULL_READ),
+                EnumSet.of(Event.CRASH, Event.FOLD, Event.TRIM_VERSION_VECTOR),
                 EnumSet.of(Event.CRASH, Event.RETRY, Event.FOLD),
-                EnumSet.of(Event.CRASH, Event.RETRY, Event.AGEING, Event.BUSY_FOLD),
+                EnumSet.of(Event.CRASH, Event.RETRY, Event.PATCH_AFTER_FULL_READ, Event.FOLD_DURING_PATCHES),
                 EnumSet.of(Event.EXPIRY, Event.FOLD, Event.PURGE),
                 EnumSet.complementOf(EnumSet.of(Event.COLLISION, Event.EXPIRY)),
                 EnumSet.complementOf(EnumSet.of(Event.COLLISION)));
@@ -46,7 +46,7 @@ class DocumentModelTest {
     }
 
     @Test
-    void replicasConvergeAndFoldingKeepsTheViewWhenKindsAndExpiryTimesCollide() {
+    void replicasConvergeAndFoldingKeepsTheValueWhenFieldTypesAndExpiryTimesConflict() {
         assertThat(eventsThatOccurred(EnumSet.allOf(Event.class))).contains(Event.COLLISION, Event.RETRY, Event.FOLD);
     }
 
@@ -62,7 +62,7 @@ class DocumentModelTest {
     @Test
     void mergeIsCommutativeAssociativeAndIdempotent() {
         for (int seed = 0; seed < SEEDS; seed++) {
-            Set<Event> events = EnumSet.complementOf(EnumSet.of(Event.TRIM, Event.PURGE));
+            Set<Event> events = EnumSet.complementOf(EnumSet.of(Event.TRIM_VERSION_VECTOR, Event.PURGE));
             List<KeyRecord> records = new DocumentHistory(seed, events).run(STEPS).records;
             Random random = new Random(seed);
             for (int i = 0; i < 40; i++) {
@@ -95,7 +95,7 @@ class DocumentModelTest {
                 assertThat(RecordCodec.encode(decoded)).isEqualTo(wire);
                 assertThat((long) wire.length).isLessThanOrEqualTo(RecordCodec.sizeBound(record));
 
-                KeyRecord first = byHash.computeIfAbsent(record.versionHash(TREE_KEY), hash -> record);
+                KeyRecord first = byHash.computeIfAbsent(record.versionHash(VERSION_HASH_KEY), hash -> record);
                 assertThat(record.siblings()).as("seed %d", seed).isEqualTo(first.siblings());
                 assertThat(record.hasSameVersions(first)).isTrue();
             }

@@ -37,7 +37,7 @@ final class RegionHealth {
     /** Returns the other regions of which no member is up. */
     static List<Region> unreachableRegions(ClusterView view, Ring ring) {
         OwnerLiveness liveness = new OwnerLiveness(view, ring);
-        return ring.regions().others().stream()
+        return ring.regions().remoteRegions().stream()
                 .filter(region -> ring.members().inRegion(region.id()).stream()
                         .noneMatch(member -> liveness.isUp(member.index())))
                 .toList();

@@ -111,7 +111,7 @@ public final class RequestRoutes implements AdminRoutes {
         ObjectNode phases = json.putObject("phases");
         ArrayNode replicas = json.putArray("replicas");
         phases.put("receive", millis(times.dispatchedNanos() - times.arrivedNanos()));
-        if (times.decidedNanos() == RequestTimeline.NOT_YET) {
+        if (times.decidedNanos() == RequestTimeline.UNSET) {
             return;
         }
         phases.put("queue", millis(times.startedNanos() - times.dispatchedNanos()));
@@ -122,7 +122,7 @@ public final class RequestRoutes implements AdminRoutes {
                     .put("node", replica.node())
                     .put("phase", replica.action().text())
                     .put("after", millis(replica.sentNanos() - times.startedNanos()));
-            if (replica.repliedNanos() != RequestTimeline.NOT_YET) {
+            if (replica.repliedNanos() != RequestTimeline.UNSET) {
                 replicaJson.put("millis", millis(replica.repliedNanos() - replica.sentNanos()));
             }
             if (replica.failure() != null) {

@@ -100,8 +100,8 @@ public final class TokenRoutes implements AdminRoutes {
         if (spec.requestsPerSecond() > 0) {
             json.put("requests", spec.requestsPerSecond() + "/s");
         }
-        if (spec.bytes() > 0) {
-            json.put("bytes", Units.formatSize(spec.bytes()) + "/s");
+        if (spec.bytesPerSecond() > 0) {
+            json.put("bytes", Units.formatSize(spec.bytesPerSecond()) + "/s");
         }
         if (expiresMillis > 0) {
             json.put("expires", formatTime(expiresMillis));

@@ -81,7 +81,7 @@ public final class RingRoutes {
         for (Member member : ring.members().all()) {
             hash = 31 * hash + state(view, member).hashCode();
         }
-        for (Region other : ring.regions().others()) {
+        for (Region other : ring.regions().remoteRegions()) {
             hash = 31 * hash + lagSeconds(lagSource, other).hashCode();
         }
         return Integer.toHexString(hash);
@@ -126,7 +126,7 @@ public final class RingRoutes {
             lagSeconds(lagSource, region).ifPresent(seconds -> entry.put("lagSeconds", seconds));
             regions.add(entry);
         }
-        for (Region other : ring.regions().others()) {
+        for (Region other : ring.regions().remoteRegions()) {
             for (Member member : ring.members().inRegion(other.id())) {
                 json.withArray("remoteMembers").add(memberJson(view, member).put("region", other.name()));
             }

@@ -17,7 +17,7 @@ final class ServerTiming {
     /** @param phases {@code null} if the request never reached the coordinator */
     static String of(long arrivedNanos, @Nullable RequestTimeline phases, long nowNanos) {
         ServerTiming timing = new ServerTiming();
-        if (phases != null && phases.decidedNanos() != RequestTimeline.NOT_YET) {
+        if (phases != null && phases.decidedNanos() != RequestTimeline.UNSET) {
             timing.add("receive", null, phases.dispatchedNanos() - phases.arrivedNanos());
             timing.add("queue", null, phases.startedNanos() - phases.dispatchedNanos());
             timing.add("replicas", null, phases.decidedNanos() - phases.startedNanos());
@@ -31,7 +31,7 @@ final class ServerTiming {
     }
 
     private void add(Replica replica, long reachedNanos) {
-        boolean pending = replica.repliedNanos() == RequestTimeline.NOT_YET;
+        boolean pending = replica.repliedNanos() == RequestTimeline.UNSET;
         String suffix = pending ? ": no answer yet" : replica.failure() == null ? "" : ": " + replica.failure();
         long endNanos = pending ? reachedNanos : replica.repliedNanos();
         add(replica.action().text(), replica.node() + suffix, endNanos - replica.sentNanos());

@@ -5,23 +5,23 @@ import io.gramme.node.base.metrics.AdmissionMetrics;
 
 /** Records admission control metrics. */
 final class AdmissionRecorder implements AdmissionMetrics {
-    private final ByLabel<Kind, Counter> inflight;
-    private final ByLabel<ShedReason, Counter> shed;
+    private final LabeledMetrics<RequestOrigin, Counter> inflight;
+    private final LabeledMetrics<ShedReason, Counter> shed;
     private final Instruments.SettableGauge limit;
 
     AdmissionRecorder(Instruments instruments) {
-        this.inflight = instruments.counters(Families.INFLIGHT, Kind.class);
+        this.inflight = instruments.counters(Families.INFLIGHT, RequestOrigin.class);
         this.shed = instruments.counters(Families.SHED, ShedReason.class);
         this.limit = instruments.settableGauge(Families.INFLIGHT_LIMIT);
     }
 
     @Override
-    public void admitted(Kind kind) {
+    public void admitted(RequestOrigin kind) {
         inflight.of(kind).inc();
     }
 
     @Override
-    public void ended(Kind kind) {
+    public void ended(RequestOrigin kind) {
         inflight.of(kind).dec();
     }
 
@@ -31,7 +31,7 @@ final class AdmissionRecorder implements AdmissionMetrics {
     }
 
     @Override
-    public void inFlightLimit(int requests) {
+    public void setInFlightLimit(int requests) {
         limit.set(requests);
     }
 }

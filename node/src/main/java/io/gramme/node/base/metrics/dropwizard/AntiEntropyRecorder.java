@@ -6,7 +6,7 @@ import io.gramme.node.base.metrics.RegionMetrics;
 
 /** Records anti-entropy metrics. */
 final class AntiEntropyRecorder implements AntiEntropyMetrics {
-    private final ByLabel<Outcome, Distribution.Cell> exchanges;
+    private final LabeledMetrics<Outcome, Distribution.Cell> exchanges;
     private final Counter repaired;
     private final Counter sent;
     private final Counter due;

@@ -5,8 +5,8 @@ import io.gramme.node.base.metrics.BackgroundMetrics;
 
 /** Records background budget metrics. */
 final class BackgroundRecorder implements BackgroundMetrics {
-    private final ByLabel<Task, Counter> bytes;
-    private final ByLabel<Task, Distribution.Cell> waits;
+    private final LabeledMetrics<Task, Counter> bytes;
+    private final LabeledMetrics<Task, Distribution.Cell> waits;
     private final Instruments.SettableGauge budget;
 
     BackgroundRecorder(Instruments instruments) {

@@ -8,7 +8,7 @@ final class HandoffRecorder implements HandoffMetrics {
     private final Counter pending;
     private final Counter pendingBytes;
     private final Counter replayed;
-    private final ByLabel<DropReason, Counter> dropped;
+    private final LabeledMetrics<DropReason, Counter> dropped;
     private final Counter refused;
 
     HandoffRecorder(Instruments instruments) {

@@ -42,18 +42,18 @@ final class Instruments {
     }
 
     /** Returns a counter for each value of a family's only label. */
-    <E extends Enum<E> & Label> ByLabel<E, Counter> counters(Family family, Class<E> label) {
-        return new ByLabel<>(label, value -> counter(family, value));
+    <E extends Enum<E> & Label> LabeledMetrics<E, Counter> counters(Family family, Class<E> label) {
+        return new LabeledMetrics<>(label, value -> counter(family, value));
     }
 
     /** Returns a settable gauge for each value of a family's only label. */
-    <E extends Enum<E> & Label> ByLabel<E, SettableGauge> settableGauges(Family family, Class<E> label) {
-        return new ByLabel<>(label, value -> settableGauge(family, value));
+    <E extends Enum<E> & Label> LabeledMetrics<E, SettableGauge> settableGauges(Family family, Class<E> label) {
+        return new LabeledMetrics<>(label, value -> settableGauge(family, value));
     }
 
     /** Creates a histogram cell for each value of a family's only label. */
-    <E extends Enum<E> & Label> ByLabel<E, Distribution.Cell> cells(Family family, Class<E> label) {
-        return new ByLabel<>(label, value -> cell(family, value));
+    <E extends Enum<E> & Label> LabeledMetrics<E, Distribution.Cell> cells(Family family, Class<E> label) {
+        return new LabeledMetrics<>(label, value -> cell(family, value));
     }
 
     /** Registers a gauge that is evaluated on each scrape. */

@@ -5,7 +5,7 @@ import io.gramme.node.base.metrics.MembershipMetrics;
 
 /** Records membership metrics. */
 final class MembershipRecorder implements MembershipMetrics {
-    private final ByLabel<State, Instruments.SettableGauge> members;
+    private final LabeledMetrics<State, Instruments.SettableGauge> members;
     private final Counter probesFailed;
     private final Counter refutations;
     private final Counter packetsRefused;

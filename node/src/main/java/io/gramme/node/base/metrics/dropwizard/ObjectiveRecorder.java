@@ -36,14 +36,14 @@ final class ObjectiveRecorder implements ObjectiveMetrics {
     private record ObjectiveTargets(double availability, double latencyRatio, double seconds) {}
 
     private final class Series implements BucketMetrics {
-        private final ByLabel<Objective, Counter> requests;
-        private final ByLabel<Objective, Counter> missed;
+        private final LabeledMetrics<Objective, Counter> requests;
+        private final LabeledMetrics<Objective, Counter> missed;
         private volatile ObjectiveTargets targets = new ObjectiveTargets(0, 0, 0);
 
         Series(String bucket) {
-            requests = new ByLabel<>(
+            requests = new LabeledMetrics<>(
                     Objective.class, objective -> instruments.counter(Families.OBJECTIVE_REQUESTS, bucket, objective));
-            missed = new ByLabel<>(
+            missed = new LabeledMetrics<>(
                     Objective.class, label -> instruments.counter(Families.OBJECTIVE_MISSED, bucket, label));
             gauge(Families.OBJECTIVE_RATIO, ObjectiveTargets::availability, bucket, Objective.AVAILABILITY.text());
             gauge(Families.OBJECTIVE_RATIO, ObjectiveTargets::latencyRatio, bucket, Objective.LATENCY.text());

@@ -8,7 +8,7 @@ final class PurgeRecorder implements PurgeMetrics {
     private final Counter purged;
     private final Counter trimmed;
     private final Counter folded;
-    private final ByLabel<BlockReason, Counter> blocked;
+    private final LabeledMetrics<BlockReason, Counter> blocked;
     private final Counter ledgerExpired;
     private final Counter expiredBytes;
     private final Counter sweepsLate;

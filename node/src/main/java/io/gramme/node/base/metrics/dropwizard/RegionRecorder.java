@@ -8,8 +8,8 @@ import io.gramme.node.base.metrics.RegionMetrics.Traffic;
 /** Records the metrics of the replication to other regions. */
 final class RegionRecorder implements RegionMetrics {
     private final Instruments instruments;
-    private final ByLabel<RelayOutcome, Counter> relays;
-    private final ByLabel<Traffic, Counter> bytes;
+    private final LabeledMetrics<RelayOutcome, Counter> relays;
+    private final LabeledMetrics<Traffic, Counter> bytes;
 
     RegionRecorder(Instruments instruments) {
         this.instruments = instruments;

@@ -15,8 +15,8 @@ final class StorageRecorder implements StorageMetrics {
     private final Counter runEntries;
     private final Counter prefetches;
     private final Counter errors;
-    private final ByLabel<RefusalReason, Counter> refused;
-    private final ByLabel<Kind, Instruments.SettableGauge> usedBytes;
+    private final LabeledMetrics<RefusalReason, Counter> refused;
+    private final LabeledMetrics<Kind, Instruments.SettableGauge> usedBytes;
     private final Instruments.SettableGauge full;
     private final Instruments.SettableGauge keys;
     private final Instruments.SettableGauge nameIndexPending;

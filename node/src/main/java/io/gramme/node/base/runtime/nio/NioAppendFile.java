@@ -14,7 +14,7 @@ import java.nio.channels.FileChannel;
  * {@code fallocate}, and writing a single distant byte would create a sparse file that could still hit a full disk.
  */
 final class NioAppendFile implements AppendFile {
-    private static final int ZEROS_BYTES = 1 << 20;
+    private static final int ZERO_BUFFER_BYTES = 1 << 20;
 
     private final String path;
     private final FileChannel channel;
@@ -32,7 +32,7 @@ final class NioAppendFile implements AppendFile {
         if (offset >= bytes) {
             return;
         }
-        ByteBuffer zeros = ByteBuffer.allocateDirect((int) Math.min(ZEROS_BYTES, bytes - offset));
+        ByteBuffer zeros = ByteBuffer.allocateDirect((int) Math.min(ZERO_BUFFER_BYTES, bytes - offset));
         while (offset < bytes) {
             zeros.clear().limit((int) Math.min(zeros.capacity(), bytes - offset));
             offset = writeAll(zeros, offset);

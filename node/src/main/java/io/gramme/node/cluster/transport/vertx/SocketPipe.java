@@ -92,7 +92,7 @@ final class SocketPipe implements Pipe {
     }
 
     @Override
-    public byte[] binding() {
+    public byte[] tlsChannelBinding() {
         if (binding.length == 0) {
             binding = bindingSource.get();
         }

@@ -2,7 +2,7 @@ package io.gramme.node.cluster.transport.wire;
 
 import io.gramme.node.cluster.transport.HandshakePolicy.Verdict;
 import io.gramme.node.cluster.transport.Hello;
-import io.gramme.node.cluster.transport.wire.FrameReader.BrokenStream;
+import io.gramme.node.cluster.transport.wire.FrameReader.PeerProtocolException;
 import io.gramme.node.cluster.transport.wire.PeerLog.Problem;
 import io.gramme.ring.NodeId;
 import org.jspecify.annotations.Nullable;
@@ -221,20 +221,20 @@ final class Connection implements Pipe.Events {
         shard.metrics().read(bytes.length());
         try {
             reader.feed(bytes, this::onFrame);
-        } catch (BrokenStream e) {
+        } catch (PeerProtocolException e) {
             shard.metrics().streamBroken();
             fail(Problem.BROKEN_STREAM, e.getMessage());
         }
     }
 
-    private boolean onFrame(byte[] bytes, int offset, int length) throws BrokenStream {
+    private boolean onFrame(byte[] bytes, int offset, int length) throws PeerProtocolException {
         if (state == State.HELLO) {
-            Handshake.Step step = handshake.onFrame(pipe.binding(), bytes, offset, length);
+            Handshake.Step step = handshake.onFrame(pipe.tlsChannelBinding(), bytes, offset, length);
             Hello foreignHello = handshake.takeForeignHello();
             if (foreignHello != null) {
                 String source = remoteHost();
                 boolean conflict = handshake.localCluster() != null;
-                shard.reportOtherCluster(listener ->
+                shard.reportMembershipConflict(listener ->
                         listener.onInboundConnection(source, foreignHello.ring().epoch(), conflict));
             }
             applyStep(step);
@@ -244,7 +244,7 @@ final class Connection implements Pipe.Events {
         return state != State.CLOSED;
     }
 
-    private void onMessageFrame(byte[] bytes, int offset, int length) throws BrokenStream {
+    private void onMessageFrame(byte[] bytes, int offset, int length) throws PeerProtocolException {
         switch (bytes[offset]) {
             case FrameKind.CHUNK -> {
                 byte[] assembled = largeMessages.onChunk(bytes, offset, length, this::onOverBudget);
@@ -260,7 +260,7 @@ final class Connection implements Pipe.Events {
         }
     }
 
-    private void onMessage(byte[] bytes, int offset, int length) throws BrokenStream {
+    private void onMessage(byte[] bytes, int offset, int length) throws PeerProtocolException {
         byte kind = bytes[offset];
         if (kind == FrameKind.REQUEST && !dialed && length > FrameKind.REQUEST_PREFIX_BYTES) {
             long id = FrameBatch.readLong(bytes, offset + 1);
@@ -276,7 +276,7 @@ final class Connection implements Pipe.Events {
             long id = FrameBatch.readLong(bytes, offset + 1);
             owner.onReply(this, id, body(bytes, offset, length, FrameKind.REPLY_PREFIX_BYTES));
         } else {
-            throw new BrokenStream("unexpected frame of kind " + kind + " and " + length + " bytes");
+            throw new PeerProtocolException("unexpected frame of kind " + kind + " and " + length + " bytes");
         }
     }
 
@@ -323,7 +323,7 @@ final class Connection implements Pipe.Events {
         state = State.OPEN;
         reader.setMaxBodyBytes(FrameKind.MAX_BODY_BYTES);
         shard.metrics().connectionOpened();
-        if (shard.encrypts() && pipe.binding().length == 0) {
+        if (shard.encrypts() && pipe.tlsChannelBinding().length == 0) {
             shard.log().warn(Problem.PLAIN, remote(), "not encrypted: the peer's release does not support TLS");
         }
         owner.onOpen(this);
@@ -334,9 +334,9 @@ final class Connection implements Pipe.Events {
         shard.metrics().handshakeRefused(verdict.text());
         encryptionMismatch = verdict == Verdict.NOT_ENCRYPTED;
         otherCluster = verdict == Verdict.OTHER_CLUSTER;
-        if (verdict == Verdict.REMOVED && handshake.wasRefusedByProvenPeer()) {
+        if (verdict == Verdict.REMOVED && handshake.wasRefusedByAuthenticatedPeer()) {
             NodeId remover = handshake.peer().process().node();
-            shard.reportOtherCluster(listener -> listener.onRemovedBy(remover));
+            shard.reportMembershipConflict(listener -> listener.onRemovedBy(remover));
         }
         if (!encryptionMismatch || !dialed) {
             String prefix = failure.notifyPeer() ? "refused: " : "the peer refused the connection: ";
@@ -384,7 +384,7 @@ final class Connection implements Pipe.Events {
     @Override
     public void onClosed() {
         if (state != State.CLOSED) {
-            encryptionMismatch = !receivedAny && pipe.binding().length == 0;
+            encryptionMismatch = !receivedAny && pipe.tlsChannelBinding().length == 0;
             markClosed();
         }
     }

@@ -173,8 +173,8 @@ public final class EmulatedWan {
         }
 
         @Override
-        public byte[] binding() {
-            return delegate.binding();
+        public byte[] tlsChannelBinding() {
+            return delegate.tlsChannelBinding();
         }
     }
 }

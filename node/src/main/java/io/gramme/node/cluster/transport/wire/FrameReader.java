@@ -29,9 +29,9 @@ final class FrameReader {
     /**
      * Consumes bytes and delivers the frames that they complete.
      *
-     * @throws BrokenStream if a length or checksum is invalid; the rest of the stream cannot be trusted
+     * @throws PeerProtocolException if a length or checksum is invalid; the rest of the stream cannot be trusted
      */
-    void feed(Pipe.Incoming bytes, Sink sink) throws BrokenStream {
+    void feed(Pipe.Incoming bytes, Sink sink) throws PeerProtocolException {
         int consumed = 0;
         while (consumed < bytes.length()) {
             ensureCapacity();
@@ -59,11 +59,11 @@ final class FrameReader {
         }
     }
 
-    private boolean deliverFrames(Sink sink) throws BrokenStream {
+    private boolean deliverFrames(Sink sink) throws PeerProtocolException {
         while (end - start >= FrameKind.HEADER_BYTES) {
             int length = FrameBatch.readInt(buffer, start);
             if (length < 1 || length > maxBodyBytes) {
-                throw new BrokenStream(
+                throw new PeerProtocolException(
                         "frame of " + Integer.toUnsignedString(length) + " bytes, allowed 1.." + maxBodyBytes);
             }
             int bodyStart = start + FrameKind.HEADER_BYTES;
@@ -73,7 +73,7 @@ final class FrameReader {
             crc.reset();
             crc.update(buffer, bodyStart, length);
             if ((int) crc.getValue() != FrameBatch.readInt(buffer, start + 4)) {
-                throw new BrokenStream("frame checksum mismatch");
+                throw new PeerProtocolException("frame checksum mismatch");
             }
             start = bodyStart + length;
             if (!sink.onFrame(buffer, bodyStart, length)) {
@@ -91,14 +91,14 @@ final class FrameReader {
     @FunctionalInterface
     interface Sink {
         /** @return whether to continue; {@code false} drops the rest of the stream */
-        boolean onFrame(byte[] bytes, int offset, int length) throws BrokenStream;
+        boolean onFrame(byte[] bytes, int offset, int length) throws PeerProtocolException;
     }
 
     /** The stream violates the peer protocol. */
-    static final class BrokenStream extends Exception {
+    static final class PeerProtocolException extends Exception {
         private static final long serialVersionUID = 1L;
 
-        BrokenStream(String message) {
+        PeerProtocolException(String message) {
             super(message, null, false, false);
         }
     }

@@ -4,7 +4,7 @@ import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.transport.ClusterSecret;
 import io.gramme.node.cluster.transport.HandshakePolicy.Verdict;
 import io.gramme.node.cluster.transport.Hello;
-import io.gramme.node.cluster.transport.wire.FrameReader.BrokenStream;
+import io.gramme.node.cluster.transport.wire.FrameReader.PeerProtocolException;
 import io.gramme.ring.ClusterId;
 import io.gramme.ring.NodeId;
 import java.util.ArrayList;
@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The dialer sends HELLO. The acceptor replies with CHALLENGE, which holds its own hello and a proof. The dialer
  * verifies it and sends PROOF; the acceptor verifies that and sends WELCOME. A proof is an HMAC, under a shared key, of
- * the role, both hellos with their challenges, and the stream's {@link Pipe#binding()}. It demonstrates knowledge of
- * the secret and binds both hellos to this connection. The role prevents reflection attacks. If either side has no
- * cluster id yet, keys that do not depend on it are used.
+ * the role, both hellos with their challenges, and the stream's {@link Pipe#tlsChannelBinding()}. It demonstrates
+ * knowledge of the secret and binds both hellos to this connection. The role prevents reflection attacks. If either
+ * side has no cluster id yet, keys that do not depend on it are used.
  *
  * <p>The channel binding makes self-signed certificates safe. A man in the middle that terminates TLS must present its
  * own certificate to the dialer, so the acceptor's proof fails to verify. The proof also covers the supported protocol
@@ -145,7 +145,7 @@ final class Handshake {
      *
      * @param streamBinding the channel binding of the stream on which it arrived
      */
-    Step onFrame(byte[] streamBinding, byte[] bytes, int offset, int length) throws BrokenStream {
+    Step onFrame(byte[] streamBinding, byte[] bytes, int offset, int length) throws PeerProtocolException {
         binding = streamBinding;
         byte kind = bytes[offset];
         int from = offset + 1;
@@ -170,10 +170,10 @@ final class Handshake {
             state = State.OVER;
             return new Step.Open();
         }
-        throw new BrokenStream("unexpected frame of kind " + kind + " in " + state);
+        throw new PeerProtocolException("unexpected frame of kind " + kind + " in " + state);
     }
 
-    private Step onHello(byte[] bytes, int from, int count) throws BrokenStream {
+    private Step onHello(byte[] bytes, int from, int count) throws PeerProtocolException {
         HelloFrame hello = HelloFrame.decode(bytes, from, count, 0);
         transcriptHead = Arrays.copyOfRange(bytes, from, from + count);
         transcriptTail = localHelloBytes;
@@ -206,7 +206,7 @@ final class Handshake {
                         .anyMatch(helloKey -> hello.keyIds().contains(HelloFrame.idOf(helloKey)));
     }
 
-    private Step onChallenge(byte[] bytes, int from, int count) throws BrokenStream {
+    private Step onChallenge(byte[] bytes, int from, int count) throws PeerProtocolException {
         HelloFrame hello = HelloFrame.decode(bytes, from, count, PROOF_BYTES);
         Step.Fail problem = checkCompatibility(hello);
         if (problem != null) {
@@ -265,7 +265,7 @@ final class Handshake {
     }
 
     /** Whether the peer refused this dialer after it had proved the secret, so that its verdict can be trusted. */
-    boolean wasRefusedByProvenPeer() {
+    boolean wasRefusedByAuthenticatedPeer() {
         return refusedByProvenPeer;
     }
 

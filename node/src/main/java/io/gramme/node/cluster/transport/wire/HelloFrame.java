@@ -2,7 +2,7 @@ package io.gramme.node.cluster.transport.wire;
 
 import io.gramme.node.cluster.transport.ClusterSecret;
 import io.gramme.node.cluster.transport.Hello;
-import io.gramme.node.cluster.transport.wire.FrameReader.BrokenStream;
+import io.gramme.node.cluster.transport.wire.FrameReader.PeerProtocolException;
 import io.gramme.ring.ClusterId;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.NodeId;
@@ -51,11 +51,11 @@ record HelloFrame(int minVersion, int maxVersion, Hello hello, byte[] challenge,
     }
 
     /** Decodes a hello that fills the range except for {@code trailingBytes} trailing bytes. */
-    static HelloFrame decode(byte[] bytes, int offset, int length, int trailingBytes) throws BrokenStream {
+    static HelloFrame decode(byte[] bytes, int offset, int length, int trailingBytes) throws PeerProtocolException {
         ByteBuffer in = ByteBuffer.wrap(bytes, offset, length);
         try {
             if (in.getInt() != MAGIC) {
-                throw new BrokenStream("not a Gramme peer");
+                throw new PeerProtocolException("not a Gramme peer");
             }
             int minVersion = in.get() & 0xff;
             int maxVersion = in.get() & 0xff;
@@ -68,7 +68,7 @@ record HelloFrame(int minVersion, int maxVersion, Hello hello, byte[] challenge,
             in.get(challenge);
             int keyCount = in.get() & 0xff;
             if (keyCount > MAX_KEYS || in.remaining() != keyCount * 8 + trailingBytes) {
-                throw new BrokenStream("hello of the wrong length");
+                throw new PeerProtocolException("hello of the wrong length");
             }
             List<Long> keyIds = new ArrayList<>(keyCount);
             for (int i = 0; i < keyCount; i++) {
@@ -76,7 +76,7 @@ record HelloFrame(int minVersion, int maxVersion, Hello hello, byte[] challenge,
             }
             return new HelloFrame(minVersion, maxVersion, hello, challenge, keyIds);
         } catch (BufferUnderflowException | IllegalArgumentException e) {
-            throw new BrokenStream("malformed hello");
+            throw new PeerProtocolException("malformed hello");
         }
     }
 

@@ -117,9 +117,9 @@ final class LargeMessages {
      * @return the body that this chunk completes, or {@code null}
      */
     byte @Nullable [] onChunk(byte[] bytes, int offset, int length, OverBudgetListener onOverBudget)
-            throws FrameReader.BrokenStream {
+            throws FrameReader.PeerProtocolException {
         if (length <= FrameKind.CHUNK_PREFIX_BYTES) {
-            throw new FrameReader.BrokenStream("empty chunk");
+            throw new FrameReader.PeerProtocolException("empty chunk");
         }
         int id = FrameBatch.readInt(bytes, offset + 1);
         int totalBytes = FrameBatch.readInt(bytes, offset + 5);
@@ -133,7 +133,7 @@ final class LargeMessages {
             }
         }
         if (assembly.totalBytes != totalBytes || count > totalBytes - assembly.receivedBytes) {
-            throw new FrameReader.BrokenStream("chunk does not fit its message");
+            throw new FrameReader.PeerProtocolException("chunk does not fit its message");
         }
         if (assembly.bytes != null) {
             System.arraycopy(bytes, from, assembly.bytes, assembly.receivedBytes, count);
@@ -149,10 +149,11 @@ final class LargeMessages {
         return assembly.bytes;
     }
 
-    private Assembly beginAssembly(int id, int totalBytes) throws FrameReader.BrokenStream {
+    private Assembly beginAssembly(int id, int totalBytes) throws FrameReader.PeerProtocolException {
         int limit = WireLimits.MAX_MESSAGE_BYTES + FrameKind.REQUEST_PREFIX_BYTES;
         if (totalBytes <= FrameKind.MAX_BODY_BYTES || totalBytes > limit || incoming.size() == MAX_STREAMS) {
-            throw new FrameReader.BrokenStream("chunked message of " + totalBytes + " bytes, allowed up to " + limit);
+            throw new FrameReader.PeerProtocolException(
+                    "chunked message of " + totalBytes + " bytes, allowed up to " + limit);
         }
         Assembly assembly = new Assembly(totalBytes, budget.tryAcquire(totalBytes) ? new byte[totalBytes] : null);
         incoming.put(id, assembly);

@@ -275,7 +275,7 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
         if (closed == connection) {
             connection = null;
             if (closed.isOtherCluster()) {
-                shard.reportOtherCluster(listener -> listener.onRefused(address));
+                shard.reportMembershipConflict(listener -> listener.onRefused(address));
             }
             if (closed.hadEncryptionMismatch() && shard.encrypts() && trySwitchKind(closed)) {
                 dial();

@@ -30,7 +30,7 @@ public interface Pipe {
      * ("tls-server-end-point", RFC 5929). Empty for a plaintext stream and until the TLS handshake completes, which
      * happens before the first byte arrives.
      */
-    byte[] binding();
+    byte[] tlsChannelBinding();
 
     /** A pipe's events, delivered on its event loop. */
     interface Events {

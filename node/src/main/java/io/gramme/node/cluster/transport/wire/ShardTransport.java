@@ -119,7 +119,7 @@ final class ShardTransport implements Transport, Connection.Owner {
         return node.ports().clock().monotonicMillis();
     }
 
-    void reportOtherCluster(Consumer<OtherClusterListener> report) {
+    void reportMembershipConflict(Consumer<OtherClusterListener> report) {
         node.reportOtherCluster(report);
     }
 

@@ -1,6 +1,6 @@
 package io.gramme.node.replication.coordinator.list;
 
-import io.gramme.node.base.metrics.AdmissionMetrics.Kind;
+import io.gramme.node.base.metrics.AdmissionMetrics.RequestOrigin;
 import io.gramme.node.cluster.transport.AdminMessage.Scan;
 import io.gramme.node.cluster.transport.AdminMessage.ScanReply;
 import io.gramme.node.cluster.transport.Refusal;
@@ -49,12 +49,12 @@ public final class Scanner {
             responder.refuse(new NotServed(Refusal.Reason.EXPIRED));
         } else if (!isOwner(scan.partition())) {
             responder.refuse(new Refusal.StaleRing(ring.epoch(), new byte[0]));
-        } else if (!shard.ports.gate().tryAdmit(Kind.REPLICA)) {
+        } else if (!shard.ports.gate().tryAdmit(RequestOrigin.REPLICA)) {
             responder.refuse(
                     new NotServed(Refusal.Reason.OVERLOADED, shard.ports.gate().retryAfterMillis()));
         } else {
             ScanPage page = scan(scan);
-            shard.ports.gate().leave(Kind.REPLICA);
+            shard.ports.gate().leave(RequestOrigin.REPLICA);
             if (page == null) {
                 responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
             } else {

@@ -11,8 +11,8 @@ public sealed interface QuorumRead {
     record Merged(@Nullable KeyRecord merged, AchievedQuorum achievedQuorum) implements QuorumRead {}
 
     /** @param staleResult the merged record, if the read failed only because it lacks the required versions */
-    record Missed(RequestFailure failure, @Nullable Merged staleResult) implements QuorumRead {
-        public Missed(RequestFailure failure) {
+    record Failed(RequestFailure failure, @Nullable Merged staleResult) implements QuorumRead {
+        public Failed(RequestFailure failure) {
             this(failure, null);
         }
     }

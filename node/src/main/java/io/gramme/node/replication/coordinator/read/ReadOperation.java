@@ -220,7 +220,7 @@ public final class ReadOperation implements RequestTimer.Timed {
             if (refusal == null) {
                 new ReadOperation(shard, newRoute, retry, onRead).start();
             } else {
-                onRead.accept(new QuorumRead.Missed(refusal));
+                onRead.accept(new QuorumRead.Failed(refusal));
             }
         }
     }
@@ -386,7 +386,7 @@ public final class ReadOperation implements RequestTimer.Timed {
         if (uncovered == null || !query.options().failFast()) {
             shard.ports.metrics().quorumMissed(Operation.GET, Failures.missReasonOf(result));
         }
-        onRead.accept(new QuorumRead.Missed(Failures.quorumMissed(result, core.replicas(), route), uncovered));
+        onRead.accept(new QuorumRead.Failed(Failures.quorumMissed(result, core.replicas(), route), uncovered));
     }
 
     @Override

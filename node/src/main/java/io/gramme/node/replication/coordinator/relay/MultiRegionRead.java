@@ -69,7 +69,7 @@ public final class MultiRegionRead {
     /**
      * @param request a request whose regions are resolved, so that {@code null} means the local one
      * @param level the local quorum
-     * @param onRead receives the result. A stale result is {@link QuorumRead.Missed#staleResult} only if every region
+     * @param onRead receives the result. A stale result is {@link QuorumRead.Failed#staleResult} only if every region
      *     responded
      */
     public MultiRegionRead(
@@ -99,7 +99,7 @@ public final class MultiRegionRead {
 
     private void onLocalRead(QuorumRead outcome) {
         QuorumRead.Merged read =
-                outcome instanceof QuorumRead.Missed missed ? missed.staleResult() : (QuorumRead.Merged) outcome;
+                outcome instanceof QuorumRead.Failed missed ? missed.staleResult() : (QuorumRead.Merged) outcome;
         if (outcome instanceof QuorumRead.Merged reached && requirement.needed() == 0) {
             onRead.accept(new QuorumRead.Merged(
                     reached.merged(), reached.achievedQuorum().withRegions(AchievedRegions.onlyLocal(route.ring()))));
@@ -110,7 +110,7 @@ public final class MultiRegionRead {
             if (refusal == null) {
                 queryRegions(read);
             } else {
-                onRead.accept(new QuorumRead.Missed(refusal));
+                onRead.accept(new QuorumRead.Failed(refusal));
             }
         }
     }
@@ -221,7 +221,7 @@ public final class MultiRegionRead {
                 if (failure == null) {
                     writeBack(record, achieved);
                 } else {
-                    onRead.accept(new QuorumRead.Missed(failure));
+                    onRead.accept(new QuorumRead.Failed(failure));
                 }
             });
             return;
@@ -232,10 +232,10 @@ public final class MultiRegionRead {
         if (succeeds) {
             onRead.accept(result);
         } else if (!wait.isReached()) {
-            onRead.accept(new QuorumRead.Missed(wait.recordMiss(Operation.GET, Outcome.NONE, "")));
+            onRead.accept(new QuorumRead.Failed(wait.recordMiss(Operation.GET, Outcome.NONE, "")));
         } else {
             boolean allReplied = regionReads.stream().allMatch(regionRead -> regionRead.call.hasReply());
-            onRead.accept(new QuorumRead.Missed(wait.recordStaleRead(), allReplied ? result : null));
+            onRead.accept(new QuorumRead.Failed(wait.recordStaleRead(), allReplied ? result : null));
         }
     }
 
@@ -259,7 +259,7 @@ public final class MultiRegionRead {
                         shard,
                         currentRoute,
                         query,
-                        outcome -> onEnd.accept(outcome instanceof QuorumRead.Missed missed ? missed.failure() : null))
+                        outcome -> onEnd.accept(outcome instanceof QuorumRead.Failed missed ? missed.failure() : null))
                 .start();
     }
 
@@ -285,6 +285,6 @@ public final class MultiRegionRead {
                 () -> onRead.accept(
                         wait.isReached()
                                 ? new QuorumRead.Merged(record, achieved.withRegions(wait.achievedRegions()))
-                                : new QuorumRead.Missed(wait.recordMiss(Operation.GET, Outcome.NONE, ""))));
+                                : new QuorumRead.Failed(wait.recordMiss(Operation.GET, Outcome.NONE, ""))));
     }
 }

@@ -17,15 +17,16 @@ import java.util.function.IntPredicate;
 public record RegionRequirement(List<Region> counted, int needed) {
     public static RegionRequirement ofWrite(Regions regions, RegionQuorum quorum) {
         if (quorum == RegionQuorum.EACH) {
-            return new RegionRequirement(regions.others(), regions.others().size());
+            return new RegionRequirement(
+                    regions.remoteRegions(), regions.remoteRegions().size());
         }
         List<Region> serving =
-                regions.others().stream().filter(Region::isServing).toList();
+                regions.remoteRegions().stream().filter(Region::isServing).toList();
         return new RegionRequirement(serving, quorum == RegionQuorum.LOCAL ? 0 : (serving.size() + 1) / 2);
     }
 
     static RegionRequirement ofRead(Regions regions, RegionQuorum quorum) {
-        List<Region> counted = regions.others().stream()
+        List<Region> counted = regions.remoteRegions().stream()
                 .filter(region -> region.state() != RegionState.FILLING)
                 .toList();
         int needed = switch (quorum) {

@@ -119,7 +119,7 @@ final class RegionWait implements RequestTimer.Timed {
     AchievedRegions achievedRegions() {
         Regions regions = route.ring().regions();
         List<String> reached = new ArrayList<>(List.of(regions.local().name()));
-        for (Region region : regions.others()) {
+        for (Region region : regions.remoteRegions()) {
             if (callMatches(GatewayCall::hasReply).test(region.id())) {
                 reached.add(region.name());
             }

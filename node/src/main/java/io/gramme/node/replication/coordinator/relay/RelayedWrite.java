@@ -40,7 +40,7 @@ public final class RelayedWrite {
                 ? RequestedQuorum.DEFAULT
                 : new RequestedQuorum(request.options().w(), request.options().pw());
         Relays.Payload payload = new Relays.Payload(route.partition(), request.key(), encoded, quorum);
-        for (Region region : route.ring().regions().others()) {
+        for (Region region : route.ring().regions().remoteRegions()) {
             if (sentRegions.get(region.id())) {
                 continue;
             }

@@ -67,7 +67,7 @@ public final class Relays {
     /** Relays an encoded record to every other region, in the background. */
     public void send(Route route, Key key, byte[] encoded) {
         Payload payload = new Payload(route.partition(), key, encoded, RequestedQuorum.DEFAULT);
-        for (Region region : route.ring().regions().others()) {
+        for (Region region : route.ring().regions().remoteRegions()) {
             relay(region, payload, null, () -> {});
         }
     }
@@ -169,7 +169,7 @@ public final class Relays {
      * @return the failure to respond with, or {@code null} if the request may wait
      */
     public @Nullable RequestFailure admit(RequestTimeline phases, Route route) {
-        boolean inFlight = phases.decidedNanos() == RequestTimeline.NOT_YET;
+        boolean inFlight = phases.decidedNanos() == RequestTimeline.UNSET;
         if (!phases.crossesRegions() && inFlight && shard.ports.gate().tryMoveToCrossRegion()) {
             phases.markCrossRegion();
         }

@@ -230,7 +230,7 @@ public final class Explainer {
         private int[] candidates() {
             IntStream owners = IntStream.of(route.preferences().owners());
             IntStream fallbacks = IntStream.of(route.preferences().fallbacks());
-            for (Region other : route.ring().regions().others()) {
+            for (Region other : route.ring().regions().remoteRegions()) {
                 IntStream current =
                         IntStream.of(other.current(route.partition()).toArray());
                 IntStream target = IntStream.of(other.target(route.partition()).toArray());

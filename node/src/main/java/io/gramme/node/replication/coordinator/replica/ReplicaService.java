@@ -1,6 +1,6 @@
 package io.gramme.node.replication.coordinator.replica;
 
-import io.gramme.node.base.metrics.AdmissionMetrics.Kind;
+import io.gramme.node.base.metrics.AdmissionMetrics.RequestOrigin;
 import io.gramme.node.base.requests.RequestTimeline.ReplicaAction;
 import io.gramme.node.base.traces.OpenSpan;
 import io.gramme.node.cluster.membership.ClusterView;
@@ -124,7 +124,7 @@ public final class ReplicaService {
             responder.refuse(new Refusal.StaleRing(ring.epoch(), deltas.since(replicaSetVersion.ringEpoch())));
         } else if (replicaSetVersion.isAheadOf(ring.epoch())) {
             park(new ParkedRequest(replicaSetVersion.ringEpoch(), responder, retryTask));
-        } else if (!shard.ports.gate().tryAdmit(Kind.REPLICA)) {
+        } else if (!shard.ports.gate().tryAdmit(RequestOrigin.REPLICA)) {
             int retryMillis = shard.ports.gate().retryAfterMillis();
             responder.refuse(new NotServed(Refusal.Reason.OVERLOADED, retryMillis));
         } else {
@@ -164,7 +164,7 @@ public final class ReplicaService {
                 replicaSetVersion,
                 responder,
                 () -> runIfAdmitted(partition, replicaSetVersion, responder, work))) {
-            shard.ports.gate().leave(Kind.REPLICA);
+            shard.ports.gate().leave(RequestOrigin.REPLICA);
             work.run();
         }
     }
@@ -184,12 +184,12 @@ public final class ReplicaService {
     }
 
     private void reply(Responder responder, Reply reply) {
-        shard.ports.gate().leave(Kind.REPLICA);
+        shard.ports.gate().leave(RequestOrigin.REPLICA);
         responder.reply(reply);
     }
 
     private void refuse(Responder responder, Refusal refusal) {
-        shard.ports.gate().leave(Kind.REPLICA);
+        shard.ports.gate().leave(RequestOrigin.REPLICA);
         responder.refuse(refusal);
     }
 

@@ -1,6 +1,6 @@
 package io.gramme.node.replication.coordinator.service;
 
-import io.gramme.node.base.metrics.AdmissionMetrics.Kind;
+import io.gramme.node.base.metrics.AdmissionMetrics.RequestOrigin;
 import io.gramme.node.base.metrics.CoordinatorMetrics.Result;
 import io.gramme.node.replication.coordinator.KeyRequest;
 import io.gramme.node.replication.coordinator.Outcome;
@@ -26,7 +26,7 @@ final class Admission {
 
     /** Admits a request. Returns the callback for its result, or {@code null} if it is rejected. */
     <R> @Nullable Consumer<R> admit(KeyRequest<R> request, Consumer<R> onResult) {
-        if (!shard.ports.gate().tryAdmit(Kind.CLIENT)) {
+        if (!shard.ports.gate().tryAdmit(RequestOrigin.CLIENT)) {
             return null;
         }
         long startNanos = shard.nowNanos();
@@ -35,10 +35,10 @@ final class Admission {
             long nowNanos = shard.nowNanos();
             request.timeline().decided(nowNanos);
             if (request.timeline().crossesRegions()) {
-                shard.ports.gate().leave(Kind.CROSS_REGION);
+                shard.ports.gate().leave(RequestOrigin.CROSS_REGION);
                 shard.ports.metrics().finishedAcrossRegions(request.operation(), kindOf(result), nowNanos - startNanos);
             } else {
-                shard.ports.gate().leave(Kind.CLIENT);
+                shard.ports.gate().leave(RequestOrigin.CLIENT);
                 shard.ports.metrics().finished(request.operation(), kindOf(result), nowNanos - startNanos);
             }
             onResult.accept(result);

@@ -59,7 +59,7 @@ final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
                 restart(request, newestRoute(route.partition()), deadlineNanos, onResult);
                 return;
             }
-            if (outcome instanceof QuorumRead.Missed missed && missed.staleResult() != null) {
+            if (outcome instanceof QuorumRead.Failed missed && missed.staleResult() != null) {
                 searchVersions(request, missed.failure(), deadlineNanos, onResult);
                 return;
             }
@@ -136,7 +136,7 @@ final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
     }
 
     private ReadResult resultOf(QuorumRead outcome, BucketSettings bucket) {
-        if (outcome instanceof QuorumRead.Missed missed) {
+        if (outcome instanceof QuorumRead.Failed missed) {
             return missed.failure();
         }
         QuorumRead.Merged read = (QuorumRead.Merged) outcome;

@@ -1,6 +1,6 @@
 package io.gramme.node.replication.coordinator.service;
 
-import io.gramme.node.base.metrics.AdmissionMetrics.Kind;
+import io.gramme.node.base.metrics.AdmissionMetrics.RequestOrigin;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.buckets.BucketSettings;
@@ -131,7 +131,7 @@ final class RelayService {
         Route route = Invariants.checkNotNull(shard.route(read.key()), "the request was admitted");
         if (isFilling(route.ring())) {
             responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
-        } else if (!shard.ports.gate().tryAdmit(Kind.REPLICA)) {
+        } else if (!shard.ports.gate().tryAdmit(RequestOrigin.REPLICA)) {
             refuseAsOverloaded(responder);
         } else {
             BucketSettings bucket = shard.ports.buckets().settings(read.key().bucket());
@@ -142,7 +142,7 @@ final class RelayService {
                     budgetMillis(responder),
                     new RequestTimeline());
             new ReadOperation(shard, route, query, outcome -> {
-                        shard.ports.gate().leave(Kind.REPLICA);
+                        shard.ports.gate().leave(RequestOrigin.REPLICA);
                         responder.reply(copyOf(outcome, read));
                     })
                     .start();
@@ -162,7 +162,7 @@ final class RelayService {
     /** A record that lacks the session's versions is still returned, because other regions may hold the rest. */
     private RegionCopy copyOf(QuorumRead outcome, RelayRead read) {
         QuorumRead.Merged result =
-                outcome instanceof QuorumRead.Missed missed ? missed.staleResult() : (QuorumRead.Merged) outcome;
+                outcome instanceof QuorumRead.Failed missed ? missed.staleResult() : (QuorumRead.Merged) outcome;
         ShardStore store = shard.store();
         if (result == null || store == null) {
             return new RegionCopy(CopyStatus.QUORUM_MISSED, NO_BYTES);

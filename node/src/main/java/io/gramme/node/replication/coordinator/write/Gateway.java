@@ -1,6 +1,6 @@
 package io.gramme.node.replication.coordinator.write;
 
-import io.gramme.node.base.metrics.AdmissionMetrics.Kind;
+import io.gramme.node.base.metrics.AdmissionMetrics.RequestOrigin;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
@@ -68,13 +68,13 @@ public final class Gateway {
      * @param onResult called exactly once, possibly within this call
      */
     public void store(Incoming incoming, int budgetMillis, Consumer<Result> onResult) {
-        if (!shard.ports.gate().tryAdmit(Kind.REPLICA)) {
+        if (!shard.ports.gate().tryAdmit(RequestOrigin.REPLICA)) {
             onResult.accept(Result.OVERLOADED);
             return;
         }
         long deadlineNanos = shard.nowNanos() + budgetMillis * 1_000_000L;
         Consumer<Result> onDone = result -> {
-            shard.ports.gate().leave(Kind.REPLICA);
+            shard.ports.gate().leave(RequestOrigin.REPLICA);
             onResult.accept(result);
         };
         if (shard.prefetcher().mustWait(incoming.key(), Part.RECORD)) {

@@ -88,13 +88,13 @@ final class MultiRegionConditions {
     @SuppressWarnings("ReferenceEquality") // a new identity comes with a new store
     private void onRead(QuorumRead outcome) {
         QuorumRead.Merged read =
-                outcome instanceof QuorumRead.Missed missed ? missed.staleResult() : (QuorumRead.Merged) outcome;
+                outcome instanceof QuorumRead.Failed missed ? missed.staleResult() : (QuorumRead.Merged) outcome;
         Route currentRoute = Invariants.checkNotNull(shard.route(write.key()), "a ring is never forgotten");
         RequestFailure refusal = ServingCheck.refusal(currentRoute.ring());
         boolean sameRole =
                 currentRoute.preferences().selfIsOwner() == route.preferences().selfIsOwner();
         if (read == null) {
-            write.onResult().accept(((QuorumRead.Missed) outcome).failure());
+            write.onResult().accept(((QuorumRead.Failed) outcome).failure());
         } else if (refusal != null) {
             write.onResult().accept(refusal);
         } else if (shard.store() != write.store() || !sameRole || !shard.mayIssueDots(currentRoute)) {

@@ -188,7 +188,7 @@ final class PatchCommit {
                         recovered = unreadable;
                         readReceipts(merged.merged());
                     } else {
-                        onQuorumMissed(((QuorumRead.Missed) outcome).failure());
+                        onQuorumMissed(((QuorumRead.Failed) outcome).failure());
                     }
                 });
     }

@@ -350,7 +350,7 @@ final class Replication implements RequestTimer.Timed {
         if (!round.core.hasResponded() && nowNanos - subject.deadlineNanos() >= 0) {
             apply(round.core.onDeadline());
         }
-        finished = round.core.hasResponded() && (round.core.isSettled() || awaitsRing);
+        finished = round.core.hasResponded() && (round.core.hasAllResponses() || awaitsRing);
         if (finished && !staleRingReplicas.isEmpty()) {
             storeHintForStaleRing();
         }

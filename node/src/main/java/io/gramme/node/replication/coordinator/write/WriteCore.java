@@ -241,7 +241,7 @@ final class WriteCore {
      * list which nodes stored the record and which failed.
      */
     private boolean isTimeToFail() {
-        return ownersSlow || isSettled();
+        return ownersSlow || hasAllResponses();
     }
 
     /** The outcome is unknown if the nodes that failed ambiguously could have completed the quorum. */
@@ -264,7 +264,7 @@ final class WriteCore {
     }
 
     /** Whether no response is pending. */
-    boolean isSettled() {
+    boolean hasAllResponses() {
         return tracker.isSettled();
     }
 

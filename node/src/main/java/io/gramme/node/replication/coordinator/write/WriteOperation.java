@@ -91,7 +91,7 @@ final class WriteOperation {
                 CausalContext context = merged == null ? CausalContext.EMPTY : merged.context();
                 coordinate(merged, WriteConditions.needsRead(write.request()) ? context : null);
             } else {
-                refuse(((QuorumRead.Missed) outcome).failure());
+                refuse(((QuorumRead.Failed) outcome).failure());
             }
         });
     }

@@ -37,7 +37,7 @@ record WritePreparation(ClientWrite write, Route route) {
         ConsistencyLevel level = quorum.level();
         if (level == null) {
             onRead.accept(
-                    new QuorumRead.Missed(Invariants.checkNotNull(quorum.failure(), "neither level nor failure")));
+                    new QuorumRead.Failed(Invariants.checkNotNull(quorum.failure(), "neither level nor failure")));
             return;
         }
         ReadCore.Options options = new ReadCore.Options(false, readAfter, true);

@@ -70,7 +70,7 @@ final class Compactor {
         if (surveyAgain) {
             surveyAgain = false;
             checkForWork();
-        } else if (relocation == null && !selector.awaitsOldestDeletion()) {
+        } else if (relocation == null && !selector.isOldestPendingDeletion()) {
             completeRequests();
         }
     }
@@ -81,7 +81,7 @@ final class Compactor {
             dead.remove(relocation.segment());
         }
         if (!dead.isEmpty()) {
-            dead.forEach(segment -> segment.deletablePosition = selector.committedEnd());
+            dead.forEach(segment -> segment.deletableAfterPosition = selector.committedEnd());
             flushTo(selector.committedEnd());
             // The manifest may already be there, in which case no write of it follows.
             surveyAgain = true;
@@ -92,9 +92,9 @@ final class Compactor {
         CompactionBacklog backlog = selector.backlog();
         context.setCompactionUrgent(backlog.isUrgent());
         if (backlog.limitsWriters()) {
-            context.allowance().startLimiting(context.settings().log().segmentBytes());
+            context.writeAllowance().startLimiting(context.settings().log().segmentBytes());
         } else {
-            context.allowance().stopLimiting();
+            context.writeAllowance().stopLimiting();
         }
         if (backlog.needsFlush() && context.manifest().current().minPosition() >= requestedFlushPosition) {
             flushTo(selector.committedEnd());
@@ -103,7 +103,7 @@ final class Compactor {
 
     private void onRelocationEnded(SegmentCatalog.Segment segment) {
         relocation = null;
-        flushTo(segment.deletablePosition);
+        flushTo(segment.deletableAfterPosition);
         checkForWork();
     }
 
@@ -154,12 +154,12 @@ final class Compactor {
                 context.segments().deletable(context.manifest().current().minPosition());
         for (SegmentCatalog.Segment segment : deletable) {
             context.segments().remove(segment.number);
-            context.allowance().onFreed(segment.bytes - segment.movedBytes);
+            context.writeAllowance().onFreed(segment.bytes - segment.movedBytes);
             context.runOrDeferDeletion(() -> new Deletion(segment).start());
         }
         if (!deletable.isEmpty()) {
             int oldest = context.segments().oldest();
-            shardCompactors.forEach(shard -> shard.onOldestSegment(oldest));
+            shardCompactors.forEach(shard -> shard.onOldestSegmentChanged(oldest));
         }
     }
 
@@ -184,7 +184,7 @@ final class Compactor {
                 segment.file.close();
                 context.ports().files().delete(SegmentFile.path(segment.number));
                 context.ports().files().forceDirectory(SegmentFile.DIRECTORY);
-                context.manifest().removeTruncation(segment.number);
+                context.manifest().removeTruncationOffset(segment.number);
             } catch (IOException e) {
                 context.stopNode("segment " + segment.number + " could not be deleted", e);
             }

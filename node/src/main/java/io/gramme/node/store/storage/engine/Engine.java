@@ -146,7 +146,7 @@ public final class Engine {
         ShardStorage storage = new ShardStorage(
                 settings.partitions(),
                 new ShardStorage.Components(
-                        log, segmentReader, ownedGroups, context::onIndexDamage, context.allowance()),
+                        log, segmentReader, ownedGroups, context::onIndexDamage, context.writeAllowance()),
                 ports.meter(),
                 loop,
                 ports.readers());

@@ -29,7 +29,7 @@ final class EngineContext {
     private final StorageMetrics metrics;
     private final List<Runnable> deferredDeletions = new ArrayList<>();
     private final Set<String> busySnapshots = new HashSet<>();
-    private final WriteAllowance allowance = new WriteAllowance();
+    private final WriteAllowance writeAllowance = new WriteAllowance();
     private boolean compactionUrgent;
     private int deletionHolds;
     private boolean halted;
@@ -121,8 +121,8 @@ final class EngineContext {
     }
 
     /** The limit on new data while compaction is behind. Any thread. */
-    WriteAllowance allowance() {
-        return allowance;
+    WriteAllowance writeAllowance() {
+        return writeAllowance;
     }
 
     /** The free disk space below the high watermark, or {@link Long#MAX_VALUE} if it is unknown. */

@@ -14,7 +14,7 @@ import io.gramme.ring.Partitions;
  * @param log the sizes and limits of the value log
  * @param mergePolicy the policy for merging sorted runs
  * @param deltaBytes the heap size at which a group's delta is flushed
- * @param flushAgeBytes the log growth after which a group is flushed even if its delta is small
+ * @param maxUnflushedLogBytes the log growth after which a group is flushed even if its delta is small
  * @param stepEntries the number of index entries processed per background step
  * @param liveRatio the fraction of live bytes below which a sealed segment is compacted, 0..1
  */
@@ -25,7 +25,7 @@ public record EngineSettings(
         LogSettings log,
         MergePolicy mergePolicy,
         long deltaBytes,
-        long flushAgeBytes,
+        long maxUnflushedLogBytes,
         int stepEntries,
         double liveRatio) {
     private static final long MIN_DELTA_BYTES = 64 << 10;
@@ -34,8 +34,8 @@ public record EngineSettings(
         if (shards < 1 || shards > IndexGroups.COUNT || Integer.bitCount(shards) != 1) {
             throw new IllegalArgumentException(shards + " shards; 1, 2, 4, 8 or 16 are possible");
         }
-        if (deltaBytes < 1 || flushAgeBytes < 1 || stepEntries < 1 || liveRatio < 0 || liveRatio > 1) {
-            throw new IllegalArgumentException("delta " + deltaBytes + ", age " + flushAgeBytes + " and step "
+        if (deltaBytes < 1 || maxUnflushedLogBytes < 1 || stepEntries < 1 || liveRatio < 0 || liveRatio > 1) {
+            throw new IllegalArgumentException("delta " + deltaBytes + ", age " + maxUnflushedLogBytes + " and step "
                     + stepEntries + " must be positive, live ratio " + liveRatio + " within 0..1");
         }
     }
@@ -61,7 +61,7 @@ public record EngineSettings(
     public EngineSettings scaledToVolume(long volumeBytes) {
         LogSettings scaledLog = log.scaledToVolume(volumeBytes, shards);
         long scaledDeltaBytes = Math.min(deltaBytes, Math.max(MIN_DELTA_BYTES, volumeBytes / 512));
-        long scaledAgeBytes = Math.min(flushAgeBytes, Math.max(4L * scaledLog.segmentBytes(), volumeBytes / 16));
+        long scaledAgeBytes = Math.min(maxUnflushedLogBytes, Math.max(4L * scaledLog.segmentBytes(), volumeBytes / 16));
         return new EngineSettings(
                 partitions,
                 treeKey,
@@ -82,7 +82,7 @@ public record EngineSettings(
     public EngineSettings scaledToMemory(long heapBytes, long directBytes) {
         return withFlush(
                         Math.min(deltaBytes, Math.max(MIN_DELTA_BYTES, heapBytes / 4 / IndexGroups.COUNT)),
-                        flushAgeBytes)
+                        maxUnflushedLogBytes)
                 .withLog(log.withMaxOutstanding(directBytes / 4 / shards));
     }
 
@@ -93,7 +93,15 @@ public record EngineSettings(
 
     public EngineSettings withLog(LogSettings settings) {
         return new EngineSettings(
-                partitions, treeKey, shards, settings, mergePolicy, deltaBytes, flushAgeBytes, stepEntries, liveRatio);
+                partitions,
+                treeKey,
+                shards,
+                settings,
+                mergePolicy,
+                deltaBytes,
+                maxUnflushedLogBytes,
+                stepEntries,
+                liveRatio);
     }
 
     public EngineSettings withFlush(long newDeltaBytes, long newFlushAgeBytes) {

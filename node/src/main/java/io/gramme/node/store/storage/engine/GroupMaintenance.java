@@ -49,9 +49,9 @@ final class GroupMaintenance {
         if (flushing || stopped) {
             return;
         }
-        boolean isOverdue = spilled || unflushedLogBytes() >= context.settings().flushAgeBytes();
-        boolean hasReleased = group.hasReleasedRemovalsBefore(oldestSegment);
-        if (hasReleased || group.index().deltaBytes() >= context.settings().deltaBytes()) {
+        boolean isOverdue = spilled || unflushedLogBytes() >= context.settings().maxUnflushedLogBytes();
+        boolean hasDroppable = group.hasDroppableRemovalsBefore(oldestSegment);
+        if (hasDroppable || group.index().deltaBytes() >= context.settings().deltaBytes()) {
             flush();
         } else if (isOverdue) {
             advanceTo(log.committedEnd());
@@ -215,7 +215,7 @@ final class GroupMaintenance {
     }
 
     /** Records that all segments before this one have been deleted. */
-    void onOldestSegment(int segment) {
+    void onOldestSegmentChanged(int segment) {
         oldestSegment = segment;
         mergeIfDue();
         flushIfDue();

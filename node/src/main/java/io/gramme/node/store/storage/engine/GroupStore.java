@@ -145,7 +145,7 @@ final class GroupStore {
     }
 
     /** Whether the delta has released removals from earlier segments, which a merge can drop after a flush. */
-    boolean hasReleasedRemovalsBefore(int segment) {
+    boolean hasDroppableRemovalsBefore(int segment) {
         return firstReleasedSegment < segment;
     }
 

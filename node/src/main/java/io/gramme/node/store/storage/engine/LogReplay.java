@@ -69,14 +69,14 @@ final class LogReplay {
 
     void visit(Frame frame) throws IOException {
         long hash = frame.key().hash();
-        int number = IndexGroups.ofPartition(partitions.of(hash));
-        if (frame.position() < positions[number]) {
+        int groupNumber = IndexGroups.ofPartition(partitions.of(hash));
+        if (frame.position() < positions[groupNumber]) {
             return;
         }
-        GroupStore group = groups.get(number);
+        GroupStore group = groups.get(groupNumber);
         group.observeSequence(frame.sequence());
-        byte[] indexKey = IndexKey.of(partitions, frame.space(), frame.key());
-        if (!rebuiltGroups.contains(number)) {
+        byte[] indexKey = IndexKey.of(partitions, frame.keySpace(), frame.key());
+        if (!rebuiltGroups.contains(groupNumber)) {
             replay(group, indexKey, frame);
         } else if (!frame.type().isMoved() || isNewest(group, indexKey, frame)) {
             group.apply(indexKey, entry(frame));

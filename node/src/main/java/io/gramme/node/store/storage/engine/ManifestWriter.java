@@ -80,7 +80,7 @@ final class ManifestWriter {
     }
 
     /** Drops a deleted segment's truncation offset. The change is persisted with the next write. */
-    void removeTruncation(int segment) {
+    void removeTruncationOffset(int segment) {
         if (manifest.truncations().containsKey(segment)) {
             TreeMap<Integer, Integer> truncations = new TreeMap<>(manifest.truncations());
             truncations.remove(segment);

@@ -161,7 +161,7 @@ final class Relocation {
         if (!segment.damaged && removalsOnly) {
             segment.removalsReleased = true;
         } else if (!segment.damaged) {
-            segment.deletablePosition = requiredPosition;
+            segment.deletableAfterPosition = requiredPosition;
         }
         onEnd.run();
     }

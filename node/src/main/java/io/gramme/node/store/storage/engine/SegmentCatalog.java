@@ -25,7 +25,7 @@ final class SegmentCatalog {
         /** Whether its removals were released, which happens once it is the oldest segment. */
         boolean removalsReleased;
         /** The segment can be deleted once the manifest has reached this position; 0 while it is still needed. */
-        long deletablePosition;
+        long deletableAfterPosition;
         /** The live bytes when its relocation began, which its deletion does not free. */
         long movedBytes;
 
@@ -93,7 +93,7 @@ final class SegmentCatalog {
     List<Segment> deletable(long position) {
         List<Segment> deletable = new ArrayList<>();
         for (Map.Entry<Integer, Segment> entry : segments.entrySet()) {
-            long required = entry.getValue().deletablePosition;
+            long required = entry.getValue().deletableAfterPosition;
             if (required > 0 && required <= position) {
                 deletable.add(entry.getValue());
             }

@@ -89,7 +89,7 @@ final class SegmentSelector {
     /** The segments that hold neither a live record nor a needed removal, and are not yet waiting for deletion. */
     List<SegmentCatalog.Segment> deadSegments() {
         return flushed.stream()
-                .filter(segment -> segment.deletablePosition == 0 && liveBytes(segment) == 0)
+                .filter(segment -> segment.deletableAfterPosition == 0 && liveBytes(segment) == 0)
                 .toList();
     }
 
@@ -102,7 +102,7 @@ final class SegmentSelector {
         for (SegmentCatalog.Segment segment : context.segments().all()) {
             long segmentLiveBytes = liveBytes(segment);
             liveBytes += segmentLiveBytes;
-            if (segment.deletablePosition > 0) {
+            if (segment.deletableAfterPosition > 0) {
                 bytes += segment.bytes;
             } else if (!segment.damaged
                     && segmentLiveBytes < segment.bytes * context.settings().liveRatio()) {
@@ -111,7 +111,8 @@ final class SegmentSelector {
             }
         }
         EngineSettings settings = context.settings();
-        long unitBytes = Math.max(settings.flushAgeBytes(), 4L * settings.log().segmentBytes());
+        long unitBytes =
+                Math.max(settings.maxUnflushedLogBytes(), 4L * settings.log().segmentBytes());
         return new CompactionBacklog(
                 bytes, unflushedBytes, liveBytes, context.headroomBytes(), Math.min(unitBytes, MAX_UNIT_BYTES));
     }
@@ -137,14 +138,14 @@ final class SegmentSelector {
         }
         SegmentCatalog.Segment first = sealed.get(0);
         boolean eligible =
-                first.number == context.segments().oldest() && !first.damaged && first.deletablePosition == 0;
+                first.number == context.segments().oldest() && !first.damaged && first.deletableAfterPosition == 0;
         return eligible ? first : null;
     }
 
     /** Whether the oldest segment is about to be deleted, after which the removals of the next can be released. */
-    boolean awaitsOldestDeletion() {
+    boolean isOldestPendingDeletion() {
         SegmentCatalog segments = context.segments();
-        return segments.exists(segments.oldest()) && segments.get(segments.oldest()).deletablePosition > 0;
+        return segments.exists(segments.oldest()) && segments.get(segments.oldest()).deletableAfterPosition > 0;
     }
 
     /**
@@ -153,11 +154,11 @@ final class SegmentSelector {
      */
     private SegmentCatalog.@Nullable Segment bestCandidate(List<SegmentCatalog.Segment> sealed) {
         SegmentCatalog.Segment best = null;
-        boolean skipsRemovals = awaitsOldestDeletion() && !context.isCompactionUrgent();
+        boolean skipsRemovals = isOldestPendingDeletion() && !context.isCompactionUrgent();
         double bestRatio = context.settings().liveRatio();
         for (SegmentCatalog.Segment segment : sealed) {
             double ratio = (double) liveBytes(segment) / segment.bytes;
-            boolean eligible = segment.deletablePosition == 0 && !segment.damaged;
+            boolean eligible = segment.deletableAfterPosition == 0 && !segment.damaged;
             if (eligible && ratio < bestRatio && !(skipsRemovals && removalsIn(segment.number) > 0)) {
                 best = segment;
                 bestRatio = ratio;

@@ -68,8 +68,8 @@ final class ShardCompactor {
     }
 
     /** Records that all segments before this one have been deleted. */
-    void onOldestSegment(int segment) {
-        runOnLoop(() -> maintenance.forEach(group -> group.onOldestSegment(segment)));
+    void onOldestSegmentChanged(int segment) {
+        runOnLoop(() -> maintenance.forEach(group -> group.onOldestSegmentChanged(segment)));
     }
 
     /** Asks each of the shard's groups to advance the manifest to this position. */
@@ -137,7 +137,7 @@ final class ShardCompactor {
             if (group == null) {
                 return true;
             }
-            byte[] indexKey = IndexKey.of(partitions, frame.space(), frame.key());
+            byte[] indexKey = IndexKey.of(partitions, frame.keySpace(), frame.key());
             IndexLookup found = group.index().get(indexKey);
             if (found instanceof IndexLookup.Damaged damaged) {
                 // The frame may be live, and the rebuild of the index needs it.

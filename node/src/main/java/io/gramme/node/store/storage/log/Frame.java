@@ -24,7 +24,7 @@ public record Frame(
         long position,
         int frameBytes,
         long originalPosition,
-        KeySpace space,
+        KeySpace keySpace,
         Key key,
         @Nullable Header header,
         @Nullable ByteBuffer record) {
@@ -55,7 +55,7 @@ public record Frame(
     }
 
     private Frame withRecord(@Nullable ByteBuffer copy) {
-        return new Frame(type, sequence, position, frameBytes, originalPosition, space, key, header, copy);
+        return new Frame(type, sequence, position, frameBytes, originalPosition, keySpace, key, header, copy);
     }
 
     /** The record's bytes; only for frames that carry one. */
@@ -116,12 +116,12 @@ public record Frame(
             return null;
         }
         long originalPosition = type.isMoved() ? payload.getLong() : LogPosition.START;
-        int space = payload.get();
+        int keySpace = payload.get();
         int bucketLength = payload.get() & 0xff;
         int nameLength = payload.getShort() & 0xffff;
         boolean fits = payload.remaining()
                 >= bucketLength + nameLength + (type.hasRecord() ? FrameFormat.RECORD_HEADER_BYTES : 0);
-        if (!fits || space < 0 || space >= SPACES.length) {
+        if (!fits || keySpace < 0 || keySpace >= SPACES.length) {
             return null;
         }
         byte[] bucket = new byte[bucketLength];
@@ -132,7 +132,7 @@ public record Frame(
         try {
             Key key = Key.ofFields(bucket, name);
             return new Frame(
-                    type, sequence, position, frameBytes, originalPosition, SPACES[space], key, header, record);
+                    type, sequence, position, frameBytes, originalPosition, SPACES[keySpace], key, header, record);
         } catch (IllegalArgumentException e) {
             return null;
         }

@@ -141,7 +141,7 @@ public final class ShardLog {
         FrameType type = hasRecord ? FrameType.MOVED_PUT : FrameType.MOVED_REMOVE;
         int start = FrameFormat.begin(buffer, type, frame.sequence());
         buffer.putLong(frame.position());
-        FrameFormat.putKey(buffer, frame.space(), frame.key());
+        FrameFormat.putKey(buffer, frame.keySpace(), frame.key());
         if (hasRecord) {
             FrameFormat.putHeader(buffer, frame.recordHeader());
             buffer.put(frame.recordView());

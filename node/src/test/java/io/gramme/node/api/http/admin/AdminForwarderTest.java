@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.node.api.http.Response;
-import io.gramme.node.api.http.SimHttp;
+import io.gramme.node.api.http.SimHttpCluster;
 import io.gramme.node.app.Node;
 import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminReply;
 import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminRequest;
@@ -19,9 +19,9 @@ import org.junit.jupiter.api.Test;
 
 /** An admin request that names another node is executed on that node. */
 class AdminForwarderTest {
-    private final SimHttp cluster = SimHttp.start(3);
+    private final SimHttpCluster cluster = SimHttpCluster.start(3);
 
-    private SimHttp.Port admin(int node) {
+    private SimHttpCluster.Port admin(int node) {
         return cluster.admin(node);
     }
 

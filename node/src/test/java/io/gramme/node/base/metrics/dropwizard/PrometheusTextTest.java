@@ -159,9 +159,9 @@ class PrometheusTextTest {
         storage.synced(2_000_000, 64, 4_096);
         storage.diskUsage(StorageMetrics.Kind.LOG_LIVE, 7);
         AdmissionMetrics admission = metrics.admission();
-        admission.admitted(AdmissionMetrics.Kind.CLIENT);
-        admission.admitted(AdmissionMetrics.Kind.CLIENT);
-        admission.ended(AdmissionMetrics.Kind.CLIENT);
+        admission.admitted(AdmissionMetrics.RequestOrigin.CLIENT);
+        admission.admitted(AdmissionMetrics.RequestOrigin.CLIENT);
+        admission.ended(AdmissionMetrics.RequestOrigin.CLIENT);
         metrics.membership().members(MembershipMetrics.State.ALIVE, 3);
         metrics.membership().clockSkew(250);
         metrics.antiEntropy().exchanged(AntiEntropyMetrics.Outcome.EQUAL, 1);

@@ -90,7 +90,7 @@ final class SimPipe implements Pipe {
 
     /** As with TLS, the peer's agreement is known only once data arrives from it. */
     @Override
-    public byte[] binding() {
+    public byte[] tlsChannelBinding() {
         return hasReceived ? binding : new byte[0];
     }
 

@@ -59,7 +59,7 @@ class ConnectionLimitTest {
         }
 
         @Override
-        public byte[] binding() {
+        public byte[] tlsChannelBinding() {
             return new byte[0];
         }
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.SeededRandomness;
-import io.gramme.node.cluster.transport.wire.FrameReader.BrokenStream;
+import io.gramme.node.cluster.transport.wire.FrameReader.PeerProtocolException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -15,7 +15,7 @@ class FrameReaderTest {
     private final List<byte[]> receivedFrames = new ArrayList<>();
     private final FrameReader reader = new FrameReader(FrameKind.MAX_BODY_BYTES);
 
-    private void feed(byte[] bytes, int from, int to) throws BrokenStream {
+    private void feed(byte[] bytes, int from, int to) throws PeerProtocolException {
         reader.feed(incoming(bytes, from, to), (frame, offset, length) -> {
             receivedFrames.add(Arrays.copyOfRange(frame, offset, offset + length));
             return true;
@@ -49,7 +49,7 @@ class FrameReaderTest {
     }
 
     @Test
-    void readsTheSameFramesHoweverTheStreamIsSplit() throws BrokenStream {
+    void readsTheSameFramesHoweverTheStreamIsSplit() throws PeerProtocolException {
         Randomness random = new SeededRandomness(42);
         for (int round = 0; round < 300; round++) {
             FrameBatch batch = new FrameBatch();
@@ -85,13 +85,13 @@ class FrameReaderTest {
         }) {
             FrameReader newReader = new FrameReader(FrameKind.MAX_BODY_BYTES);
             assertThatThrownBy(() -> newReader.feed(incoming(header, 0, 8), (frame, offset, length) -> true))
-                    .isInstanceOf(BrokenStream.class)
+                    .isInstanceOf(PeerProtocolException.class)
                     .hasMessageContaining("allowed 1..65528");
         }
     }
 
     @Test
-    void refusesEveryFlippedBitOfABody() throws BrokenStream {
+    void refusesEveryFlippedBitOfABody() throws PeerProtocolException {
         FrameBatch batch = new FrameBatch();
         append(batch, body(40));
         for (int bit = 0; bit < 8 * 44; bit++) {
@@ -99,12 +99,12 @@ class FrameReaderTest {
             bytes[4 + bit / 8] ^= (byte) (1 << (bit % 8));
             FrameReader newReader = new FrameReader(FrameKind.MAX_BODY_BYTES);
             assertThatThrownBy(() -> newReader.feed(incoming(bytes, 0, bytes.length), (frame, offset, length) -> true))
-                    .isInstanceOf(BrokenStream.class);
+                    .isInstanceOf(PeerProtocolException.class);
         }
     }
 
     @Test
-    void stopsWhenTheHandlerReturnsFalse() throws BrokenStream {
+    void stopsWhenTheHandlerReturnsFalse() throws PeerProtocolException {
         FrameBatch batch = new FrameBatch();
         append(batch, body(10));
         append(batch, body(20));

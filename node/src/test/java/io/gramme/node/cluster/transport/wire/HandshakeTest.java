@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.gramme.node.cluster.transport.ClusterSecret;
 import io.gramme.node.cluster.transport.HandshakePolicy.Verdict;
 import io.gramme.node.cluster.transport.Hello;
-import io.gramme.node.cluster.transport.wire.FrameReader.BrokenStream;
+import io.gramme.node.cluster.transport.wire.FrameReader.PeerProtocolException;
 import io.gramme.node.cluster.transport.wire.Handshake.Step;
 import io.gramme.ring.ClusterId;
 import io.gramme.ring.Epoch;
@@ -62,11 +62,11 @@ class HandshakeTest {
         return frame;
     }
 
-    private static Step feed(Handshake to, byte[] frame) throws BrokenStream {
+    private static Step feed(Handshake to, byte[] frame) throws PeerProtocolException {
         return feed(to, CERTIFICATE, frame);
     }
 
-    private static Step feed(Handshake to, byte[] binding, byte[] frame) throws BrokenStream {
+    private static Step feed(Handshake to, byte[] binding, byte[] frame) throws PeerProtocolException {
         return to.onFrame(binding, frame, 0, frame.length);
     }
 
@@ -75,7 +75,8 @@ class HandshakeTest {
      * it.
      */
     private static String runHandshake(
-            Handshake dialer, byte[] dialerBinding, Handshake acceptor, byte[] acceptorBinding) throws BrokenStream {
+            Handshake dialer, byte[] dialerBinding, Handshake acceptor, byte[] acceptorBinding)
+            throws PeerProtocolException {
         Step toDialer = feed(acceptor, acceptorBinding, frame(dialer.firstFrame()));
         if (toDialer instanceof Step.Fail failure) {
             return "acceptor " + failure.verdict().text();
@@ -95,7 +96,7 @@ class HandshakeTest {
     }
 
     @Test
-    void opensOnBothSidesAndGivesEachThePeersHello() throws BrokenStream {
+    void opensOnBothSidesAndGivesEachThePeersHello() throws PeerProtocolException {
         Handshake dialer = dialer(1);
         Handshake acceptor = acceptor(2);
         byte[] challenge = frame(feed(acceptor, frame(dialer.firstFrame())));
@@ -108,22 +109,22 @@ class HandshakeTest {
     }
 
     @Test
-    void trustsARefusalOnlyFromAPeerThatHasProvedTheSecret() throws BrokenStream {
+    void trustsARefusalOnlyFromAPeerThatHasProvedTheSecret() throws PeerProtocolException {
         byte[] removed = {FrameKind.REFUSED, (byte) Verdict.REMOVED.code()};
         Handshake beforeProof = dialer(1);
         beforeProof.firstFrame();
         feed(beforeProof, removed);
-        assertThat(beforeProof.wasRefusedByProvenPeer()).isFalse();
+        assertThat(beforeProof.wasRefusedByAuthenticatedPeer()).isFalse();
 
         Handshake afterProof = dialer(1);
         feed(afterProof, frame(feed(acceptor(2), frame(afterProof.firstFrame()))));
         afterProof.onVerdict(Verdict.ACCEPTED);
         feed(afterProof, removed);
-        assertThat(afterProof.wasRefusedByProvenPeer()).isTrue();
+        assertThat(afterProof.wasRefusedByAuthenticatedPeer()).isTrue();
     }
 
     @Test
-    void refusesAProofOfAnotherConnection() throws BrokenStream {
+    void refusesAProofOfAnotherConnection() throws PeerProtocolException {
         Handshake first = dialer(1);
         Handshake listener = acceptor(2);
         feed(first, frame(feed(listener, frame(first.firstFrame()))));
@@ -135,7 +136,7 @@ class HandshakeTest {
     }
 
     @Test
-    void refusesAReplayOfItsOwnProof() throws BrokenStream {
+    void refusesAReplayOfItsOwnProof() throws PeerProtocolException {
         Handshake acceptor = acceptor(2);
         byte[] challenge = frame(feed(acceptor, frame(dialer(1).firstFrame())));
         byte[] proof = new byte[33];
@@ -145,7 +146,7 @@ class HandshakeTest {
     }
 
     @Test
-    void refusesAHelloThatWasAlteredInTransit() throws BrokenStream {
+    void refusesAHelloThatWasAlteredInTransit() throws PeerProtocolException {
         byte[] opening = frame(dialer(1).firstFrame());
         Handshake acceptor = acceptor(2);
         byte[] challenge = frame(feed(acceptor, opening));
@@ -161,26 +162,26 @@ class HandshakeTest {
     private static String outcome(Handshake dialer, byte[] frame) {
         try {
             return feed(dialer, frame) instanceof Step.CheckPolicy ? "judged" : "refused";
-        } catch (BrokenStream e) {
+        } catch (PeerProtocolException e) {
             return "broken";
         }
     }
 
     @Test
-    void refusesFramesOutOfOrder() throws BrokenStream {
+    void refusesFramesOutOfOrder() throws PeerProtocolException {
         byte[] proof = new byte[33];
         proof[0] = FrameKind.PROOF;
-        assertThatThrownBy(() -> feed(acceptor(1), proof)).isInstanceOf(BrokenStream.class);
+        assertThatThrownBy(() -> feed(acceptor(1), proof)).isInstanceOf(PeerProtocolException.class);
         Handshake acceptor = acceptor(1);
         byte[] opening = frame(dialer(1).firstFrame());
         feed(acceptor, opening);
-        assertThatThrownBy(() -> feed(acceptor, opening)).isInstanceOf(BrokenStream.class);
+        assertThatThrownBy(() -> feed(acceptor, opening)).isInstanceOf(PeerProtocolException.class);
         assertThatThrownBy(() -> feed(dialer(1), new byte[] {FrameKind.WELCOME}))
-                .isInstanceOf(BrokenStream.class);
+                .isInstanceOf(PeerProtocolException.class);
     }
 
     @Test
-    void opensWithoutAClusterIdIfOneSideHasNone() throws BrokenStream {
+    void opensWithoutAClusterIdIfOneSideHasNone() throws PeerProtocolException {
         for (ClusterSecret secret : new ClusterSecret[] {SECRET, ClusterSecret.none()}) {
             Handshake dialer =
                     Handshake.dial(new Handshake.Parameters(secret, hello(1, CLUSTER), challenge(1), 1, 2), null);
@@ -193,7 +194,7 @@ class HandshakeTest {
     }
 
     @Test
-    void refusesAManInTheMiddleThatTerminatesTls() throws BrokenStream {
+    void refusesAManInTheMiddleThatTerminatesTls() throws PeerProtocolException {
         assertThat(runHandshake(dialer(1), CERTIFICATE, acceptor(2), CERTIFICATE))
                 .isEqualTo("open 2");
         assertThat(runHandshake(dialer(1), ATTACKER_CERTIFICATE, acceptor(2), CERTIFICATE))
@@ -204,7 +205,7 @@ class HandshakeTest {
     }
 
     @Test
-    void refusesAProofThatWasMadeForAStreamWithAnotherCertificate() throws BrokenStream {
+    void refusesAProofThatWasMadeForAStreamWithAnotherCertificate() throws PeerProtocolException {
         Handshake dialer = dialer(1);
         Handshake acceptor = acceptor(2);
         feed(dialer, frame(feed(acceptor, frame(dialer.firstFrame()))));
@@ -213,7 +214,7 @@ class HandshakeTest {
     }
 
     @Test
-    void acceptsAPlainStreamOnlyFromANodeThatCannotEncrypt() throws BrokenStream {
+    void acceptsAPlainStreamOnlyFromANodeThatCannotEncrypt() throws PeerProtocolException {
         assertThat(runHandshake(dialer(1), PLAIN, acceptor(2), PLAIN)).isEqualTo("acceptor not_encrypted");
         Handshake oldNode = Handshake.accept(parameters(2, 2, 1, 1));
         assertThat(runHandshake(dialer(1), PLAIN, oldNode, PLAIN)).isEqualTo("open 1");
@@ -223,7 +224,7 @@ class HandshakeTest {
 
     /** Otherwise a man in the middle could make each side treat the other as an older release. */
     @Test
-    void detectsThatTheVersionsInAHelloWereAlteredInTransit() throws BrokenStream {
+    void detectsThatTheVersionsInAHelloWereAlteredInTransit() throws PeerProtocolException {
         Handshake dialer = dialer(1);
         byte[] opening = frame(dialer.firstFrame());
         assertThat(opening[6]).isEqualTo((byte) 2);
@@ -235,7 +236,7 @@ class HandshakeTest {
     }
 
     @Test
-    void refusesANodeThatCannotEncryptOnceAllMembersCan() throws BrokenStream {
+    void refusesANodeThatCannotEncryptOnceAllMembersCan() throws PeerProtocolException {
         Handshake oldNode = Handshake.dial(parameters(1, 1, 1, 1), null);
         assertThat(runHandshake(oldNode, PLAIN, Handshake.accept(parameters(2, 2, 2, 2)), PLAIN))
                 .isEqualTo("acceptor wrong_version");
@@ -244,7 +245,7 @@ class HandshakeTest {
     }
 
     @Test
-    void needsNoEncryptionWithoutASecret() throws BrokenStream {
+    void needsNoEncryptionWithoutASecret() throws PeerProtocolException {
         Handshake.Parameters one =
                 new Handshake.Parameters(ClusterSecret.none(), hello(1, CLUSTER), challenge(1), 1, 2);
         Handshake.Parameters two =

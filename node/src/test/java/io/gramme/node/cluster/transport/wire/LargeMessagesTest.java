@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gramme.node.cluster.transport.WireLimits;
-import io.gramme.node.cluster.transport.wire.FrameReader.BrokenStream;
+import io.gramme.node.cluster.transport.wire.FrameReader.PeerProtocolException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +17,7 @@ class LargeMessagesTest {
     private final LargeMessages receiver = new LargeMessages(budget, CAPACITY);
     private final List<Integer> refusedLengths = new ArrayList<>();
 
-    private byte[] receiveChunk(int stream, int totalBytes, byte[] chunk) throws BrokenStream {
+    private byte[] receiveChunk(int stream, int totalBytes, byte[] chunk) throws PeerProtocolException {
         byte[] frame = ByteBuffer.allocate(9 + chunk.length)
                 .put(FrameKind.CHUNK)
                 .putInt(stream)
@@ -28,7 +28,7 @@ class LargeMessagesTest {
     }
 
     @Test
-    void reassemblesInterleavedStreamsAndReleasesTheirBudget() throws BrokenStream {
+    void reassemblesInterleavedStreamsAndReleasesTheirBudget() throws PeerProtocolException {
         byte[] chunk = new byte[40_000];
         chunk[0] = 1;
         assertThat(receiveChunk(1, 80_000, chunk)).isNull();
@@ -40,7 +40,7 @@ class LargeMessagesTest {
     }
 
     @Test
-    void refusesAStreamBeyondTheBudgetOnceAndSkipsItsRemainder() throws BrokenStream {
+    void refusesAStreamBeyondTheBudgetOnceAndSkipsItsRemainder() throws PeerProtocolException {
         byte[] chunk = new byte[700_000];
         assertThat(receiveChunk(1, 1_000_000, chunk)).isNull();
         assertThat(receiveChunk(2, 1_000_000, chunk)).isNull();
@@ -57,21 +57,21 @@ class LargeMessagesTest {
     void failsOnImpossibleLengths() {
         byte[] chunk = new byte[100];
         for (int totalBytes : new int[] {-1, 0, 100, FrameKind.MAX_BODY_BYTES, WireLimits.MAX_MESSAGE_BYTES + 14}) {
-            assertThatThrownBy(() -> receiveChunk(1, totalBytes, chunk)).isInstanceOf(BrokenStream.class);
+            assertThatThrownBy(() -> receiveChunk(1, totalBytes, chunk)).isInstanceOf(PeerProtocolException.class);
         }
-        assertThatThrownBy(() -> receiveChunk(1, 70_000, new byte[70_001])).isInstanceOf(BrokenStream.class);
-        assertThatThrownBy(() -> receiveChunk(2, 70_000, new byte[0])).isInstanceOf(BrokenStream.class);
+        assertThatThrownBy(() -> receiveChunk(1, 70_000, new byte[70_001])).isInstanceOf(PeerProtocolException.class);
+        assertThatThrownBy(() -> receiveChunk(2, 70_000, new byte[0])).isInstanceOf(PeerProtocolException.class);
         assertThatThrownBy(() -> {
                     receiveChunk(3, 70_000, chunk);
                     receiveChunk(3, 80_000, chunk);
                 })
-                .isInstanceOf(BrokenStream.class);
+                .isInstanceOf(PeerProtocolException.class);
         assertThatThrownBy(() -> {
                     for (int stream = 10; stream < 80; stream++) {
                         receiveChunk(stream, 70_000, chunk);
                     }
                 })
                 .as("too many streams")
-                .isInstanceOf(BrokenStream.class);
+                .isInstanceOf(PeerProtocolException.class);
     }
 }

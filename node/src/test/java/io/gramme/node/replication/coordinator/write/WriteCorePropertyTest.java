@@ -36,11 +36,16 @@ class WriteCorePropertyTest {
 
     /** One write: its owners, its fallbacks and the reachable nodes. */
     private record Case(
-            ConsistencyLevel level, List<Integer> replicaSet, int self, List<Integer> fallbacks, Set<Integer> usable) {
+            ConsistencyLevel level,
+            List<Integer> replicaSet,
+            int self,
+            List<Integer> fallbacks,
+            Set<Integer> reachable) {
         PreferenceList preferences() {
             int[] owners = replicaSet.stream().mapToInt(Integer::intValue).toArray();
             int[] fallbackNodes = fallbacks.stream().mapToInt(Integer::intValue).toArray();
-            return new PreferenceList(ReplicaSet.of(owners), ReplicaSet.EMPTY, self, fallbackNodes, usable::contains);
+            return new PreferenceList(
+                    ReplicaSet.of(owners), ReplicaSet.EMPTY, self, fallbackNodes, reachable::contains);
         }
 
         boolean selfIsOwner() {
@@ -77,7 +82,7 @@ class WriteCorePropertyTest {
                 } else if (effect instanceof SendToFallback send) {
                     assertThat(scenario.level.sloppy()).isTrue();
                     assertThat(scenario.fallbacks).contains(send.node());
-                    assertThat(scenario.usable).contains(send.node());
+                    assertThat(scenario.reachable).contains(send.node());
                     Set<Integer> owners = new TreeSet<>();
                     for (int owner : send.hintedFor()) {
                         owners.add(owner);
@@ -133,7 +138,7 @@ class WriteCorePropertyTest {
             pending().forEach(node -> bestCase.add(slotsByNode.get(node)));
             if (scenario.level.sloppy()) {
                 scenario.fallbacks.stream()
-                        .filter(node -> node != scenario.self && scenario.usable.contains(node))
+                        .filter(node -> node != scenario.self && scenario.reachable.contains(node))
                         .filter(node -> !slotsByNode.containsKey(node))
                         .forEach(node -> bestCase.add(new TreeSet<>(scenario.replicaSet)));
             }
@@ -189,9 +194,9 @@ class WriteCorePropertyTest {
         int runs = 0;
         for (int w = 1; w <= 3; w++) {
             for (List<Integer> fallbacks : List.of(List.<Integer>of(), List.of(10), List.of(10, 11))) {
-                Set<Integer> usable = new TreeSet<>(fallbacks);
-                usable.addAll(List.of(0, 1, 2));
-                Case scenario = new Case(new ConsistencyLevel(w, 0, true), List.of(0, 1, 2), 0, fallbacks, usable);
+                Set<Integer> reachable = new TreeSet<>(fallbacks);
+                reachable.addAll(List.of(0, 1, 2));
+                Case scenario = new Case(new ConsistencyLevel(w, 0, true), List.of(0, 1, 2), 0, fallbacks, reachable);
                 Choices.All choices = new Choices.All();
                 do {
                     run("W=" + w + " run " + runs++, scenario, choices);
@@ -246,7 +251,7 @@ class WriteCorePropertyTest {
                 check(name, model, result);
             }
         }
-        assertThat(core.isSettled()).isTrue();
+        assertThat(core.hasAllResponses()).isTrue();
         assertThat(result).as("%s: all replicas responded", name).isNotNull();
         model.checkHints();
         return true;
@@ -297,18 +302,18 @@ class WriteCorePropertyTest {
         boolean sloppy = choices.next(5) > 0;
         boolean asFallback = sloppy && !fallbacks.isEmpty() && choices.next(4) == 0;
         int self = asFallback ? fallbacks.get(choices.next(fallbacks.size())) : choices.next(replicas);
-        Set<Integer> usable = new TreeSet<>();
+        Set<Integer> reachable = new TreeSet<>();
         for (int node : replicaSet) {
             if (node == self || choices.next(4) > 0) {
-                usable.add(node);
+                reachable.add(node);
             }
         }
         for (int node : fallbacks) {
             if (node == self || choices.next(4) > 0) {
-                usable.add(node);
+                reachable.add(node);
             }
         }
         ConsistencyLevel level = new ConsistencyLevel(1 + choices.next(replicas), choices.next(4) == 0 ? 1 : 0, sloppy);
-        return new Case(level, replicaSet, self, fallbacks, usable);
+        return new Case(level, replicaSet, self, fallbacks, reachable);
     }
 }

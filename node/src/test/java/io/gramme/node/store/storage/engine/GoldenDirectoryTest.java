@@ -3,7 +3,7 @@ package io.gramme.node.store.storage.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.api.http.DocumentNode;
-import io.gramme.node.api.http.SimHttp;
+import io.gramme.node.api.http.SimHttpCluster;
 import io.gramme.node.app.RegionFixture;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.sim.Crash;
@@ -90,7 +90,7 @@ class GoldenDirectoryTest {
 
     /** A whole node: its ring and promises, a value with a fence, a receipt, and a purged key. */
     private static SimFiles directoryWithStrongKeys() {
-        SimHttp cluster = SimHttp.start(1, SETTINGS);
+        SimHttpCluster cluster = SimHttpCluster.start(1, SETTINGS);
         cluster.admin(0).send("POST", "/v1/admin/cluster/strong", "");
         cluster.data(0).send("PUT", "/v1/strong/b/gone", "x");
         cluster.data(0).send("DELETE", "/v1/strong/b/gone", "");
@@ -106,8 +106,8 @@ class GoldenDirectoryTest {
         if (outputPath != null) {
             writeZipEntry(directoryWithStrongKeys(), Path.of(outputPath));
         }
-        SimHttp cluster = startNodeOn(STRONG_KEYS);
-        SimHttp.Port data = cluster.data(0);
+        SimHttpCluster cluster = startNodeOn(STRONG_KEYS);
+        SimHttpCluster.Port data = cluster.data(0);
 
         assertThat(data.get("/v1/strong/b/sum").text()).isEqualTo("42");
         assertThat(data.get("/v1/strong/b/gone").status()).isEqualTo(404);
@@ -124,7 +124,7 @@ class GoldenDirectoryTest {
 
     /** A whole node: a merge bucket, a folded counter, a deleted one, an item, and a post with every kind of entry. */
     private static SimFiles directoryWithDocuments() {
-        SimHttp cluster = SimHttp.start(1, SETTINGS);
+        SimHttpCluster cluster = SimHttpCluster.start(1, SETTINGS);
         DocumentNode data = new DocumentNode(cluster, 0);
         data.createMergeBucket();
         data.incrementAcrossRestarts("folded", 40);
@@ -150,7 +150,7 @@ class GoldenDirectoryTest {
         if (outputPath != null) {
             writeZipEntry(directoryWithDocuments(), Path.of(outputPath));
         }
-        SimHttp cluster = startNodeOn(DOCUMENTS);
+        SimHttpCluster cluster = startNodeOn(DOCUMENTS);
         DocumentNode data = new DocumentNode(cluster, 0);
         String post = "{'author':{'a/~\u00e9':true,'more':{}},'price':1.50,'tags':['kept','new'],'views':117}";
 
@@ -218,8 +218,8 @@ class GoldenDirectoryTest {
                 .startsWith("2/2");
     }
 
-    private static SimHttp startNodeOn(String directory) throws IOException {
-        SimHttp cluster = SimHttp.start(1, SETTINGS);
+    private static SimHttpCluster startNodeOn(String directory) throws IOException {
+        SimHttpCluster cluster = SimHttpCluster.start(1, SETTINGS);
         cluster.nodes().stop(0);
         cluster.nodes().replaceDisk(0, loadFiles(directory));
         cluster.startNodes(0);

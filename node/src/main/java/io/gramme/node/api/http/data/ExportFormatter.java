@@ -11,7 +11,7 @@ import io.gramme.ring.Key;
  * Formats keys for an export, one per line: the siblings document without the fields that are meaningful only in the
  * source cluster.
  */
-public final class ExportLines {
+public final class ExportFormatter {
     private final SiblingsJson siblings = new SiblingsJson(false);
 
     /** Whether a key belongs in an export. A lock does not, because its lease means nothing in another cluster. */

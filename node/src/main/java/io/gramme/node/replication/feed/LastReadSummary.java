@@ -15,16 +15,16 @@ import org.jspecify.annotations.Nullable;
  * @param etag the ETag of the live siblings, or {@code null} if there were none
  * @param expiryMillis the time at which the record's next version expires, or {@link Long#MAX_VALUE}
  */
-record KeyState(
+record LastReadSummary(
         long versionHash, CausalContext context, @Nullable String etag, long expiryMillis) {
-    static final KeyState ABSENT = new KeyState(0, CausalContext.EMPTY, null, Long.MAX_VALUE);
+    static final LastReadSummary ABSENT = new LastReadSummary(0, CausalContext.EMPTY, null, Long.MAX_VALUE);
 
     /**
      * The expiry comes from the record, because the view of a document has only that of its last field.
      *
      * @param nowMillis not later than the time of the view
      */
-    static KeyState of(long versionHash, KeyRecord record, LiveView view, long nowMillis) {
+    static LastReadSummary of(long versionHash, KeyRecord record, LiveView view, long nowMillis) {
         long expiryMillis = Long.MAX_VALUE;
         for (Sibling sibling : record.siblings()) {
             long siblingExpiryMillis = sibling.content().expiryMillis();
@@ -32,7 +32,7 @@ record KeyState(
                     ? expiryMillis
                     : Math.min(expiryMillis, siblingExpiryMillis);
         }
-        return new KeyState(versionHash, view.context(), view.isNotFound() ? null : view.etag(), expiryMillis);
+        return new LastReadSummary(versionHash, view.context(), view.isNotFound() ? null : view.etag(), expiryMillis);
     }
 
     /** Whether the notice reports this state or an earlier one, and no value has expired since the read. */
@@ -54,7 +54,7 @@ record KeyState(
      * Whether a consumer that has the earlier state needs this one. Documents can change without a new ETag. A deleted
      * key with new versions may have had a value in between, which a cache may have read.
      */
-    boolean differsFrom(KeyState earlier) {
+    boolean differsFrom(LastReadSummary earlier) {
         boolean sameVersions = etag == null ? earlier.context.covers(context) : context.hasSameDots(earlier.context);
         return !Objects.equals(etag, earlier.etag) || !sameVersions;
     }

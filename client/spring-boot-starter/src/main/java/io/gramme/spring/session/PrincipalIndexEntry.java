@@ -10,12 +10,13 @@ import org.jspecify.annotations.Nullable;
  * @param collection the key of the principal's collection
  * @param until the time in epoch milliseconds before which the entry does not expire
  */
-record IndexReceipt(String collection, long until) {
-    private static final Comparator<@Nullable IndexReceipt> ORDER = Comparator.nullsFirst(
-            Comparator.comparingLong(IndexReceipt::until).thenComparing(IndexReceipt::collection));
+record PrincipalIndexEntry(String collection, long until) {
+    private static final Comparator<@Nullable PrincipalIndexEntry> ORDER = Comparator.nullsFirst(
+            Comparator.comparingLong(PrincipalIndexEntry::until).thenComparing(PrincipalIndexEntry::collection));
 
     /** Returns the receipt that lasts longer. Ties are broken deterministically. */
-    static @Nullable IndexReceipt later(@Nullable IndexReceipt first, @Nullable IndexReceipt second) {
+    static @Nullable PrincipalIndexEntry later(
+            @Nullable PrincipalIndexEntry first, @Nullable PrincipalIndexEntry second) {
         return ORDER.compare(first, second) >= 0 ? first : second;
     }
 }

@@ -6,10 +6,10 @@ import java.util.Map;
 import java.util.function.Function;
 
 /** Holds one metric for each value of a family's only label. */
-final class ByLabel<E extends Enum<E> & Label, M> {
+final class LabeledMetrics<E extends Enum<E> & Label, M> {
     private final Map<E, M> metrics;
 
-    ByLabel(Class<E> label, Function<String, M> factory) {
+    LabeledMetrics(Class<E> label, Function<String, M> factory) {
         this.metrics = new EnumMap<>(label);
         for (E value : label.getEnumConstants()) {
             metrics.put(value, factory.apply(value.text()));

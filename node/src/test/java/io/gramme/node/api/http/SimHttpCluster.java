@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * enter after the HTTP parser, so parsing, framing and connections are left to the integration tests. Each test
  * creates its own cluster, which needs no closing. Nodes are indexed from 0.
  */
-public final class SimHttp {
+public final class SimHttpCluster {
     private static final Duration MAX_WAIT = Duration.ofMinutes(2);
 
     /** Long enough for the nodes to reconnect and exchange gossip after a start. */
@@ -41,29 +41,29 @@ public final class SimHttp {
 
     private record Server(SimNodes.HttpInputs inputs, HttpAssembly assembly, Port data, Port admin) {}
 
-    private SimHttp(int size, Map<String, String> settings) {
+    private SimHttpCluster(int size, Map<String, String> settings) {
         this(new SimNodes(size, settings));
     }
 
     /** Serves nodes that have not been started yet. */
-    public SimHttp(SimNodes nodes) {
+    public SimHttpCluster(SimNodes nodes) {
         this.nodes = nodes;
     }
 
     /** Starts a cluster and runs it until all nodes are ready and connected. */
-    public static SimHttp start(int size) {
+    public static SimHttpCluster start(int size) {
         return start(size, Map.of());
     }
 
     /** @param settings configuration flags for every node */
-    public static SimHttp start(int size, Map<String, String> settings) {
-        SimHttp cluster = new SimHttp(size, settings);
+    public static SimHttpCluster start(int size, Map<String, String> settings) {
+        SimHttpCluster cluster = new SimHttpCluster(size, settings);
         cluster.startNodes(IntStream.range(0, size).toArray());
         return cluster;
     }
 
     /** Enables strong keys and runs until all nodes, which must be up, have the new ring. */
-    public SimHttp withStrongKeys() {
+    public SimHttpCluster withStrongKeys() {
         Response enabled = admin(0).send("POST", "/v1/admin/cluster/strong", "");
         if (enabled.status() != 200) {
             throw new AssertionError("strong keys were not enabled: " + enabled);
@@ -77,30 +77,30 @@ public final class SimHttp {
     }
 
     /** Starts a cluster whose nodes support only the given feature level. */
-    static SimHttp startAt(FeatureLevel level, int size, Map<String, String> settings) {
-        SimHttp cluster = new SimHttp(size, settings);
+    static SimHttpCluster startAt(FeatureLevel level, int size, Map<String, String> settings) {
+        SimHttpCluster cluster = new SimHttpCluster(size, settings);
         IntStream.range(0, size).forEach(node -> cluster.nodes.setMaxLevel(node, level));
         cluster.startNodes(IntStream.range(0, size).toArray());
         return cluster;
     }
 
     /** Starts only the first node, which therefore cannot form the cluster. */
-    static SimHttp startFirstOf(int size) {
-        SimHttp cluster = new SimHttp(size, Map.of());
-        cluster.launch(0);
+    static SimHttpCluster startFirstOf(int size) {
+        SimHttpCluster cluster = new SimHttpCluster(size, Map.of());
+        cluster.startWithoutWaiting(0);
         cluster.run(SETTLE_TIME);
         return cluster;
     }
 
     /** Starts stopped nodes and runs until they are ready and connected. */
     public void startNodes(int... indices) {
-        IntStream.of(indices).forEach(this::launch);
+        IntStream.of(indices).forEach(this::startWithoutWaiting);
         runUntil("the nodes are ready", () -> IntStream.of(indices).allMatch(nodes::isReady));
         run(SETTLE_TIME);
     }
 
     /** Starts a stopped node without advancing virtual time. */
-    public void launch(int node) {
+    public void startWithoutWaiting(int node) {
         SimNodes.HttpInputs inputs = nodes.start(node);
         HttpAssembly assembly = new HttpAssembly(inputs.source(), inputs.services(), inputs.timers());
         StartupParts parts = new StartupParts(inputs.services());

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Gramme in the scenario {@code documents}: the selected workloads, their data, and their baselines on plain keys. */
-final class DocumentCluster {
+final class DocumentWorkloads {
     private static final String PUTS = "plain puts";
     private static final String GETS = "plain gets";
 
@@ -24,7 +24,7 @@ final class DocumentCluster {
     private final AsyncBucket<String, byte[]> plainBucket;
     private final List<IncrementWorkload> counters = new ArrayList<>();
 
-    DocumentCluster(BenchmarkRun run, MeasuredCluster cluster, List<String> workloads) {
+    DocumentWorkloads(BenchmarkRun run, MeasuredCluster cluster, List<String> workloads) {
         this.run = run;
         this.client = cluster.longTimeoutClient();
         this.plainBucket = bytes(MeasuredCluster.BUCKET);
