@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,14 +46,21 @@ class MutationsTest {
         }
     }
 
+    @Test
+    void everyPatchApplies() throws IOException, PatchException {
+        for (Mutation mutation : mutations()) {
+            assertThat(mutation.apply(ROOT)).as(mutation.name()).isNotEmpty();
+        }
+    }
+
     /** To save time, patches that change different files are compiled together. */
     @Test
-    void everyPatchAppliesAndCompiles(@TempDir Path tempDirectory) throws IOException, PatchException {
+    @Tag("slow")
+    void everyPatchCompiles(@TempDir Path tempDirectory) throws IOException, PatchException {
         MutationHarness harness = new MutationHarness(ROOT, tempDirectory, TestClassPath.get(), 1);
         List<Map<String, List<String>>> batches = new ArrayList<>();
         for (Mutation mutation : mutations()) {
             Map<String, List<String>> files = mutation.apply(ROOT);
-            assertThat(files).as(mutation.name()).isNotEmpty();
             batchFor(files, batches).putAll(files);
         }
         for (int i = 0; i < batches.size(); i++) {
