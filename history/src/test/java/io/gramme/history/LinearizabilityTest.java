@@ -57,7 +57,7 @@ class LinearizabilityTest {
                 .assertNotLinearizable();
         assertThat(result.longestOrder()).isEqualTo(history.subList(0, 2));
         assertThat(result.unexplained()).isEqualTo(history.subList(2, 3));
-        assertThat(result.toString()).contains("key k").contains("Read[seen=a]");
+        assertThat(result.toString()).contains("key k").contains("Read[value=a]");
     }
 
     @Test
