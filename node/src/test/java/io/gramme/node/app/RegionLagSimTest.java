@@ -170,6 +170,9 @@ class RegionLagSimTest {
         fixture.run(Duration.ofSeconds(30));
         replicas.awaitCaughtUp(owners);
         assertThat(replicas.countStoring("k", owners)).isZero();
+        // The fallback would also ask the owners to push.
+        fixture.nodes.intercept(
+                (node, message) -> message instanceof RoundMessage.MarkDue ? new LagRequest() : message);
 
         fixture.heal();
 
