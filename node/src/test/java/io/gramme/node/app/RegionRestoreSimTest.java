@@ -3,6 +3,7 @@ package io.gramme.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.runtime.sim.SimFiles;
+import io.gramme.node.cluster.transport.RoundMessage;
 import io.gramme.node.store.storage.ChangeCause;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.ring.plan.Edit;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -102,6 +104,24 @@ class RegionRestoreSimTest {
         awaitTrustedWithoutStaleReads(fixture.nodesIn("eu"));
         assertCurrentEverywhere();
         assertThat(purgeFixture.get(6, "during").text()).isEqualTo("the cut");
+    }
+
+    @Test
+    void aRestoredRegionStaysUntrustedUntilAnotherRegionHasPushed() throws Exception {
+        backUpThenPurgeAndWrite("eu:3,us:3");
+        AtomicBoolean blocked = new AtomicBoolean(true);
+        fixture.nodes.intercept((node, message) -> blocked.get() && message instanceof RoundMessage.RoundRequest
+                ? new RoundMessage.LagRequest()
+                : message);
+        restore(3, 4, 5);
+
+        fixture.run(Duration.ofMinutes(1));
+        assertThat(purgeFixture.get(3, "newer").status()).isIn(200, 503);
+        assertThat(isTrusted(3)).isFalse();
+
+        blocked.set(false);
+        awaitTrustedWithoutStaleReads(3, 4, 5);
+        assertCurrentEverywhere();
     }
 
     @Test
