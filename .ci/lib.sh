@@ -1,6 +1,14 @@
 # shellcheck shell=bash
 # Shared by .ci/run and .ci/system.
 
+# Installs missing Debian packages, if that is possible. Runlevel 1 prevents them from starting a server.
+install_if_missing() { # PROGRAM PACKAGE
+  if [ "$(id -u)" = 0 ] && ! command -v "$1" >/dev/null && command -v apt-get >/dev/null; then
+    { apt-get update && RUNLEVEL=1 DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends "$2"; } >/dev/null ||
+      echo "could not install $2; the checks that need it will be skipped" >&2
+  fi
+}
+
 check_no_node_is_left() {
   local left
   left=$(pgrep -f 'io\.gramme\.(node\.app\.Main|testkit\.WatchedNode)' || true)

@@ -279,7 +279,9 @@ public final class AsyncBucket<K, V> {
                             if (failure == null) {
                                 return CompletableFuture.completedFuture(replacement.value);
                             }
-                            boolean retry = Bucket.cause(failure) instanceof ConflictException && remainingTries > 1;
+                            boolean retry = Bucket.cause(failure) instanceof ConflictException conflict
+                                    && conflict.outcome() == Outcome.NONE
+                                    && remainingTries > 1;
                             return retry
                                     ? update(key, change, options, remainingTries - 1)
                                     : CompletableFuture.<V>failedFuture(Bucket.cause(failure));

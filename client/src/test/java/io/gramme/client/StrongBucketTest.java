@@ -117,6 +117,27 @@ class StrongBucketTest {
     }
 
     @Test
+    void aPlainUpdateStartsAgainOnlyIfItsWriteHadNoEffect() {
+        ScriptedResult read = ScriptedResult.response(1, 200, Map.of("gramme-context", "c"), ">");
+        ScriptedResult conflict = failed(409, "conflict", "none");
+        respond(read, conflict, read, ScriptedResult.reset(1), conflict, read, written(1));
+
+        Throwable failure = failure(
+                cluster,
+                cluster.client
+                        .bucket("log", Codec.utf8(), Codec.utf8())
+                        .async()
+                        .update(
+                                "k",
+                                () -> "",
+                                text -> text + functionCalls.incrementAndGet(),
+                                WriteOptions.defaults().rejectingSiblings()));
+
+        assertThat(((ConflictException) failure).outcome()).isEqualTo(Outcome.UNKNOWN);
+        assertThat(functionCalls).hasValue(2);
+    }
+
+    @Test
     void anUpdateGivesUpAfterItsLastTry() {
         for (int i = 0; i < AsyncStrongBucket.MAX_UPDATE_TRIES; i++) {
             respond(value(5, "10"), preconditionFailed());

@@ -84,6 +84,7 @@ public enum CoverageEvent {
     STRONG_REWRITTEN("a read rewrote a value that it could not confirm"),
     STRONG_RECEIPT_USED("a retry got its response from a receipt"),
     STRONG_REPEAT_REFUSED("a repeated attempt was refused"),
+    STRONG_RESENT("a proxy sent an attempt twice without marking it"),
     STRONG_STARTED_OVER("a first attempt was too late, and its client started over"),
     STRONG_TOO_LATE("a repeated attempt was too late"),
     STRONG_PURGED("a prepare found a strong key in the purge ledger"),

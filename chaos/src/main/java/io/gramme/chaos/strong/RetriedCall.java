@@ -151,6 +151,11 @@ final class RetriedCall {
         }
     }
 
+    /** Checks a response to a copy of an attempt, which the client never receives. */
+    void onDiscardedResponse(StrongResult result) {
+        checkResponse(true, result);
+    }
+
     private void onFailure(int number, Outcome outcome, String error) {
         lastError = error;
         if (outcome == Outcome.NONE) {

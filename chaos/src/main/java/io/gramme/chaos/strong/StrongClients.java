@@ -17,6 +17,7 @@ import io.gramme.node.replication.coordinator.StrongRequest;
 import io.gramme.node.replication.coordinator.StrongResult;
 import io.gramme.node.store.causality.RequestId;
 import io.gramme.node.store.causality.Sibling;
+import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.nio.charset.StandardCharsets;
@@ -66,6 +67,7 @@ public final class StrongClients {
     private int inFlight;
     private String lastFailure = "none";
     private int callCount;
+    private boolean flooded;
 
     /**
      * The faults of a run that limit the guarantees.
@@ -183,8 +185,7 @@ public final class StrongClients {
         }
         Consumer<RetriedCall.CallResult> listObserver =
                 isHistoryCut(key) ? unused -> {} : listCheck.onCall(key, request);
-        Network network = new Network(key, conditions.streams && random.nextInt(2) == 0);
-        new RetriedCall(network, key, request.command(), behavior, random).start(sinceVersion(random), callResult -> {
+        newCall(key, request.command(), behavior, random).start(sinceVersion(random), callResult -> {
             inFlight--;
             StrongResult result = callResult.result();
             listObserver.accept(callResult);
@@ -199,6 +200,36 @@ public final class StrongClients {
             }
             onEnd.accept(result);
         });
+    }
+
+    private RetriedCall newCall(Key key, StrongCommand command, RetriedCall.Behavior behavior, Randomness random) {
+        Network network = new Network(key, conditions.streams && random.nextInt(2) == 0);
+        boolean mayBeResent = command.isChange()
+                && behavior.maxAttempts() > 1
+                && !network.overStreams
+                && !behavior.equals(RetriedCall.Behavior.RELIABLE);
+        if (!mayBeResent || random.fork("proxy").nextInt(4) > 0) {
+            return new RetriedCall(network, key, command, behavior, random);
+        }
+        ResendingProxy proxy = new ResendingProxy(this, network);
+        RetriedCall call = new RetriedCall(proxy, key, command, behavior, random);
+        proxy.onDiscardedResponse(call::onDiscardedResponse);
+        return call;
+    }
+
+    /** Whether {@code too-late} allows for unmarked copies, which needs its feature level and clocks without steps. */
+    boolean nodesDetectCopies() {
+        return conditions.clocksAgree()
+                && cluster.running().stream()
+                        .map(RunningNode::ring)
+                        .allMatch(ring -> ring == null || ring.level().allows(FeatureLevel.UNMARKED_COPIES));
+    }
+
+    /** Permits one flood of changes in a run. */
+    boolean takeFlood() {
+        boolean isFirst = !flooded;
+        flooded = true;
+        return isFirst;
     }
 
     /** Usually a recent version, but any number must be safe. */

@@ -53,6 +53,7 @@ public final class NodeHttp {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
     private static final CliRequest PROBE_REQUEST = new CliRequest("HEAD", "/v1/ring", Map.of(), null);
     private static final byte[] EMPTY_BODY = new byte[0];
+    private static final String REPEAT_HEADER = "Gramme-Repeat";
 
     /** The query parameter that names the target node of an admin request. */
     static final String NODE_PARAMETER = "node=";
@@ -98,6 +99,14 @@ public final class NodeHttp {
         public static CliRequest json(String method, String path, Object document) {
             byte[] body = document.toString().getBytes(StandardCharsets.UTF_8);
             return new CliRequest(method, path, Map.of("Content-Type", "application/json"), body);
+        }
+
+        /** Nothing in this client resends a change silently, so the node can report a definite outcome. */
+        private Map<String, String> headersToSend() {
+            boolean isUnmarkedChange = !isSafe() && !headers.containsKey(REPEAT_HEADER);
+            return isUnmarkedChange
+                    ? withHeaders(Map.of(REPEAT_HEADER, "false")).headers()
+                    : headers;
         }
 
         /** Returns a copy with additional headers. */
@@ -310,7 +319,7 @@ public final class NodeHttp {
         if (connection instanceof HttpsURLConnection https) {
             https.setSSLSocketFactory(socketFactory());
         }
-        request.headers().forEach((name, value) -> connection.setRequestProperty(name, headerValue(name, value)));
+        request.headersToSend().forEach((name, value) -> connection.setRequestProperty(name, headerValue(name, value)));
         byte[] body = request.body();
         if (body != null || !request.isSafe()) {
             body = body == null ? EMPTY_BODY : body;
@@ -370,7 +379,7 @@ public final class NodeHttp {
     private CliResponse sendPatch(URI baseUri, CliRequest patch) throws IOException {
         byte[] body = patch.body();
         Map<String, String> headers = new TreeMap<>();
-        patch.headers().forEach((name, value) -> headers.put(name, headerValue(name, value)));
+        patch.headersToSend().forEach((name, value) -> headers.put(name, headerValue(name, value)));
         if (credentials.token() != null) {
             headers.put("Authorization", "Bearer " + credentials.token());
         }

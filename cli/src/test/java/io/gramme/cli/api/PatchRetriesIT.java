@@ -62,7 +62,8 @@ class PatchRetriesIT {
         second.on(PATCH, 200, Map.of(), "1");
         assertThat(inc()).isEqualTo(new Result(0, "1\n", ""));
         assertThat(idempotencyKeys(second)).hasSize(1).doesNotContainNull().isEqualTo(idempotencyKeys(first));
-        assertThat(first.requests).noneMatch(request -> request.headers().containsKey("Gramme-Repeat"));
+        assertThat(first.requests)
+                .noneMatch(request -> "true".equals(request.headers().get("Gramme-Repeat")));
         assertThat(second.requests)
                 .anyMatch(request -> "true".equals(request.headers().get("Gramme-Repeat")));
 

@@ -65,17 +65,17 @@ class StrongRetriesIT {
     @ParameterizedTest
     @CsvSource({
         "504, quorum-timeout, unknown, true",
-        "504, quorum-timeout, none, -",
+        "504, quorum-timeout, none, false",
         "503, draining, unknown, true",
-        "503, draining, none, -",
-        "429, rate-limited, none, -",
+        "503, draining, none, false",
+        "429, rate-limited, none, false",
         "502, bad-gateway, , true"
     })
     void marksARepeatUnlessTheEarlierOutcomeWasNone(int status, String type, String outcome, String repeat) {
         first.on(ADD, status, Map.of(), problem(type, outcome));
         second.on(ADD, 200, VERSION_HEADER, "5");
         assertThat(add()).isEqualTo(new Result(0, "5\n", ""));
-        assertThat(sentHeaders("Gramme-Repeat")).containsExactly("-", repeat);
+        assertThat(sentHeaders("Gramme-Repeat")).containsExactly("false", repeat);
         assertThat(sentHeaders("Idempotency-Key"))
                 .containsOnly(sentHeaders("Idempotency-Key").get(0));
         assertThat(sentHeaders("Gramme-Since")).containsExactly(firstSinceHeader(), firstSinceHeader());
@@ -123,7 +123,7 @@ class StrongRetriesIT {
         second.on(ADD, 200, VERSION_HEADER, "5");
         assertThat(add().out()).isEqualTo("5\n");
         assertThat(sentHeaders("Gramme-Since")).containsExactly(firstSinceHeader(), "77", "77");
-        assertThat(sentHeaders("Gramme-Repeat")).containsExactly("-", "-", "true");
+        assertThat(sentHeaders("Gramme-Repeat")).containsExactly("false", "false", "true");
         assertThat(sentHeaders("Idempotency-Key").get(2))
                 .isEqualTo(sentHeaders("Idempotency-Key").get(1));
     }
@@ -136,7 +136,7 @@ class StrongRetriesIT {
         Result result = add();
         assertThat(result.code()).isEqualTo(ExitCodes.UNAVAILABLE);
         assertThat(result.err()).contains("nothing was changed: " + type);
-        assertThat(sentHeaders("Gramme-Repeat")).hasSize(attempts).containsOnly("-");
+        assertThat(sentHeaders("Gramme-Repeat")).hasSize(attempts).containsOnly("false");
     }
 
     @ParameterizedTest
@@ -145,7 +145,7 @@ class StrongRetriesIT {
         first.on(ADD, 429, Map.of("Retry-After", retryAfter), problem("rate-limited", "none"));
         second.on(ADD, 429, Map.of("Retry-After", retryAfter), problem("rate-limited", "none"));
         assertThat(add()).isEqualTo(new Result(ExitCodes.ERROR, "", "gramme: rate-limited: failed (429)\n"));
-        assertThat(sentHeaders("Gramme-Repeat")).hasSize(attempts).containsOnly("-");
+        assertThat(sentHeaders("Gramme-Repeat")).hasSize(attempts).containsOnly("false");
     }
 
     @Test
@@ -154,7 +154,7 @@ class StrongRetriesIT {
         first.dropConnectionOn(ADD);
         second.on(ADD, 200, VERSION_HEADER, "5");
         assertThat(add().out()).isEqualTo("5\n");
-        assertThat(sentHeaders("Gramme-Repeat")).containsExactly("-", "true");
+        assertThat(sentHeaders("Gramme-Repeat")).containsExactly("false", "true");
     }
 
     @Test
@@ -162,7 +162,7 @@ class StrongRetriesIT {
         second.on(ADD, 503, Map.of(), problem("no-majority", "none"));
         Result result = InProcessCli.run(List.of("add", "b/k", "1", "-e", ClosedPort.ADDRESS + "," + second.address()));
         assertThat(result.code()).isEqualTo(ExitCodes.UNAVAILABLE);
-        assertThat(sentHeaders("Gramme-Repeat")).containsOnly("-");
+        assertThat(sentHeaders("Gramme-Repeat")).containsOnly("false");
     }
 
     @Test

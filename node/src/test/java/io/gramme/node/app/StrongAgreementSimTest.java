@@ -192,12 +192,28 @@ class StrongAgreementSimTest {
         Attempt attempt = fixture.firstAttempt(0);
         a.begin(add(1), attempt).await(Applied.class);
         IntStream.range(0, Receipts.MAX_RETAINED).forEach(i -> a.apply(add(1)));
+        a.restart();
+        fixture.awaitVoting(a);
 
         OutsideReceiptWindow tooLate =
                 b.begin(add(1), StrongFixture.retryOf(attempt)).await(OutsideReceiptWindow.class);
 
         assertThat(tooLate.outcome()).isEqualTo(Outcome.UNKNOWN);
         assertThat(b.get()).isEqualTo("257");
+    }
+
+    @Test
+    void aCopyThatWasTooLateIsNotAppliedOnAnotherBranch() {
+        fixture.stopRepair();
+        IntStream.range(0, Receipts.MIN_RETAINED).forEach(i -> a.apply(add(1)));
+        fixture.run(Duration.ofMillis(Receipts.RETENTION_MILLIS + 1_000));
+        a.proposeToMinority(add(1));
+        Attempt copy = new Attempt(fixture.firstAttempt(0).id(), 0L, false, true);
+
+        assertThat(a.begin(add(100), copy).await(OutsideReceiptWindow.class).outcome())
+                .isEqualTo(Outcome.NONE);
+
+        fixture.runWithout(a, () -> b.begin(add(100), copy).await(OutsideReceiptWindow.class));
     }
 
     @Test

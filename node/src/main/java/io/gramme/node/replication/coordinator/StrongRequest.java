@@ -28,10 +28,16 @@ public record StrongRequest(
      * @param since a version that the client fixed before its first attempt; {@code null} lets the node choose, and
      *     makes a request with an id a repeat
      * @param repeat whether an earlier attempt may have been applied, or may still be
+     * @param mayBeCopy whether a proxy or an HTTP library may have sent this attempt more than once
      */
-    public record Attempt(@Nullable RequestId id, @Nullable Long since, boolean repeat) {
+    public record Attempt(@Nullable RequestId id, @Nullable Long since, boolean repeat, boolean mayBeCopy) {
         /** For reads, and for changes that the client does not retry. */
         public static final Attempt NO_RETRY = new Attempt(null, null, false);
+
+        /** An attempt that was sent only once. */
+        public Attempt(@Nullable RequestId id, @Nullable Long since, boolean repeat) {
+            this(id, since, repeat, false);
+        }
     }
 
     @Override
@@ -46,7 +52,7 @@ public record StrongRequest(
 
     @Override
     public StrongResult failed(RequestFailure failure) {
-        boolean mayBeApplied = command.isChange() && attempt.repeat();
+        boolean mayBeApplied = command.isChange() && (attempt.repeat() || attempt.mayBeCopy());
         return mayBeApplied ? failure.withOutcome(Outcome.UNKNOWN) : failure;
     }
 }

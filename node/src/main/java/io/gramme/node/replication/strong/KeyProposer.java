@@ -4,6 +4,7 @@ import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.transport.StrongMessage.Accept;
 import io.gramme.node.cluster.transport.StrongMessage.Prepare;
 import io.gramme.node.cluster.transport.StrongMessage.Promise;
+import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.StrongResult;
 import io.gramme.node.replication.coordinator.quorum.Route;
 import io.gramme.node.replication.strong.ProposalOutcome.Cause;
@@ -12,6 +13,8 @@ import io.gramme.node.replication.strong.ProposalOutcome.Undecided;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.MalformedRecordException;
+import io.gramme.node.store.causality.Receipt;
+import io.gramme.node.store.causality.Receipts;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.StrongBallot;
 import io.gramme.node.store.causality.StrongState;
@@ -98,7 +101,8 @@ final class KeyProposer {
     private void markIfNew(Queued entry) {
         entry.isNew = base != null
                 && entry.proposal.command().isChange()
-                && ProposalBatch.isProvenUndecided(entry.proposal, base);
+                && ProposalBatch.isProvenUndecided(entry.proposal, base)
+                && findDroppedReceipt(entry, base) == null;
         for (Iterator<Queued> earlier = queue.iterator(); entry.isNew; ) {
             Queued other = earlier.next();
             if (other.equals(entry)) {
@@ -106,6 +110,14 @@ final class KeyProposer {
             }
             entry.isNew = other.proposal.fingerprint() != entry.proposal.fingerprint();
         }
+    }
+
+    private @Nullable Receipt findDroppedReceipt(Queued entry, KeyRecord baseRecord) {
+        return proposer.droppedReceipts().find(key, receiptsOf(baseRecord), entry.proposal);
+    }
+
+    private static Receipts receiptsOf(KeyRecord record) {
+        return StrongState.of(record).receipts();
     }
 
     private void processNext() {
@@ -210,32 +222,42 @@ final class KeyProposer {
                 deferred.add(entry);
             } else {
                 batched.add(entry);
-                apply(batch, entry);
+                entry.result = apply(batch, entry, baseRecord, nowMillis);
             }
         }
         if (batch.addsData() && OwnerClient.isBlockedByFullDisks(route)) {
             // A vote of this node alone would be completed by a rewrite, which full disks accept.
             fail(Cause.DISK_FULL);
         } else if (batch.isChanged()) {
-            accept(route, batch);
+            accept(route, baseRecord, batch);
         } else {
             confirm(route, baseRecord, batch);
         }
         deferred.forEach(entry -> entry.onOutcome.accept(new Undecided(Cause.NOT_READY, false)));
     }
 
-    private void apply(ProposalBatch batch, Queued entry) {
-        boolean isChange = entry.proposal.command().isChange();
-        if (isChange && !entry.isNew && batch.hasReceipt(entry.proposal)) {
+    private StrongResult apply(ProposalBatch batch, Queued entry, KeyRecord baseRecord, long nowMillis) {
+        boolean mayHaveReceipt = entry.proposal.command().isChange() && !entry.isNew;
+        Receipt dropped = mayHaveReceipt ? findDroppedReceipt(entry, baseRecord) : null;
+        if (dropped != null || (mayHaveReceipt && batch.hasReceipt(entry.proposal))) {
             dependencies.metrics().receiptUsed();
             entry.mayBeApplied = true;
         }
-        entry.result = batch.apply(entry.proposal, entry.isNew);
+        StrongResult result = dropped != null
+                ? batch.resultOf(entry.proposal.command(), dropped)
+                : batch.apply(entry.proposal, entry.isNew);
+        if (result instanceof StrongResult.OutsideReceiptWindow tooLate
+                && !proposer.droppedReceipts().mayHaveMissed(key, receiptsOf(baseRecord), entry.proposal, nowMillis)) {
+            return new StrongResult.OutsideReceiptWindow(tooLate.since(), Outcome.NONE);
+        }
+        return result;
     }
 
     private void confirm(Route route, KeyRecord baseRecord, ProposalBatch batch) {
-        if (batched.stream().allMatch(entry -> entry.result instanceof StrongResult.OutsideReceiptWindow)) {
-            // That result does not depend on the key's value.
+        if (batched.stream()
+                .allMatch(entry ->
+                        entry.result instanceof StrongResult.OutsideReceiptWindow && !entry.proposal.repeat())) {
+            // The only copy of a change is not applied, whether or not the base is the latest record.
             finish();
             return;
         }
@@ -244,14 +266,14 @@ final class KeyProposer {
                 finish();
             } else if (failure == Cause.PREEMPTED) {
                 dependencies.metrics().rewritten();
-                accept(route, batch);
+                accept(route, baseRecord, batch);
             } else {
                 fail(failure);
             }
         });
     }
 
-    private void accept(Route route, ProposalBatch batch) {
+    private void accept(Route route, KeyRecord baseRecord, ProposalBatch batch) {
         KeyRecord record = batch.buildRecord();
         base = record;
         dependencies.metrics().proposed(batched.size());
@@ -259,6 +281,8 @@ final class KeyProposer {
                 route.partition(), route.replicaSetVersion(), key, RecordCodec.encode(record), !batch.addsData());
         PaxosRound round = new PaxosRound(dependencies, route, accept, failure -> {
             if (failure == null) {
+                long nowMillis = dependencies.shard().ports.clock().wallMillis();
+                proposer.droppedReceipts().onChosen(key, receiptsOf(baseRecord), receiptsOf(record), nowMillis);
                 finish();
             } else {
                 fail(failure);

@@ -230,7 +230,8 @@ final class ProposalBatch {
         return version == null || version.content().tombstone() ? null : version;
     }
 
-    private StrongResult resultOf(StrongCommand command, Receipt receipt) {
+    /** Returns the result that a receipt records. */
+    StrongResult resultOf(StrongCommand command, Receipt receipt) {
         for (Refusal refusal : receipt.resultCode() == 0 ? List.<Refusal>of() : List.of(Refusal.values())) {
             if (refusal.code() == receipt.resultCode()) {
                 return refused(refusal);

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * proposal = kind | flags | fingerprint (8) | since | ttl | number (8) | fence | n ETag* | content
  * verdict  = 0 obstacle open | 1 value | 2 actor (8) version number (8) | 3 refusal value | 4 since
- *          | 5 actor (8) version number (8) owner
+ *          | 5 actor (8) version number (8) owner | 6 since
  * value    = 0 | 1 actor (8) version content
  * </pre>
  */
@@ -42,6 +42,8 @@ final class ProposalCodec {
     private static final int REFUSED = 3;
     private static final int TOO_LATE = 4;
     private static final int APPLIED_WITH_OWNER = 5;
+    /** Needs {@link io.gramme.ring.FeatureLevel#UNMARKED_COPIES}. */
+    private static final int TOO_LATE_UNKNOWN = 6;
 
     private ProposalCodec() {}
 
@@ -102,14 +104,16 @@ final class ProposalCodec {
                     refused.current(),
                     sink.fixed8(REFUSED).fixed8(refused.reason().code()));
         } else {
-            sink.fixed8(TOO_LATE).varint(((StrongResult.OutsideReceiptWindow) result).since());
+            StrongResult.OutsideReceiptWindow tooLate = (StrongResult.OutsideReceiptWindow) result;
+            sink.fixed8(tooLate.outcome() == Outcome.NONE ? TOO_LATE : TOO_LATE_UNKNOWN)
+                    .varint(tooLate.since());
         }
         return sink.toByteArray();
     }
 
     static ProposalOutcome decodeOutcome(byte[] body) throws MalformedRecordException {
         ByteSource source = new ByteSource(body, 0);
-        ProposalOutcome outcome = switch (source.boundedInt(APPLIED_WITH_OWNER)) {
+        ProposalOutcome outcome = switch (source.boundedInt(TOO_LATE_UNKNOWN)) {
             case UNDECIDED -> new Undecided(readEnum(Cause.values(), Cause::code, source), source.boundedInt(1) == 1);
             case READ -> new Decided(new StrongResult.Read(readValue(source)));
             case APPLIED -> new Decided(new StrongResult.Applied(readDot(source), source.fixed64()));
@@ -120,6 +124,7 @@ final class ProposalCodec {
                 new Decided(new StrongResult.Refused(
                         readEnum(StrongResult.Refusal.values(), StrongResult.Refusal::code, source),
                         readValue(source)));
+            case TOO_LATE -> new Decided(new StrongResult.OutsideReceiptWindow(source.varint(), Outcome.NONE));
             default -> new Decided(new StrongResult.OutsideReceiptWindow(source.varint(), Outcome.UNKNOWN));
         };
         source.requireEnd();

@@ -20,6 +20,7 @@ final class Proposer {
     private final StrongDependencies dependencies;
     private final Map<Integer, StrongBallot> ballots = new HashMap<>();
     private final Map<Key, KeyProposer> keyProposers = new HashMap<>();
+    private final DroppedReceipts droppedReceipts = new DroppedReceipts();
 
     Proposer(StrongDependencies dependencies) {
         this.dependencies = dependencies;
@@ -30,6 +31,10 @@ final class Proposer {
         keyProposers
                 .computeIfAbsent(key, newKey -> new KeyProposer(dependencies, this, newKey))
                 .add(proposal, deadlineNanos, onOutcome);
+    }
+
+    DroppedReceipts droppedReceipts() {
+        return droppedReceipts;
     }
 
     boolean isBusy(Key key) {

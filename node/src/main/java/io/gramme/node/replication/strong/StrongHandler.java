@@ -34,6 +34,7 @@ import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.RequestId;
 import io.gramme.node.store.storage.Prefetcher.Part;
+import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
 import io.gramme.ring.Regions;
 import java.util.ArrayList;
@@ -134,8 +135,9 @@ final class StrongHandler {
         } else if (!gate.tryAdmit(AdmissionMetrics.RequestOrigin.CLIENT)) {
             responder.reply(new ForwardReply(ProposalCodec.encode(new Undecided(Cause.OVERLOADED, false))));
         } else {
-            Job job = new Job(
-                    propose.key(), responder.deadlineNanos(), propose.relayed() ? 2 : 1, false, new RequestTimeline());
+            int hops = propose.relayed() ? 2 : 1;
+            boolean mayBeCopy = route.ring().level().allows(FeatureLevel.UNMARKED_COPIES);
+            Job job = new Job(propose.key(), responder.deadlineNanos(), hops, false, mayBeCopy, new RequestTimeline());
             new StrongOperation(dependencies, proposer, job, proposal, outcome -> {
                         gate.leave(AdmissionMetrics.RequestOrigin.CLIENT);
                         responder.reply(new ForwardReply(ProposalCodec.encode(outcome)));
@@ -148,7 +150,8 @@ final class StrongHandler {
     void start(StrongRequest request, Route route, Consumer<StrongResult> onResult) {
         StrongRequest.Attempt attempt = request.attempt();
         long deadlineNanos = shard.nowNanos() + request.budgetMillis() * 1_000_000L;
-        Job job = new Job(request.key(), deadlineNanos, 0, attempt.since() == null, request.timeline());
+        Job job = new Job(
+                request.key(), deadlineNanos, 0, attempt.since() == null, attempt.mayBeCopy(), request.timeline());
         new StrongOperation(
                         dependencies,
                         proposer,
@@ -175,7 +178,7 @@ final class StrongHandler {
                                 .nextTimestamp(shard.ports.clock().wallMillis(), 0)
                                 .hlc(),
                 // A client that sends only an id cannot be relied on to mark its repeats.
-                request.attempt().repeat() || (id != null && since == null));
+                request.attempt().repeat() || request.attempt().mayBeCopy() || (id != null && since == null));
     }
 
     private StrongCommand withBucketTtl(Key key, StrongCommand command) {

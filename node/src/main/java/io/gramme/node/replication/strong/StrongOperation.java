@@ -70,8 +70,10 @@ final class StrongOperation implements RequestTimer.Timed {
     /**
      * @param hops how often the request has been forwarded: 0, 1 or 2
      * @param choosesSince whether the client left {@code since} to this node
+     * @param mayBeCopy whether a {@code too-late} result must allow for unmarked copies of the request
      */
-    record Job(Key key, long deadlineNanos, int hops, boolean choosesSince, RequestTimeline phases) {}
+    record Job(
+            Key key, long deadlineNanos, int hops, boolean choosesSince, boolean mayBeCopy, RequestTimeline phases) {}
 
     /** @param onEnd called once by the deadline, possibly at the start */
     StrongOperation(
@@ -335,8 +337,8 @@ final class StrongOperation implements RequestTimer.Timed {
             // The sender must learn that an attempt of this node is still open.
             end(new Undecided(Cause.PREEMPTED, true));
         } else {
-            end(new Decided(new StrongResult.OutsideReceiptWindow(
-                    tooLate.since(), mayBeApplied ? Outcome.UNKNOWN : Outcome.NONE)));
+            Outcome outcome = mayBeApplied ? Outcome.UNKNOWN : job.mayBeCopy ? tooLate.outcome() : Outcome.NONE;
+            end(new Decided(new StrongResult.OutsideReceiptWindow(tooLate.since(), outcome)));
         }
     }
 

@@ -2259,7 +2259,7 @@ components:
     fence: {name: Gramme-Fence, in: header, schema: {type: string}, description: "A fencing token. The write fails with 412 `fenced` if the key has accepted a write with a higher one. Writes without the header are not checked, and a key forgets its token when its tombstone is purged."}
     changeId: {name: Idempotency-Key, in: header, schema: {type: string}, description: Identifies the change across retries.}
     since: {name: Gramme-Since, in: header, schema: {type: string}, description: A version that the client fixes before the first attempt and repeats unchanged.}
-    repeat: {name: Gramme-Repeat, in: header, schema: {type: boolean}, description: Marks an attempt that follows one with an unknown outcome. Requires `Idempotency-Key`.}
+    repeat: {name: Gramme-Repeat, in: header, schema: {type: boolean}, description: "`true` marks an attempt that follows one with an unknown outcome, and requires `Idempotency-Key`. `false` declares that no library resends this attempt."}
     leaseTtl: {name: ttl, in: query, schema: {type: string, default: 10s}, description: "The length of the lease, with its unit, from `1s` to `24h`; `10s` by default."}
     leaseToken: {name: token, in: query, required: true, schema: {type: string}, description: The fencing token of the lease.}
     strongPrefix: {name: prefix, in: query, schema: {type: string}, description: "Lists only names with this prefix, which may be any bytes, percent-encoded."}

@@ -203,7 +203,8 @@ class StrongRouteTest {
         cluster.run(Duration.ofSeconds(30));
 
         client.expectRejected(503, "no-majority", "GET " + KEY, "Gramme-Repeat", "true");
-        client.expectRejected(503, "no-majority", "PUT " + KEY + " b", firstAttempt("b", base));
+        client.expectRejected(
+                503, "no-majority", "PUT " + KEY + " b", "Idempotency-Key", "b", "Gramme-Repeat", "false");
         assertProblem(client.send("PUT " + KEY + " b", retryAttempt("b", base)), 503, "no-majority", "unknown");
     }
 }

@@ -11,7 +11,8 @@ import java.util.stream.Collectors;
 
 /**
  * Runs nginx and HAProxy on their own host, in front of all nodes. HAProxy polls {@code /health/ready}. The free
- * edition of nginx has no active health checks, so it retries a failed request on the next node.
+ * edition of nginx has no active health checks, so it retries a failed request on the next node. Unlike the manual's
+ * settings, these resend changes too, which tests that the nodes recognise the copies.
  */
 final class Proxies {
     static final int NGINX_PORT = 8080;

@@ -63,6 +63,7 @@ final class Haproxy implements AutoCloseable {
                   balance leastconn
                   option httpchk GET /health/ready
                   option http-no-delay
+                  http-request disable-l7-retry unless METH_GET
                   default-server check inter 1s fall 2 rise 1
                 %s""".formatted(port, servers);
     }

@@ -1,6 +1,7 @@
 package io.gramme.node.api.http.data;
 
 import io.gramme.node.api.http.exchange.ConditionalHeaders;
+import io.gramme.node.api.http.exchange.CopyRisk;
 import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.Problem;
@@ -54,7 +55,7 @@ record StrongOptions(
         if (problem == null) {
             problem = WriteHeaders.validateSemantics(exchange);
         }
-        return problem == null ? parse(OptionNames.HEADERS, exchange::header) : invalid(problem);
+        return problem == null ? parse(OptionNames.HEADERS, exchange::header, exchange.copyRisk()) : invalid(problem);
     }
 
     /** Rejects the headers that carry a causal context. Returns {@code null} if the request has none. */
@@ -70,6 +71,10 @@ record StrongOptions(
 
     /** @param lookup returns the text that the client sent under a name, or {@code null} */
     static StrongOptions parse(OptionNames names, Function<CharSequence, @Nullable String> lookup) {
+        return parse(names, lookup, CopyRisk.NONE);
+    }
+
+    static StrongOptions parse(OptionNames names, Function<CharSequence, @Nullable String> lookup, CopyRisk risk) {
         ConditionalHeaders conditions =
                 ConditionalHeaders.ofWrite(lookup.apply(names.ifMatch), lookup.apply(names.ifNoneMatch));
         if (conditions.problem() != null) {
@@ -99,7 +104,8 @@ record StrongOptions(
                     + " of the first attempt; without it, the change could be applied twice"));
         }
         Preconditions preconditions = new Preconditions(conditions.ifMatch(), conditions.ifNoneMatchAny(), false);
-        return new StrongOptions(preconditions, fence == null ? 0 : fence, new Attempt(id, since, repeat), null);
+        Attempt attempt = new Attempt(id, since, repeat, id != null && risk != CopyRisk.NONE);
+        return new StrongOptions(preconditions, fence == null ? 0 : fence, attempt, null);
     }
 
     private static StrongOptions invalid(Problem problem) {

@@ -63,7 +63,11 @@ public final class HttpExchange {
 
     /** Rejects a request that has no exchange, and closes its connection. */
     public static void reject(HttpServerRequest request, Problem problem, String requestId) {
-        Problem reported = RepeatHeader.adjustOutcome(problem, request.method(), request.getHeader(Headers.REPEAT));
+        Problem reported = RepeatHeader.adjustOutcome(
+                CopyRisk.of(request.method(), request.path(), request::getHeader)
+                        .adjustOutcome(problem),
+                request.method(),
+                request.getHeader(Headers.REPEAT));
         if (problem.status() == 503) {
             request.response().putHeader(HttpHeaders.RETRY_AFTER, "1");
         }
@@ -207,6 +211,11 @@ public final class HttpExchange {
         return call.canStream();
     }
 
+    /** Returns whether the request may be one of several copies. Nothing resends the frames of a client stream. */
+    public CopyRisk copyRisk() {
+        return call instanceof HttpCall ? CopyRisk.of(method(), path(), this::header) : CopyRisk.NONE;
+    }
+
     /** Returns the request's timing. */
     public TimedRequest timing() {
         return timing;
@@ -315,7 +324,8 @@ public final class HttpExchange {
             call.setHeader(HttpHeaders.RETRY_AFTER, "1");
         }
         call.setHeader(HttpHeaders.CONTENT_TYPE, Headers.PROBLEM_JSON);
-        Problem reported = RepeatHeader.adjustOutcome(problem, method(), header(Headers.REPEAT));
+        Problem reported =
+                RepeatHeader.adjustOutcome(copyRisk().adjustOutcome(problem), method(), header(Headers.REPEAT));
         send(problem.status(), Json.bytes(reported.document(operation(), path(), requestId)), problem);
     }
 

@@ -77,6 +77,11 @@ public record Problem(
         return outcome == null ? withUnknownOutcome() : this;
     }
 
+    /** Returns this problem as the response to one of several copies of a change. A partial effect stays certain. */
+    Problem forCopy() {
+        return failure != null && failure.outcome() == Outcome.PARTIAL ? this : withUnknownOutcome();
+    }
+
     private static int status(RequestFailure.Reason reason) {
         return switch (reason) {
             case NOT_ENOUGH_REPLICAS,
