@@ -254,8 +254,7 @@ public final class AsyncBucket<K, V> {
      *
      * @param initial supplies the value to change if the key has none
      * @param change computes the new value; may be called more than once and must not return {@code null}
-     * @param options the options of the writes; must not have a request id, because each try may write a different
-     *     value
+     * @param options the options of the writes; must not have a request id, because the tries' values may differ
      * @return the value that was written
      */
     public CompletableFuture<V> update(K key, Supplier<V> initial, UnaryOperator<V> change, WriteOptions options) {
@@ -279,10 +278,9 @@ public final class AsyncBucket<K, V> {
                             if (failure == null) {
                                 return CompletableFuture.completedFuture(replacement.value);
                             }
-                            boolean retry = Bucket.cause(failure) instanceof ConflictException conflict
-                                    && conflict.outcome() == Outcome.NONE
-                                    && remainingTries > 1;
-                            return retry
+                            return Bucket.cause(failure) instanceof ConflictException conflict
+                                            && conflict.outcome() == Outcome.NONE
+                                            && remainingTries > 1
                                     ? update(key, change, options, remainingTries - 1)
                                     : CompletableFuture.<V>failedFuture(Bucket.cause(failure));
                         })
