@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import {test} from "node:test";
 import {cliCommand, hasDotSegment, hashOf, parseAddress, queryString, valuePath} from "./ui/address.js";
 import {mergeHotKeys} from "./ui/metrics.js";
+import {previewsOfItems} from "./ui/rows.js";
 import {runSteps, describeClear, describeCount, emptyTotals} from "./ui/steps.js";
 
 /** @param {string} path */
@@ -136,4 +137,14 @@ test("a clear with unconfirmed deletes reports a lower bound", async () => {
     () => true,
   );
   assert.equal(describeClear(totals, true), "at least 2 items");
+});
+
+test("each item shows the start of its own values, with all digits", () => {
+  const siblings = [1, 2, 3, 4].map((n) => `{"value":${n}}`).join();
+  const page = `{"items":[{"sort":"value","siblings":[${siblings}]},{"siblings":[{"text":"${"x".repeat(200)}"},{"base64":"AA=="}]},
+    {"siblings":[{"metadata":{"value":"no"},"value":{"value":12345678901234567890}}]}]}`;
+  assert.deepEqual(
+    previewsOfItems(JSON.parse(page).items, page).map((values) => values.map((value) => value.text)),
+    [["1", "2", "3"], [`${"x".repeat(160)}…`, null], ['{"value":12345678901234567890}']],
+  );
 });

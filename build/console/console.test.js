@@ -1,6 +1,7 @@
 // Unit tests of the console's logic, without a browser.
 import assert from "node:assert/strict";
 import {test} from "node:test";
+import {appState, hasPermission} from "./ui/state.js";
 import {svgPath, roundUpScale} from "./ui/chart.js";
 import {loadBetween, mergeBudgets, mergeHotKeys, perSecond, quantile, parseScrape, findSlowDisk} from "./ui/metrics.js";
 import {formatBytes, percentDecode, renderText, renderBytes, percentEncode, shortenNodeNames} from "./ui/text.js";
@@ -159,4 +160,14 @@ test("a bucket's error budget combines all nodes", () => {
     {objectives: [{...objective, requests: 1_000, missed: 2, hourRequests: 100, hourMissed: 0}]},
   ]);
   assert.deepEqual(merged.get("b"), [{allowed: 0.01, withinMillis: undefined, remaining: 0.5, burnRate: 1}]);
+});
+
+test("a token that is restricted to buckets has its permissions only there", () => {
+  const granted = () => [undefined, "caf%C3%A9", "other"].map((bucket) => hasPermission("read", bucket));
+  assert.deepEqual(granted(), [false, false, false]);
+  appState.identity = {name: "t", open: false, allow: ["admin"], buckets: ["café"]};
+  assert.deepEqual(granted(), [false, true, false]);
+  appState.identity.buckets = [];
+  assert.deepEqual(granted(), [true, true, true]);
+  assert.equal(hasPermission("write"), false);
 });

@@ -43,6 +43,8 @@ async function testPaging({page, cluster, open, waitForText, press, screenshot})
   await press("Count");
   await waitForText(/^10 items, about/u);
   await waitForText("2 siblings");
+  await waitForText("a concurrent message");
+  await waitForText("message 59");
   await screenshot("collection");
 }
 

@@ -95,7 +95,7 @@ async function testEditing({page, cluster, open, waitForText, press}) {
   await press("Change");
   await patch(cluster, '{"inc":{"/views":2}}');
   await change("9007199254740995", "0");
-  await waitForText(/another client changed a counter first/u);
+  await waitForText(/another client changed \/views first/u);
   await waitForText('"views": 9007199254740997');
   await change('"Final"', "Final");
   await waitForText(/not valid JSON/u);

@@ -5,6 +5,7 @@ import {join} from "node:path";
 import {chromium} from "playwright-core";
 import {Cluster, TRACE_ID} from "./cluster.js";
 import {collectionSteps} from "./try-collections.js";
+import {conflictSteps} from "./try-conflicts.js";
 import {documentSteps} from "./try-documents.js";
 import {feedSteps} from "./try-feed.js";
 import {regionSteps} from "./try-regions.js";
@@ -51,6 +52,7 @@ const steps = [
       await cluster.up(2);
       await cluster.local("add");
       await open("changes");
+      await page.getByRole("heading", {name: "Ring changes"}).waitFor();
       await press("Add n3");
       await waitForText(/partition replicas will move/u);
       await screenshot("changes");
@@ -204,6 +206,7 @@ const steps = [
   ...collectionSteps({page, cluster, open, waitForText, press, screenshot}),
   ...strongSteps({page, cluster, open, waitForText, press, screenshot}),
   ...documentSteps({page, cluster, open, waitForText, press, screenshot}),
+  ...conflictSteps({page, cluster, open, waitForText, press, screenshot}),
   [
     "a bucket's settings are changed and appear in the audit log",
     async () => {

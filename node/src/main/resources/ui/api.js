@@ -31,7 +31,7 @@ export class RequestError extends Error {
  * @property {string} [method]
  * @property {string} [node] the target node; this one by default
  * @property {Record<string, string>} [headers]
- * @property {BodyInit | object} [body] an object is sent as JSON
+ * @property {any} [body] a plain object is sent as JSON
  * @property {number} [timeoutMillis] the timeout in milliseconds; 0 for none
  * @property {AbortSignal} [signal]
  */
@@ -59,11 +59,6 @@ export function storeToken(text) {
   }
 }
 
-/** @param {RequestOptions["body"]} body */
-function isPlainObject(body) {
-  return typeof body === "object" && Object.getPrototypeOf(body) === Object.prototype;
-}
-
 /**
  * Sends a request. A failure is thrown as a {@link RequestError}.
  * @param {string} path percent-encoded, without the leading slash
@@ -81,30 +76,20 @@ export async function send(path, options = {}) {
   if (sentToken) {
     headers.Authorization = `Bearer ${sentToken}`;
   }
-  const timeoutMillis = options.timeoutMillis ?? DEFAULT_TIMEOUT_MILLIS;
+  const {method = "GET", timeoutMillis = DEFAULT_TIMEOUT_MILLIS} = options;
   const signal = options.signal ?? (timeoutMillis > 0 ? AbortSignal.timeout(timeoutMillis) : undefined);
-  const body = isPlainObject(options.body)
-    ? JSON.stringify(options.body)
-    : /** @type {BodyInit | undefined} */ (options.body);
+  const body = options.body?.constructor === Object ? JSON.stringify(options.body) : options.body;
   /** @type {Response} */
   let response;
   try {
-    response = await fetch(url, {
-      method: options.method ?? "GET",
-      headers,
-      body,
-      signal,
-      redirect: "error",
-      credentials: "omit",
-    });
+    response = await fetch(url, {method, headers, body, signal, redirect: "error", credentials: "omit"});
   } catch (error) {
     const timedOut = error instanceof DOMException && error.name === "TimeoutError";
     const message = timedOut ? "the node did not respond in time" : "the node cannot be reached";
-    const isWrite = (options.method ?? "GET") !== "GET";
     throw new RequestError(
       0,
       "unreachable",
-      isWrite ? `${message}; the change may have taken effect, so check before you retry` : message,
+      method === "GET" ? message : `${message}; the change may have taken effect, so check before you retry`,
     );
   }
   // Status 300 (siblings) is a success too.
@@ -122,10 +107,7 @@ export async function send(path, options = {}) {
   throw error;
 }
 
-/**
- * @param {number} status
- * @param {Record<string, any>} problem
- */
+/** @param {number} status @param {Record<string, any>} problem */
 export function toRequestError(status, problem, context = "") {
   const detail = typeof problem.detail === "string" ? problem.detail : `the node responded with status ${status}`;
   return new RequestError(status, String(problem.type ?? "").replace(/^.*\//u, ""), detail, context);
@@ -176,14 +158,12 @@ export async function fetchJson(path, options) {
 
 /**
  * Queries the nodes concurrently. Those that fail or do not respond are listed in `unresponsive`.
- * @template T
  * @param {string} path
  * @param {string[]} nodes
- * @param {(answer: Response) => Promise<T>} read
- * @returns {Promise<{responses: Record<string, T>, unresponsive: string[]}>}
+ * @param {(response: Response) => Promise<any>} read
  */
-export async function queryNodes(path, nodes, read) {
-  /** @type {Record<string, T>} */
+export async function queryNodes(path, nodes, read = (response) => response.json()) {
+  /** @type {Record<string, any>} */
   const responses = {};
   /** @type {string[]} */
   const unresponsive = [];

@@ -3,23 +3,27 @@ import {queryNodes, fetchJson} from "./api.js";
 import {h} from "./lib/preact.module.js";
 import {mergeBudgets} from "./metrics.js";
 import {
+  buttonRow,
   focusFirstField,
-  button,
   selectField,
   emptyNote,
   field,
   form,
   pageHeader,
-  sortedMembers,
+  reachableNodes,
   filterList,
   actionStatus,
   confirmButton,
-  runAction,
   table,
   loadOnVisit,
+  link,
+  note,
+  quiet,
+  actionButton,
 } from "./parts.js";
-import {hasBucketPermission, redraw} from "./state.js";
+import {hasPermission} from "./state.js";
 import {
+  compareNames,
   formatLatency,
   formatBytes,
   percentDecode,
@@ -39,12 +43,13 @@ let settingsByBucket = new Map();
 let budgetsByBucket = new Map();
 /** The bucket whose settings are being edited. @type {Record<string, any> | null} */
 let editedBucket = null;
+/** Its settings as the user knows them, with the changes that a conflict has reported. @type {Record<string, any>} */
+let reviewed = {};
 
 async function load() {
-  const nodes = sortedMembers().flatMap((member) => (member.reachable ? member.name : []));
   const [{buckets}, {responses}] = await Promise.all([
     fetchJson("v1/buckets"),
-    queryNodes("v1/admin/objectives", nodes, (response) => response.json()),
+    queryNodes("v1/admin/objectives", reachableNodes()),
   ]);
   settingsByBucket = new Map(
     buckets.map((/** @type {Record<string, any>} */ bucket) => [encodedNameOf(bucket, "bucket"), bucket]),
@@ -52,51 +57,18 @@ async function load() {
   budgetsByBucket = mergeBudgets(Object.values(responses));
 }
 
-/** @type {[string, string, string][]} */
-const QUORUM_FIELDS = [
-  ["r", "Responses for a read (R)", "2"],
-  ["w", "Acknowledgements for a write (W)", "2"],
-  ["pr", "Owners among them (PR)", "0"],
-  ["pw", "Owners among them (PW)", "0"],
-];
-
-/** @type {[string, string, [string, string][]][]} */
-const SELECT_FIELDS = [
-  [
-    "siblings",
-    "Siblings",
-    [
-      ["", "default: keep"],
-      ["keep", "keep: nothing is lost"],
-      ["lww", "lww: the last writer wins"],
-      ["merge", "merge: JSON documents"],
-    ],
-  ],
-  [
-    "requireContext",
-    "Writes need a context",
-    [
-      ["", "default: no"],
-      ["true", "yes"],
-      ["false", "no"],
-    ],
-  ],
-  [
-    "sloppy",
-    "Sloppy quorum",
-    [
-      ["", "default: yes"],
-      ["true", "yes"],
-      ["false", "no"],
-    ],
-  ],
+/** @param {string} fallback @returns {[string, string][]} */
+const yesOrNo = (fallback) => [
+  ["", `default: ${fallback}`],
+  ["true", "yes"],
+  ["false", "no"],
 ];
 
 /** @param {Record<string, any>} bucket @param {string} setting */
 function settingCell(bucket, setting) {
   const value = bucket[setting];
   if (value === null || value === undefined) {
-    return h("span", {class: "quiet"}, "default");
+    return quiet("default");
   }
   return setting === "ttl"
     ? formatDuration(Number.parseInt(value, 10) / 1000)
@@ -107,18 +79,12 @@ function settingCell(bucket, setting) {
 
 /** @param {string} path */
 async function openEditor(path) {
-  // Fetch the current settings, so that another operator's recent change is not overwritten.
   editedBucket = await fetchJson(`v1/buckets/${path}`);
-  redraw();
+  reviewed = {...editedBucket};
 }
 
-/**
- * Formats a setting for its input field.
- * @param {Record<string, any>} bucket
- * @param {string} setting
- */
-const settingText = (bucket, setting) =>
-  bucket[setting] === null || bucket[setting] === undefined ? "" : String(bucket[setting]);
+/** Formats a setting for its input field. @param {Record<string, any>} bucket @param {string} setting */
+const settingText = (bucket, setting) => String(bucket[setting] ?? "");
 
 /** @type {[string, string][]} */
 const REGION_OPTIONS = [
@@ -130,51 +96,42 @@ const REGION_OPTIONS = [
 
 /** @param {Record<string, any>} bucket */
 function settingFields(bucket) {
-  /** @param {string} setting */
-  const currentValue = (setting) => settingText(bucket, setting);
+  /** @param {string} name @param {string} label @param {string} placeholder @param {string} [hint] */
+  const input = (name, label, placeholder, hint) => {
+    const inputMode = /^p?[rw]$/u.test(name) ? "numeric" : "text";
+    return field(label, {name, inputMode, defaultValue: settingText(bucket, name), placeholder}, hint);
+  };
+  /** @param {string} name @param {string} label @param {[string, string][]} options */
+  const select = (name, label, options) => selectField(label, {name, value: settingText(bucket, name)}, options);
   return [
-    QUORUM_FIELDS.map(([setting, label, placeholder]) =>
-      field(label, {name: setting, inputMode: "numeric", defaultValue: currentValue(setting), placeholder}),
-    ),
-    field(
-      "TTL of values",
-      {name: "ttl", defaultValue: currentValue("ttl"), placeholder: "no expiry"},
-      "such as 30m or 7d",
-    ),
-    field("Largest value", {name: "maxValueBytes", defaultValue: currentValue("maxValueBytes"), placeholder: "1MiB"}),
-    SELECT_FIELDS.map(([setting, label, options]) =>
-      selectField(label, {name: setting, value: currentValue(setting)}, options),
-    ),
+    input("r", "Responses for a read (R)", "2"),
+    input("w", "Acknowledgements for a write (W)", "2"),
+    input("pr", "Owners among them (PR)", "0"),
+    input("pw", "Owners among them (PW)", "0"),
+    input("ttl", "TTL of values", "no expiry", "such as 30m or 7d"),
+    input("maxValueBytes", "Largest value", "1MiB"),
+    select("siblings", "Siblings", [
+      ["", "default: keep"],
+      ["keep", "keep: nothing is lost"],
+      ["lww", "lww: the last writer wins"],
+      ["merge", "merge: JSON documents"],
+    ]),
+    select("requireContext", "Writes need a context", yesOrNo("no")),
+    select("sloppy", "Sloppy quorum", yesOrNo("yes")),
     // Nodes of older releases have no objectives.
     "availability" in bucket && [
-      field(
-        "Availability objective",
-        {name: "availability", defaultValue: currentValue("availability"), placeholder: "default"},
-        "such as 99.95%",
-      ),
-      field(
-        "Latency objective (p99)",
-        {name: "latency", defaultValue: currentValue("latency"), placeholder: "default"},
-        "such as 50ms",
-      ),
+      input("availability", "Availability objective", "default", "such as 99.95%"),
+      input("latency", "Latency objective (p99)", "default", "such as 50ms"),
     ],
     "expiryEvents" in bucket &&
-      selectField("Expiry events in change feeds", {name: "expiryEvents", value: currentValue("expiryEvents")}, [
+      select("expiryEvents", "Expiry events in change feeds", [
         ["", "default: when the key is purged"],
         ["true", "within two minutes"],
         ["false", "when the key is purged"],
       ]),
     "readRegions" in bucket && [
-      selectField(
-        "Regions that a read waits for",
-        {name: "readRegions", value: currentValue("readRegions")},
-        REGION_OPTIONS,
-      ),
-      selectField(
-        "Regions that a write waits for",
-        {name: "writeRegions", value: currentValue("writeRegions")},
-        REGION_OPTIONS,
-      ),
+      select("readRegions", "Regions that a read waits for", REGION_OPTIONS),
+      select("writeRegions", "Regions that a write waits for", REGION_OPTIONS),
     ],
   ];
 }
@@ -192,7 +149,7 @@ async function closeEditor() {
 }
 
 /**
- * Sends only the changed settings, because the audit log records the request.
+ * Sends only the changed settings, unless another operator has changed one of them too.
  * @param {Record<string, any>} bucket
  * @param {Record<string, string>} fields
  */
@@ -200,7 +157,14 @@ async function save(bucket, fields) {
   const path = encodedNameOf(bucket, "bucket");
   const changed = Object.entries(fields).filter(([setting, value]) => value.trim() !== settingText(bucket, setting));
   const body = Object.fromEntries(changed.map(([setting, value]) => [setting, value.trim() || null]));
-  const {pendingNodes = []} = await fetchJson(`v1/buckets/${path}`, {method: "PATCH", body: body});
+  const current = await fetchJson(`v1/buckets/${path}`);
+  const conflicts = Object.keys(body).filter((setting) => current[setting] !== reviewed[setting]);
+  if (conflicts.length > 0) {
+    conflicts.forEach((setting) => (reviewed[setting] = current[setting]));
+    const changes = conflicts.map((setting) => `${setting} to ${current[setting] ?? "the default"}`).join(", ");
+    throw new Error(`Nothing was saved: another operator changed ${changes}. Save again to overwrite that.`);
+  }
+  const {pendingNodes = []} = await fetchJson(`v1/buckets/${path}`, {method: "PATCH", body});
   await closeEditor();
   return pendingNodes.length > 0
     ? `Saved; ${pendingNodes.join(", ")} will receive the change later.`
@@ -215,13 +179,11 @@ function editor(bucket) {
     (fields) => save(bucket, fields),
     {class: "card", key: path, ref: focusFirstField},
     h("h2", null, "Settings of ", renderName(path)),
-    h("p", {class: "quiet"}, "An empty field uses the default. Once it is set, Siblings cannot be changed."),
+    note("An empty field uses the default. Once it is set, Siblings cannot be changed."),
     h("div", {class: "fields"}, settingFields(bucket)),
-    h(
-      "p",
-      {class: "buttons"},
+    buttonRow(
       h("button", {class: "main"}, "Save"),
-      button("Cancel", () => void runAction("bucket", closeEditor)),
+      actionButton("Cancel", "bucket", closeEditor),
       confirmButton("Reset to defaults", "Reset every setting except siblings?", "bucket", () => reset(path)),
     ),
   );
@@ -243,11 +205,7 @@ function budgetStatus({allowed, withinMillis, remaining, burnRate}) {
     "div",
     {key: withinMillis ?? ""},
     h("span", {class: `state ${colorClass}`}, text),
-    h(
-      "span",
-      {class: "quiet"},
-      ` of ${share} ${withinMillis ? `within ${formatLatency(withinMillis / 1000)}` : "availability"}`,
-    ),
+    quiet(` of ${share} ${withinMillis ? `within ${formatLatency(withinMillis / 1000)}` : "availability"}`),
   );
 }
 
@@ -258,12 +216,12 @@ function tableRow(path) {
   return {
     key: path,
     cells: [
-      path ? h("a", {href: `#/keys/${path}`}, renderName(path)) : "all others",
+      path ? link(`#/keys/${path}`, renderName(path)) : "all others",
       ...["r", "w", "siblings", "ttl", "maxValueBytes"].map((setting) => settingCell(bucket, setting)),
       budgetsByBucket.get(path)?.map(budgetStatus),
       path !== "" &&
-        hasBucketPermission("admin", text ?? "") &&
-        button("Change", () => void runAction("bucket", () => openEditor(path)), {
+        hasPermission("admin", path) &&
+        actionButton("Change", "bucket", () => openEditor(path), {
           class: "plain",
           "aria-label": `Change ${text ?? path}`,
         }),
@@ -275,9 +233,9 @@ export function bucketsPage() {
   loadOnVisit("buckets", load, REFRESH_MILLIS);
   // The entry for all other buckets has an empty name and comes last.
   const all = [...new Set([...settingsByBucket.keys(), ...budgetsByBucket.keys()])].sort(
-    (a, b) => Number(a === "") - Number(b === "") || a.localeCompare(b, "en", {numeric: true}),
+    (a, b) => Number(a === "") - Number(b === "") || compareNames(a, b),
   );
-  const {visible: visible, control} = filterList("buckets", all, (path) => decodeUtf8(percentDecode(path)) ?? path);
+  const {visible, control} = filterList("buckets", all, (path) => decodeUtf8(percentDecode(path)) ?? path);
   return [
     pageHeader(
       "Buckets",

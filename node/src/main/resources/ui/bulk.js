@@ -2,10 +2,10 @@
 import {hashOf, queryString} from "./address.js";
 import {LONG_TIMEOUT_MILLIS, fetchJson} from "./api.js";
 import {h} from "./lib/preact.module.js";
-import {focusFirstField, button, field, form, isBusy, actionStatus, runAction} from "./parts.js";
-import {hasBucketPermission, redraw} from "./state.js";
+import {buttonRow, focusFirstField, button, field, form, isBusy, actionStatus, actionButton} from "./parts.js";
+import {hasPermission, redraw} from "./state.js";
 import {runSteps, describeClear, describeCount, emptyTotals} from "./steps.js";
-import {percentDecode, decodeUtf8, renderName} from "./text.js";
+import {errorText, renderName} from "./text.js";
 
 /** @typedef {import("./address.js").Address} Address */
 /** @typedef {import("./steps.js").Totals} Totals */
@@ -64,10 +64,7 @@ async function count(address) {
   return totals.complete ? `${text()} per replica.` : `Stopped at ${text()}. The count is incomplete.`;
 }
 
-/**
- * @param {Address} address
- * @param {() => void} reload
- */
+/** @param {Address} address @param {() => void} reload */
 async function clear(address, reload) {
   const totals = emptyTotals();
   const text = () => describeClear(totals, address.collection);
@@ -77,18 +74,14 @@ async function clear(address, reload) {
     if (totals.deleted === 0) {
       throw error;
     }
-    const reason = error instanceof Error ? error.message : String(error);
-    throw new Error(`${reason}. Earlier steps deleted ${text()}; clear again to continue.`, {cause: error});
+    throw new Error(`${errorText(error)}. Earlier steps deleted ${text()}; clear again to continue.`, {cause: error});
   } finally {
     reload();
   }
   return totals.complete ? `Deleted ${text()}.` : `Stopped after deleting ${text()}. Clear again to continue.`;
 }
 
-/**
- * @param {Address} address
- * @param {() => void} reload
- */
+/** @param {Address} address @param {() => void} reload */
 function confirmationForm(address, reload) {
   const {bucket, key, prefix, collection} = address;
   return form(
@@ -125,14 +118,9 @@ function confirmationForm(address, reload) {
  */
 export function bulkControls(address, reload) {
   const statusKey = statusKeyOf(address);
-  const bucket = decodeUtf8(percentDecode(address.bucket)) ?? "";
+  const {bucket} = address;
   if (job?.statusKey === statusKey && isBusy(statusKey)) {
-    return h(
-      "p",
-      {class: "buttons"},
-      h("span", {role: "status"}, job.progress()),
-      button("Stop", stop, {disabled: job.stopped}),
-    );
+    return buttonRow(h("span", {role: "status"}, job.progress()), button("Stop", stop, {disabled: job.stopped}));
   }
   const askToConfirm = () => {
     confirming = true;
@@ -141,11 +129,9 @@ export function bulkControls(address, reload) {
   return [
     confirming
       ? confirmationForm(address, reload)
-      : h(
-          "p",
-          {class: "buttons"},
-          button("Count", () => void runAction(statusKey, () => count(address))),
-          hasBucketPermission("read", bucket) && hasBucketPermission("write", bucket) && button("Clear", askToConfirm),
+      : buttonRow(
+          actionButton("Count", statusKey, () => count(address)),
+          hasPermission("read", bucket) && hasPermission("write", bucket) && button("Clear", askToConfirm),
         ),
     actionStatus(statusKey),
   ];

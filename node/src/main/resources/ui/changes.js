@@ -2,23 +2,27 @@
 import {queryNodes, fetchJson, send} from "./api.js";
 import {h} from "./lib/preact.module.js";
 import {
-  button,
+  buttonRow,
   selectField,
   emptyNote,
   field,
   form,
   pageHeader,
-  sortedMembers,
+  reachableNodes,
   nodeLink,
   actionStatus,
   confirmButton,
-  runAction,
   section,
   table,
   loadOnVisit,
+  link,
+  note,
+  memberNames,
+  actionButton,
+  onValue,
 } from "./parts.js";
 import {movesOf} from "./ring.js";
-import {localNodeName, hasPermission, redraw, appState} from "./state.js";
+import {localNodeName, hasPermission, appState} from "./state.js";
 import {formatBytes, formatCount, formatNumber, renderText, formatDuration} from "./text.js";
 
 const REFRESH_MILLIS = 10_000;
@@ -40,9 +44,8 @@ let initialMoveCount = 0;
 
 async function load() {
   const changeCountAtStart = changeCount;
-  const nodes = sortedMembers().flatMap((member) => (member.reachable ? member.name : []));
   // A node without a plan returns an error, so it is skipped like an unreachable one.
-  const {responses} = await queryNodes("v1/admin/plan", nodes, (response) => response.json());
+  const {responses} = await queryNodes("v1/admin/plan", reachableNodes());
   if (changeCountAtStart === changeCount) {
     plans = responses;
   }
@@ -57,10 +60,7 @@ function setPlan(node, plan) {
 
 /** @param {string} action @param {Record<string, any>} body */
 async function stage(action, body) {
-  setPlan(
-    localNodeName(),
-    await fetchJson(`v1/admin/plan/${action}`, {method: "POST", body: body, timeoutMillis: 30_000}),
-  );
+  setPlan(localNodeName(), await fetchJson(`v1/admin/plan/${action}`, {method: "POST", body, timeoutMillis: 30_000}));
 }
 
 /** @param {string} node @param {PlanDocument} staged @param {boolean} allowFewer */
@@ -118,9 +118,7 @@ function planSection(node, staged) {
       })),
     ),
     admin &&
-      h(
-        "p",
-        {class: "buttons"},
+      buttonRow(
         staged.needsAllowFewer
           ? confirmButton(
               "Commit with fewer replicas",
@@ -128,8 +126,8 @@ function planSection(node, staged) {
               "plan",
               commit(node, staged, true),
             )
-          : button("Commit", () => void runAction("plan", commit(node, staged, false)), {class: "main"}),
-        button("Discard", () => void runAction("plan", discard(node))),
+          : actionButton("Commit", "plan", commit(node, staged, false), {class: "main"}),
+        actionButton("Discard", "plan", discard(node)),
       ),
   );
 }
@@ -167,7 +165,7 @@ function progressSection() {
       rate > 0 && `, ${formatBytes(rate)}/s`,
       etaSeconds > 0 && `, about ${formatDuration(etaSeconds)}`,
       ". ",
-      h("a", {href: "#/ring"}, "See them on the ring"),
+      link("#/ring", "See them on the ring"),
     ),
     table(
       "Moves",
@@ -178,9 +176,7 @@ function progressSection() {
       })),
     ),
     hasPermission("admin") &&
-      h(
-        "p",
-        {class: "buttons"},
+      buttonRow(
         confirmButton("Cancel the moves", "Keep the remaining partitions on their current owners?", "plan", cancel),
       ),
   );
@@ -189,13 +185,8 @@ function progressSection() {
 /** @param {{name: string, zone: string}[]} unjoinedNodes */
 function joinList(unjoinedNodes) {
   if (unjoinedNodes.length === 0) {
-    return h(
-      "p",
-      {class: "quiet"},
-      "To add a node, start it with the address of a running node. It will then appear here.",
-    );
+    return note("To add a node, start it with the address of a running node. It will then appear here.");
   }
-  const add = (/** @type {string} */ node) => () => void runAction("plan", () => stage("join", {node}));
   return h(
     "ul",
     {class: "offers"},
@@ -205,21 +196,15 @@ function joinList(unjoinedNodes) {
         {key: name},
         h("b", null, name),
         ` is running in zone ${zone} and has not joined the ring. `,
-        button(`Add ${name}`, add(name), {class: "main"}),
+        actionButton(`Add ${name}`, "plan", () => stage("join", {node: name}), {class: "main"}),
       ),
     ),
   );
 }
 
-/** @param {any} event */
-const onActionChange = (event) => {
-  selectedAction = event.currentTarget.value;
-  redraw();
-};
-
 /** @param {string[]} replacements the nodes that could replace a member */
 function stageForm(replacements) {
-  const names = sortedMembers().map((member) => member.name);
+  const names = memberNames();
   return form(
     "plan",
     ({node, by, weight, zone}) =>
@@ -230,7 +215,11 @@ function stageForm(replacements) {
         ...(zone && {zone}),
       }),
     {class: "row"},
-    selectField("Action", {name: "kind", value: selectedAction, onChange: onActionChange}, ACTIONS),
+    selectField(
+      "Action",
+      {name: "kind", value: selectedAction, onChange: onValue((value) => (selectedAction = value))},
+      ACTIONS,
+    ),
     selectField("Node", {name: "node"}, names),
     selectedAction === "replace" && selectField("By", {name: "by", required: true}, replacements),
     selectedAction === "weight" &&
@@ -252,14 +241,14 @@ function stageSection() {
     stageForm(unjoinedNodes.map((node) => node.name)),
     selectedAction === "replace" &&
       unjoinedNodes.length === 0 &&
-      h("p", {class: "quiet"}, "No running node is available as a replacement."),
+      note("No running node is available as a replacement."),
   );
 }
 
 export function changesPage() {
   loadOnVisit("plan", load, REFRESH_MILLIS);
   return [
-    pageHeader("Changes", "A change is staged first and shows its cost. No data moves until it is committed."),
+    pageHeader("Ring changes", "A change is staged first and shows its cost. No data moves until it is committed."),
     actionStatus("plan"),
     progressSection(),
     Object.entries(plans)

@@ -45,7 +45,6 @@ export function decode(bytes, charset) {
  * Encodes text. Apart from UTF-8 and UTF-16, only characters that take one byte are supported.
  * @param {string} text
  * @param {string} charset
- * @returns {Uint8Array}
  * @throws {Error} if a character cannot be encoded
  */
 export function encode(text, charset) {

@@ -30,7 +30,6 @@ let cursorTime = null;
 /**
  * Rounds up to a convenient number for a scale.
  * @param {number} max
- * @returns {number}
  */
 export function roundUpScale(max) {
   const power = 10 ** Math.floor(Math.log10(max));
@@ -40,7 +39,6 @@ export function roundUpScale(max) {
 /**
  * Like {@link roundUpScale}, for bytes.
  * @param {number} max
- * @returns {number}
  */
 export function roundUpToPowerOfTwo(max) {
   return 2 ** Math.ceil(Math.log2(max));
@@ -51,7 +49,6 @@ export function roundUpToPowerOfTwo(max) {
  * @param {number[]} times
  * @param {(number | null)[]} values
  * @param {{from: number, to: number, top: number}} scale
- * @returns {string}
  */
 export function svgPath(times, values, scale) {
   let text = "";
@@ -94,10 +91,7 @@ function setCursor(targetTime) {
   }
 }
 
-/**
- * @param {KeyboardEvent} event
- * @param {number[]} times
- */
+/** @param {KeyboardEvent} event @param {number[]} times */
 function onKey(event, times) {
   const step = {ArrowLeft: -1, ArrowRight: 1}[event.key];
   if (step) {

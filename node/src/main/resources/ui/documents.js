@@ -1,8 +1,7 @@
 /** The parts of the keys page that only documents have: the patch form, and the entries that each replica holds. */
 import {h} from "./lib/preact.module.js";
-import {selectField, field, form, actionStatus, section} from "./parts.js";
+import {selectField, field, form, actionStatus, section, onValue} from "./parts.js";
 import {operationPatch} from "./patch.js";
-import {redraw} from "./state.js";
 import {applyPatch} from "./stored.js";
 import {formatCount} from "./text.js";
 
@@ -19,10 +18,7 @@ const OPERATIONS = {
 /** @param {KeyView} view */
 export function patchForm(view) {
   const [, operand, placeholder] = OPERATIONS[view.operation];
-  const onChange = (/** @type {any} */ event) => {
-    view.operation = event.currentTarget.value;
-    redraw();
-  };
+  const onChange = onValue((value) => (view.operation = value));
   return section(
     "Patch",
     form(

@@ -1,5 +1,6 @@
 /** Converts between a stored value and the editor's text, so that only the user's edits change the bytes. No I/O. */
 import {charsetOf, decode, encode} from "./charset.js";
+import {errorText} from "./text.js";
 import {indentJson, isEditable, isJson} from "./value.js";
 
 const BOM = "\ufeff";
@@ -31,7 +32,7 @@ export function jsonError(text, type) {
     }
     return null;
   } catch (error) {
-    return error instanceof Error ? error.message : String(error);
+    return errorText(error);
   }
 }
 
@@ -107,7 +108,6 @@ function restoreLineEndings(stored, edited) {
  * @param {Draft} draft
  * @param {string} editorText the editor's text, with the line endings of any browser
  * @param {string} type the chosen content type
- * @returns {Uint8Array}
  * @throws {Error} if the type's charset lacks a character of the text
  */
 export function bytesToStore(draft, editorText, type) {

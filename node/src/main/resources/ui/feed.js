@@ -1,6 +1,7 @@
 /** Keeps the shared state up to date while the page is open, even across restarts of its node. */
 import {RequestError, queryNodes, fetchJson, sleep, readStream} from "./api.js";
 import {loadBetween, parseScrape} from "./metrics.js";
+import {reachableNodes} from "./parts.js";
 import {updateState, appState} from "./state.js";
 
 const CLUSTER_POLL_MILLIS = 2_000;
@@ -57,11 +58,11 @@ async function pollMetrics() {
     return;
   }
   const at = Date.now();
-  const nodes = appState.cluster.members.filter((member) => member.reachable).map((member) => member.name);
+  const nodes = reachableNodes();
   const [metrics, hints, transfers] = await Promise.all([
     queryNodes("metrics", nodes, async (response) => parseScrape(await response.text(), at)),
-    queryNodes("v1/admin/hints", nodes, (response) => response.json()),
-    appState.ring?.targets ? queryNodes("v1/admin/transfers", nodes, (response) => response.json()) : {responses: {}},
+    queryNodes("v1/admin/hints", nodes),
+    appState.ring?.targets ? queryNodes("v1/admin/transfers", nodes) : {responses: {}},
   ]);
   /** @type {import("./metrics.js").Sample} */
   const sample = {at, loads: {}};
@@ -84,7 +85,6 @@ async function pollMetrics() {
 /**
  * Reads the event stream until it ends. A browser allows six connections per host across all tabs, so hidden tabs
  * disconnect and catch up later.
- * @returns {Promise<void>}
  */
 async function followEvents() {
   if (!appState.cluster || document.hidden) {

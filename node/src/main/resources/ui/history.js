@@ -7,15 +7,20 @@ import {
   emptyNote,
   field,
   pageHeader,
-  sortedMembers,
   nodeLink,
   actionStatus,
   section,
   keepRowsWhileInUse,
   table,
   loadOnVisit,
+  note,
+  quiet,
+  remark,
+  looseText,
+  memberNames,
+  onValue,
 } from "./parts.js";
-import {redraw, appState} from "./state.js";
+import {appState} from "./state.js";
 import {renderTime, renderText} from "./text.js";
 
 const MAX_ROWS = 200;
@@ -46,13 +51,12 @@ const statusKey = () => `history ${timeRange}`;
 
 async function load() {
   const requestedRange = timeRange;
-  const names = sortedMembers().map((member) => member.name);
+  const names = memberNames();
   const [auditResults, eventResults] = await Promise.all([
-    queryNodes(`v1/admin/audit?since=${timeRange}`, names, (response) => response.json()),
+    queryNodes(`v1/admin/audit?since=${timeRange}`, names),
     queryNodes(
       "v1/admin/events",
       names.filter((name) => name !== appState.cluster?.node),
-      (response) => response.json(),
     ),
   ]);
   if (requestedRange !== timeRange) {
@@ -77,7 +81,7 @@ function tableRow(event) {
     key: auditEventId(event),
     cells: [
       renderTime(event.at),
-      h("bdi", {class: "loose"}, renderText(event.who)),
+      looseText(event.who),
       h("span", {class: "loose"}, renderText(event.what)),
       h(
         "span",
@@ -86,7 +90,7 @@ function tableRow(event) {
         event.why && h("span", {class: "loose"}, ": ", renderText(event.why)),
       ),
       nodeLink(event.node),
-      h("span", {class: "quiet"}, event.from),
+      quiet(event.from),
     ],
   };
 }
@@ -96,31 +100,18 @@ function controls() {
   return h(
     "div",
     {class: "row"},
-    selectField(
-      "Time range",
-      {
-        value: timeRange,
-        onChange: (/** @type {any} */ event) => {
-          timeRange = event.currentTarget.value;
-          redraw();
-        },
-      },
-      [
-        ["1d", "1 day"],
-        ["2d", "2 days"],
-        ["7d", "7 days"],
-        ["30d", "30 days"],
-      ],
-    ),
+    selectField("Time range", {value: timeRange, onChange: onValue((value) => (timeRange = value))}, [
+      ["1d", "1 day"],
+      ["2d", "2 days"],
+      ["7d", "7 days"],
+      ["30d", "30 days"],
+    ]),
     field("Filter", {
       key: `only ${filterFromUrl}`,
       type: "search",
       defaultValue: filterText,
       placeholder: "plan, a name, refused…",
-      onInput: (/** @type {any} */ event) => {
-        filterText = event.currentTarget.value;
-        redraw();
-      },
+      onInput: onValue((value) => (filterText = value)),
     }),
   );
 }
@@ -144,7 +135,7 @@ export function historyPage([filterSegment = ""]) {
     controls(),
     actionStatus(statusKey()),
     unresponsive.length > 0 &&
-      h("p", {class: "remark"}, `${unresponsive.join(", ")} did not respond, so some audit events may be missing.`),
+      remark(`${unresponsive.join(", ")} did not respond, so some audit events may be missing.`),
     section(
       AUDIT_TITLE,
       matchingAudit.length === 0
@@ -155,20 +146,14 @@ export function historyPage([filterSegment = ""]) {
             matchingAudit.slice(0, MAX_ROWS).map(tableRow),
           ),
       matchingAudit.length > MAX_ROWS &&
-        h(
-          "p",
-          {class: "quiet"},
+        note(
           `The newest ${MAX_ROWS} of ${matchingAudit.length}. To see all, run `,
           h("code", null, `gramme audit --since ${timeRange}`),
         ),
     ),
     section(
       "Events",
-      h(
-        "p",
-        {class: "quiet"},
-        appState.following ? "As seen by each node; new events appear automatically." : "Connecting…",
-      ),
+      note(appState.following ? "As seen by each node; new events appear automatically." : "Connecting…"),
       matchingEvents.length === 0
         ? emptyNote(filterText ? `No event matches “${filterText}”.` : "No events yet.")
         : eventList(matchingEvents.slice(0, MAX_ROWS)),

@@ -6,13 +6,15 @@ import {entriesText, patchForm} from "./documents.js";
 import {draftOf} from "./edit.js";
 import {bucketListing, collectionListing, strongKeyListing} from "./lists.js";
 import {
+  buttonRow,
   focusFirstField,
   selectField,
   commandText,
   emptyNote,
   field,
   form,
-  sortedMembers,
+  reachableNodes,
+  button,
   nodeLink,
   actionStatus,
   confirmButton,
@@ -21,11 +23,15 @@ import {
   table,
   nameInputAttributes,
   loadOnVisit,
+  link,
+  note,
+  remark,
+  actionButton,
 } from "./parts.js";
-import {hasBucketPermission, redraw, appState} from "./state.js";
+import {hasPermission, redraw, appState} from "./state.js";
 import {loadEntries, emptyViewState, readKey, deleteKey, writeValue, writeDocument, writeEdited} from "./stored.js";
 import {strongKeyStatus, lockCard, strongReplicaSection} from "./strong.js";
-import {formatBytes, percentDecode, decodeUtf8, renderTime, renderName, encodedNameOf, percentEncode} from "./text.js";
+import {formatBytes, renderTime, renderName, encodedNameOf, percentEncode} from "./text.js";
 import {isLong, renderValue} from "./value.js";
 
 /** @typedef {import("./stored.js").KeyView} KeyView */
@@ -39,11 +45,7 @@ let suggestedBuckets = [];
 
 /** There is no list of all buckets, so suggest those with settings, with recent requests, or in the token's scope. */
 async function loadSuggestedBuckets() {
-  const {responses} = await queryNodes(
-    "v1/admin/top/buckets?limit=100",
-    sortedMembers().flatMap((member) => (member.reachable ? member.name : [])),
-    (response) => response.json(),
-  );
+  const {responses} = await queryNodes("v1/admin/top/buckets?limit=100", reachableNodes());
   const {buckets} = await fetchJson("v1/buckets").catch(() => ({buckets: []}));
   const candidates = [...buckets, ...Object.values(responses).flatMap((top) => top.buckets)];
   const tokenBuckets = (appState.identity?.buckets ?? []).map((bucket) => percentEncode(bucket));
@@ -66,78 +68,51 @@ function lookUp(path, strong) {
   }
 }
 
-/** @param {KeyView} view @param {Sibling} sibling */
-const startEditing = (view, sibling) => () => {
-  view.draft = sibling.draft;
-  view.metadata = sibling;
+/** Returns an event handler that changes an object and redraws. @template {object} T @param {T} target @param {Partial<T>} changes */
+const assigning = (target, changes) => () => {
+  Object.assign(target, changes);
   redraw();
 };
 
+const NEW_VALUE = {type: "text/plain; charset=utf-8", meta: {}, draft: draftOf(new Uint8Array(), "")};
+
+/** @param {KeyView} view @param {KeyView["metadata"] & Pick<Sibling, "draft">} value */
+const startEditing = (view, value) => assigning(view, {draft: value.draft, metadata: value, reviewed: null});
+
 /** @param {Sibling} sibling */
 function download(sibling) {
-  const link = document.createElement("a");
-  link.href = URL.createObjectURL(new Blob([/** @type {BlobPart} */ (sibling.bytes)]));
-  link.download = `value-${sibling.tag}`;
-  link.click();
-  setTimeout(() => URL.revokeObjectURL(link.href), 10_000);
+  const anchor = document.createElement("a");
+  anchor.href = URL.createObjectURL(new Blob([/** @type {BlobPart} */ (sibling.bytes)]));
+  anchor.download = `value-${sibling.tag}`;
+  anchor.click();
+  setTimeout(() => URL.revokeObjectURL(anchor.href), 10_000);
 }
 
 /** @param {KeyView} view @param {Sibling} sibling */
 function siblingCard(view, sibling) {
   const hasSiblings = view.siblings.length > 1;
-  const canWrite = hasBucketPermission("write", decodeUtf8(percentDecode(view.bucket)) ?? "");
+  const canWrite = hasPermission("write", view.bucket);
+  const keep = () => writeValue(view, sibling.bytes, sibling);
   return h(
     "article",
     {key: sibling.tag, class: "card sibling", "aria-label": `Written ${sibling.at}`},
-    h(
-      "p",
-      {class: "quiet"},
+    note(
       hasSiblings && h("b", {class: "letter"}, sibling.letter),
       renderTime(sibling.at),
       ` · ${formatBytes(sibling.bytes.length)} · `,
       h("bdi", null, sibling.type || "no type"),
-      view.current && ` · version ${view.current.version}`,
+      view.strong && ` · version ${sibling.tag}`,
       sibling.expires && [" · expires ", renderTime(sibling.expires)],
     ),
     Object.entries(sibling.meta).map(([header, text]) =>
       h("p", {key: header, class: "quiet"}, `${header}: `, h("bdi", null, text)),
     ),
     renderValue(sibling, view.difference),
-    h(
-      "p",
-      {class: "buttons"},
-      hasSiblings &&
-        canWrite &&
-        h(
-          "button",
-          {
-            type: "button",
-            class: "main",
-            onClick: () => void runAction("write", () => writeValue(view, sibling.bytes, sibling)),
-          },
-          "Keep this one",
-        ),
-      canWrite &&
-        sibling.draft &&
-        h(
-          "button",
-          {type: "button", onClick: startEditing(view, sibling)},
-          hasSiblings ? "Start from this one" : "Change",
-        ),
-      isLong(sibling) &&
-        !sibling.expanded &&
-        h(
-          "button",
-          {
-            type: "button",
-            onClick: () => {
-              sibling.expanded = true;
-              redraw();
-            },
-          },
-          "Show all",
-        ),
-      h("button", {type: "button", onClick: () => download(sibling)}, "Save as a file"),
+    buttonRow(
+      hasSiblings && canWrite && actionButton("Keep this one", "write", keep, {class: "main"}),
+      canWrite && sibling.draft && button(hasSiblings ? "Start from this one" : "Change", startEditing(view, sibling)),
+      isLong(sibling) && !sibling.expanded && button("Show all", assigning(sibling, {expanded: true})),
+      button("Save as a file", () => download(sibling)),
     ),
   );
 }
@@ -148,14 +123,14 @@ function editor(view) {
   if (draft === null) {
     return null;
   }
-  // A new origin resets the text and type. Strong keys and documents are read again while their text is edited.
-  const origin =
-    view.strong || view.merges ? draft.editorText : view.siblings.findIndex((sibling) => sibling.draft === draft);
+  // Only opening another value resets the text and type; reading the key again does not.
+  const key = `editor ${view.metadata.type} ${draft.editorText}`;
+  const isGone = view.siblings.length === 0 && draft.text !== "";
   return form(
     "write",
     (fields) =>
       view.merges ? writeDocument(view, draft, fields.text) : writeEdited(view, draft, fields.text, fields.type),
-    {class: "card editor", key: `editor ${origin}`, ref: focusFirstField},
+    {class: "card editor", key, ref: focusFirstField},
     h(
       "label",
       {class: "field"},
@@ -176,28 +151,14 @@ function editor(view) {
         ]),
       ),
     view.metadata.expires &&
-      h(
-        "p",
-        {class: "quiet"},
+      note(
         view.metadata.deadline === undefined && !view.merges
           ? "The bucket's TTL starts again."
           : ["It expires at ", renderTime(view.metadata.expires), ", as before."],
       ),
-    h(
-      "p",
-      {class: "buttons"},
-      h("button", {class: "main"}, "Store"),
-      h(
-        "button",
-        {
-          type: "button",
-          onClick: () => {
-            view.draft = null;
-            redraw();
-          },
-        },
-        "Cancel",
-      ),
+    buttonRow(
+      h("button", {class: "main"}, isGone ? "Store as new" : "Store"),
+      button("Cancel", assigning(view, {draft: null})),
     ),
   );
 }
@@ -218,10 +179,7 @@ function describeVersions(replica, siblings) {
   return labels.length > 0 ? labels.join(", ") : replica.status + (replica.reason ? `: ${replica.reason}` : "");
 }
 
-/**
- * @param {ExplainDocument | null} explanation
- * @param {Sibling[]} siblings
- */
+/** @param {ExplainDocument | null} explanation @param {Sibling[]} siblings */
 function replicaSection(explanation, siblings) {
   if (!explanation) {
     return null;
@@ -255,25 +213,21 @@ function replicaSection(explanation, siblings) {
 
 /** @param {KeyView} view */
 function collectionNote({bucket, key}) {
-  return h(
-    "p",
-    {class: "remark"},
+  return remark(
     "A collection has the same name as this plain key. ",
-    h("a", {href: hashOf({bucket, key, collection: true})}, "Show its items"),
+    link(hashOf({bucket, key, collection: true}), "Show its items"),
   );
 }
 
 /** @param {KeyView} view */
 function keyDetails(view) {
-  const bucket = decodeUtf8(percentDecode(view.bucket)) ?? "";
+  const canWrite = hasPermission("write", view.bucket);
   const hasSiblings = view.siblings.length > 1;
   const noun = view.sort ? "item" : view.merges ? "document" : "key";
   return [
     view.hasItems && collectionNote(view),
     hasSiblings &&
-      h(
-        "p",
-        {class: "remark"},
+      remark(
         h("b", null, `${view.siblings.length} siblings, written concurrently. `),
         "No write was lost. Keep one, or write a merged value. ",
         view.difference.lines.size > 0 && "Differing lines are highlighted.",
@@ -284,22 +238,7 @@ function keyDetails(view) {
       view.siblings.length === 0 &&
       emptyNote(
         `Nothing is stored under this ${view.sort ? "sort key" : "key"}.`,
-        hasBucketPermission("write", bucket) &&
-          view.draft === null && [
-            " ",
-            h(
-              "button",
-              {
-                type: "button",
-                onClick: () => {
-                  view.metadata = {type: "text/plain; charset=utf-8", meta: {}};
-                  view.draft = draftOf(new Uint8Array(), view.metadata.type);
-                  redraw();
-                },
-              },
-              "Store a value",
-            ),
-          ],
+        canWrite && view.draft === null && [" ", button("Store a value", startEditing(view, NEW_VALUE))],
       ),
     h(
       "div",
@@ -308,17 +247,14 @@ function keyDetails(view) {
     ),
     editor(view),
     actionStatus("write"),
-    view.merges && view.loaded && hasBucketPermission("write", bucket) && patchForm(view),
+    view.merges && view.loaded && canWrite && patchForm(view),
     view.strong ? strongReplicaSection(view.replicas) : replicaSection(view.replicas, view.siblings),
     view.siblings.length > 0 &&
-      hasBucketPermission("write", bucket) &&
-      h(
-        "p",
-        {class: "buttons"},
-        confirmButton("Delete", hasSiblings ? "Delete all siblings?" : `Delete this ${noun}?`, "write", async () => {
-          await deleteKey(view);
-          return "Deleted.";
-        }),
+      canWrite &&
+      buttonRow(
+        confirmButton("Delete", hasSiblings ? "Delete all siblings?" : `Delete this ${noun}?`, "write", () =>
+          deleteKey(view),
+        ),
       ),
   ];
 }
@@ -338,9 +274,7 @@ function startPage({strong}) {
         h(
           "ul",
           {class: "keys"},
-          suggestedBuckets.map((bucket) =>
-            h("li", {key: bucket}, h("a", {href: hashOf({bucket, strong})}, renderName(bucket))),
-          ),
+          suggestedBuckets.map((bucket) => h("li", {key: bucket}, link(hashOf({bucket, strong}), renderName(bucket)))),
         ),
       ),
   ];
@@ -361,7 +295,7 @@ function heading({bucket, key, sort, collection, strong}) {
       h(
         "p",
         {class: "back"},
-        levels.map((level, i) => [i > 0 && " / ", h("a", {href: level.href}, level.title)]),
+        levels.map((level, i) => [i > 0 && " / ", link(level.href, level.title)]),
       ),
     h("h1", {tabIndex: -1}, title),
   );

@@ -2,9 +2,10 @@
 import {hashOf} from "./address.js";
 import {bulkControls} from "./bulk.js";
 import {h} from "./lib/preact.module.js";
-import {button, selectField, emptyNote, field, form, runAction, table} from "./parts.js";
+import {selectField, emptyNote, field, form, table, link, looseText, actionButton, buttonRow} from "./parts.js";
 import {loadEntries} from "./stored.js";
-import {formatBytes, percentDecode, decodeUtf8, renderTime, renderName, renderText, percentEncode} from "./text.js";
+import {formatBytes, percentDecode, decodeUtf8, renderTime, renderName, percentEncode} from "./text.js";
+import {previewList} from "./value.js";
 
 /** @typedef {import("./stored.js").KeyView} KeyView */
 /** @typedef {import("./stored.js").Entry} Entry */
@@ -37,11 +38,7 @@ function filterForm(view, label, option) {
  */
 function listFooter(view, pluralNoun) {
   if (view.cursor) {
-    return h(
-      "p",
-      null,
-      button("More", () => void runAction(view.statusKey, () => loadEntries(view))),
-    );
+    return buttonRow(actionButton("More", view.statusKey, () => loadEntries(view)));
   }
   return (
     view.loaded &&
@@ -55,8 +52,8 @@ function entryLinks(bucket, {key, sort}) {
   return h(
     "li",
     {key: `${key}/${sort}`},
-    h("a", {href: hashOf({bucket, key, collection: sort !== ""})}, renderName(key)),
-    sort && [" / ", h("a", {href: hashOf({bucket, key, sort})}, renderName(sort))],
+    link(hashOf({bucket, key, collection: sort !== ""}), renderName(key)),
+    sort && [" / ", link(hashOf({bucket, key, sort}), renderName(sort))],
   );
 }
 
@@ -71,7 +68,7 @@ export function bucketListing(view, reload) {
         ["plain", "plain keys only"],
       ]),
     ),
-    h("p", null, h("a", {href: hashOf({bucket: view.bucket, prefix: view.prefix}, "#/feed")}, "Follow changes")),
+    h("p", null, link(hashOf({bucket: view.bucket, prefix: view.prefix}, "#/feed"), "Follow changes")),
     bulkControls(view, reload),
     h(
       "ul",
@@ -85,17 +82,12 @@ export function bucketListing(view, reload) {
 /** @param {KeyView} view */
 export function strongKeyListing(view) {
   /** @param {string} key */
-  const link = (key) => h("a", {href: hashOf({bucket: view.bucket, key, strong: true})}, renderName(key));
+  const keyLink = (key) => link(hashOf({bucket: view.bucket, key, strong: true}), renderName(key));
   const locks = view.entries.flatMap(({key, lock}) =>
     lock
       ? {
           key,
-          cells: [
-            link(key),
-            h("bdi", {class: "loose"}, renderText(lock.owner)),
-            h("code", null, lock.token),
-            renderTime(lock.expires),
-          ],
+          cells: [keyLink(key), looseText(lock.owner), h("code", null, lock.token), renderTime(lock.expires)],
         }
       : [],
   );
@@ -113,23 +105,21 @@ export function strongKeyListing(view) {
       : h(
           "ul",
           {class: "keys"},
-          view.entries.map(({key}) => h("li", {key}, link(key))),
+          view.entries.map(({key}) => h("li", {key}, keyLink(key))),
         ),
     listFooter(view, view.locks ? "held locks" : "strong keys"),
   ];
 }
 
 /** @param {KeyView} view @param {Entry} entry */
-function tableRow({bucket, key}, {sort, siblings}) {
+function tableRow({bucket, key}, {sort, siblings, values}) {
   const latest = siblings.map((sibling) => sibling.lastModified).sort((a, b) => Date.parse(b) - Date.parse(a))[0];
   return {
     key: sort,
     class: siblings.length > 1 ? "odd" : "",
     cells: [
-      h("a", {href: hashOf({bucket, key, sort})}, renderName(sort)),
-      siblings.length > 1
-        ? h("b", null, `${siblings.length} siblings`)
-        : h("bdi", {class: "loose"}, renderText(siblings[0].contentType || "no type")),
+      link(hashOf({bucket, key, sort}), renderName(sort)),
+      [siblings.length > 1 && h("b", null, `${siblings.length} siblings`), previewList(values)],
       formatBytes(siblings.reduce((sum, sibling) => sum + sibling.size, 0)),
       renderTime(latest),
     ],

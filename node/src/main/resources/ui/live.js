@@ -2,10 +2,23 @@
 import {hasDotSegment, hashOf, parseAddress, queryString} from "./address.js";
 import {RequestError, sleep, toRequestError, readStream} from "./api.js";
 import {h} from "./lib/preact.module.js";
-import {button, emptyNote, field, form, pageHeader, keepRowsWhileInUse, table, nameInputAttributes} from "./parts.js";
+import {
+  buttonRow,
+  button,
+  emptyNote,
+  field,
+  form,
+  pageHeader,
+  keepRowsWhileInUse,
+  table,
+  nameInputAttributes,
+  link,
+  quiet,
+} from "./parts.js";
 import {MAX_ROWS, applyFeedLine, emptyLog} from "./rows.js";
 import {redraw} from "./state.js";
-import {formatBytes, formatTime, renderName, renderText, percentEncode, formatDuration} from "./text.js";
+import {formatTime, renderName, renderText, percentEncode, formatDuration} from "./text.js";
+import {previewList} from "./value.js";
 
 /** @typedef {import("./rows.js").Row} Row */
 
@@ -122,16 +135,12 @@ function controls(feed) {
     }
     updateConnection();
   };
-  return h(
-    "p",
-    {class: "buttons"},
+  return buttonRow(
     // One key for all labels, so that the button keeps the focus.
     button(feed.failure ? "Start again" : feed.paused ? "Resume" : "Pause", onClick, {key: "pause"}),
     h("span", {class: `loose state ${colorClass}`, role: "status"}, renderText(text)),
     // Outside the status, which a screen reader announces on every change.
-    feed.connection &&
-      lagMillis > DELAY_WARNING_MILLIS &&
-      h("span", {class: "quiet"}, `${formatDuration(lagMillis / 1000)} behind`),
+    feed.connection && lagMillis > DELAY_WARNING_MILLIS && quiet(`${formatDuration(lagMillis / 1000)} behind`),
   );
 }
 
@@ -141,21 +150,10 @@ function tableRow(bucket, {id, at, key, sort, reason, siblings, values}) {
     key: id,
     class: siblings > 1 ? "odd" : "",
     cells: [
-      h("a", {href: hashOf({bucket, key, sort})}, renderName(key), sort && [" / ", renderName(sort)]),
+      link(hashOf({bucket, key, sort}), renderName(key), sort && [" / ", renderName(sort)]),
       formatTime(at),
       reason || (siblings > 1 ? `${siblings} siblings` : "value"),
-      values.length > 0 &&
-        h(
-          "ul",
-          null,
-          values.map(({text, size}) =>
-            h(
-              "li",
-              text ? null : {class: "quiet"},
-              text ? h("bdi", {class: "name"}, renderText(text)) : formatBytes(size),
-            ),
-          ),
-        ),
+      values.length > 0 && previewList(values),
     ],
   };
 }

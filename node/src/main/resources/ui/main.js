@@ -9,10 +9,10 @@ import {h, render} from "./lib/preact.module.js";
 import {closeFeed, feedPage} from "./live.js";
 import {nodesPage} from "./nodes.js";
 import {overviewPage} from "./overview.js";
-import {emptyNote, field, form, pageHeader, actionStatus, resetPageState} from "./parts.js";
+import {button, emptyNote, field, form, pageHeader, actionStatus, resetPageState, link, quiet} from "./parts.js";
 import {requestsPage} from "./requests.js";
 import {ringPage} from "./ring.js";
-import {updateState, setRenderer, redraw, appState} from "./state.js";
+import {allows, updateState, setRenderer, redraw, appState} from "./state.js";
 import {formatTime} from "./text.js";
 import {tokensPage} from "./tokens.js";
 
@@ -34,7 +34,7 @@ const PAGES = [
   {path: "strong", title: "Strong keys", render: (path) => keysPage(path, true)},
   {path: "feed", title: "Feed", render: feedPage},
   {path: "buckets", title: "Buckets", render: bucketsPage},
-  {path: "changes", title: "Changes", render: changesPage, clusterWide: true},
+  {path: "changes", title: "Ring changes", render: changesPage, clusterWide: true},
   {path: "history", title: "History", render: historyPage, clusterWide: true},
   {path: "tokens", title: "Tokens", render: tokensPage, clusterWide: true},
 ];
@@ -87,10 +87,7 @@ function identityLabel() {
   if (identity.open) {
     return h("span", {class: "who quiet"}, "No tokens: authentication is off");
   }
-  const missing = /** @type {("read" | "write" | "admin")[]} */ (["read", "write", "admin"]).filter(
-    (permission) =>
-      !identity.allow.includes(permission) && !(permission === "read" && identity.allow.includes("admin")),
-  );
+  const missing = /** @type {const} */ (["read", "write", "admin"]).filter((needed) => !allows(identity, needed));
   const limits = [
     missing.length > 0 &&
       `may not ${missing.map((permission) => (permission === "admin" ? "administer" : permission)).join(" or ")}`,
@@ -102,9 +99,9 @@ function identityLabel() {
     "span",
     {class: "who"},
     h("bdi", null, identity.name),
-    limits && h("span", {class: "quiet"}, ` ${limits}`),
+    limits && quiet(` ${limits}`),
     " ",
-    accessToken() && h("button", {type: "button", class: "plain", onClick: () => switchToken("")}, "Sign out"),
+    accessToken() && button("Sign out", () => switchToken(""), {class: "plain"}),
   );
 }
 
@@ -132,10 +129,7 @@ function outageBanner() {
     "This page retries automatically.",
     others.length > 0 && [
       " The console is also available on ",
-      others.map((member, i) => [
-        i > 0 && ", ",
-        h("a", {href: `${location.protocol}//${member.admin}/ui/`}, member.name),
-      ]),
+      others.map((member, i) => [i > 0 && ", ", link(`${location.protocol}//${member.admin}/ui/`, member.name)]),
     ],
   );
 }

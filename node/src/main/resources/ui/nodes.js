@@ -5,7 +5,7 @@ import {loadCharts} from "./loads.js";
 import {recentLoad, quantile} from "./metrics.js";
 import {problemItem, slowDiskWarning, pendingHints} from "./overview.js";
 import {
-  button,
+  buttonRow,
   commandText,
   emptyNote,
   pageHeader,
@@ -13,9 +13,12 @@ import {
   nodeLink,
   actionStatus,
   confirmButton,
-  runAction,
   section,
   table,
+  link,
+  quiet,
+  remark,
+  actionButton,
 } from "./parts.js";
 import {hasPermission, appState} from "./state.js";
 import {formatLatency, formatBytes, formatCount, formatNumber, formatDuration} from "./text.js";
@@ -41,7 +44,7 @@ function diskUsage(gauges) {
     null,
     formatBytes(used),
     " ",
-    h("span", {class: "quiet"}, `${formatBytes(free)} free`),
+    quiet(`${formatBytes(free)} free`),
     h("meter", {min: 0, max: used + free, value: used, high: (used + free) * 0.85, "aria-label": "Disk used"}),
   );
 }
@@ -107,27 +110,19 @@ function actionButtons(member) {
   if (!hasPermission("admin")) {
     return emptyNote("Draining and repairing require a token with admin permission.");
   }
-  return h(
-    "p",
-    {class: "buttons"},
+  return buttonRow(
     member.conditions.includes("draining")
-      ? button(
-          "Undrain",
-          () => void runAction("node", adminAction(node, "v1/admin/undrain", "The node is serving clients again.")),
-        )
+      ? actionButton("Undrain", "node", adminAction(node, "v1/admin/undrain", "The node is serving clients again."))
       : confirmButton(
           "Drain",
           `Stop serving clients on ${node}?`,
           "node",
           adminAction(node, "v1/admin/drain", "Draining: clients will use other nodes."),
         ),
-    button(
+    actionButton(
       "Run repair",
-      () =>
-        void runAction(
-          "node",
-          adminAction(node, "v1/admin/repair", "Comparing all of the node's partitions with their other owners."),
-        ),
+      "node",
+      adminAction(node, "v1/admin/repair", "Comparing all of the node's partitions with their other owners."),
     ),
     actionStatus("node"),
   );
@@ -143,7 +138,7 @@ function unreachableAdvice(node) {
     " or ",
     commandText("gramme node start"),
     "; it catches up automatically. If its disk is lost, ",
-    h("a", {href: "#/changes"}, `replace or remove ${node}`),
+    link("#/changes", `replace or remove ${node}`),
     ".",
   );
 }
@@ -174,7 +169,7 @@ function nodeDetails(member) {
     );
   }
   return [
-    h("p", {class: "back"}, h("a", {href: "#/nodes"}, "All nodes")),
+    h("p", {class: "back"}, link("#/nodes", "All nodes")),
     pageHeader(name),
     (problems.length > 0 || hints.length > 0) &&
       h(
@@ -212,11 +207,9 @@ export function nodesPage([nameSegment = ""]) {
     slowDisk && h("p", {class: "remark", role: "status"}, slowDisk),
     comparisonTable(),
     unjoinedNodes.length > 0 &&
-      h(
-        "p",
-        {class: "remark"},
+      remark(
         `Running, but not in the ring: ${unjoinedNodes.map((node) => node.name).join(", ")}. `,
-        h("a", {href: "#/changes"}, "Add to the ring"),
+        link("#/changes", "Add to the ring"),
       ),
   ];
 }

@@ -2,7 +2,7 @@
 import {h} from "./lib/preact.module.js";
 import {loadCharts} from "./loads.js";
 import {findSlowDisk} from "./metrics.js";
-import {emptyNote, pageHeader, sortedMembers, section} from "./parts.js";
+import {emptyNote, pageHeader, sortedMembers, section, link, note, memberNames} from "./parts.js";
 import {regionsSection} from "./regions.js";
 import {appState} from "./state.js";
 import {formatLatency, formatCount, renderTime, renderText} from "./text.js";
@@ -37,13 +37,10 @@ export function pendingHints() {
 
 /** Renders a warning about a node with a slow disk, if there is one. */
 export function slowDiskWarning() {
-  const slow = findSlowDisk(
-    appState.samples,
-    sortedMembers().map((member) => member.name),
-  );
+  const slow = findSlowDisk(appState.samples, memberNames());
   return (
     slow && [
-      h("a", {href: `#/nodes/${encodeURIComponent(slow.node)}`}, slow.node),
+      link(`#/nodes/${encodeURIComponent(slow.node)}`, slow.node),
       h("b", null, " is slow. "),
       `Its fsyncs take up to ${formatLatency(slow.seconds)}, against ${formatLatency(slow.others)} on other nodes. This delays writes that need its acknowledgement.`,
     ]
@@ -59,7 +56,7 @@ const drainedNodeItems = () =>
         "li",
         {key: name},
         `${name} is drained and serves no clients. `,
-        h("a", {href: `#/nodes/${encodeURIComponent(name)}`}, "Undrain it"),
+        link(`#/nodes/${encodeURIComponent(name)}`, "Undrain it"),
       ),
     );
 
@@ -68,12 +65,7 @@ function movesItem() {
   const moving = appState.ring?.targets?.filter((row) => row.length > 0).length ?? 0;
   return (
     moving > 0 &&
-    h(
-      "li",
-      null,
-      `${formatCount(moving, "partition")} moving to other nodes. `,
-      h("a", {href: "#/changes"}, "Show progress"),
-    )
+    h("li", null, `${formatCount(moving, "partition")} moving to other nodes. `, link("#/changes", "Show progress"))
   );
 }
 
@@ -85,12 +77,12 @@ export function problemItem({member, reason, since, text, next}) {
   return h(
     "li",
     {key: `${member} ${reason}`},
-    reason.startsWith("region-") ? member : h("a", {href: `#/nodes/${encodeURIComponent(member)}`}, member),
+    reason.startsWith("region-") ? member : link(`#/nodes/${encodeURIComponent(member)}`, member),
     renderText(text.startsWith(`${member} `) ? text.slice(member.length) : `: ${text}`),
     " (since ",
     renderTime(since),
     ")",
-    next && h("p", {class: "quiet"}, "Remedy: ", renderText(next)),
+    next && note("Remedy: ", renderText(next)),
   );
 }
 
@@ -105,12 +97,7 @@ export function overviewPage() {
   const notices = [
     slow && h("li", {key: "slow"}, slow),
     hintCount > 0 &&
-      h(
-        "li",
-        null,
-        `${formatCount(hintCount, "hint")} pending for ${hintTargets}. `,
-        h("a", {href: "#/ring"}, "See where"),
-      ),
+      h("li", null, `${formatCount(hintCount, "hint")} pending for ${hintTargets}. `, link("#/ring", "See where")),
     movesItem(),
     ...drainedNodeItems(),
   ].filter(Boolean);
@@ -124,12 +111,12 @@ export function overviewPage() {
     section(
       "Recent events",
       events.length === 0 ? emptyNote("This node has no events yet.") : eventList(events),
-      h("p", null, h("a", {href: "#/history"}, "All events and the audit log")),
+      h("p", null, link("#/history", "All events and the audit log")),
     ),
     sortedMembers().length === 1 &&
       emptyNote(
         "A single node stores only one replica of each key. Add nodes under ",
-        h("a", {href: "#/changes"}, "Changes"),
+        link("#/changes", "Ring changes"),
         ".",
       ),
   ];

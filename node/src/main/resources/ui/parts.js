@@ -1,7 +1,7 @@
 /** UI components that the pages share. */
 import {h} from "./lib/preact.module.js";
 import {redraw, appState} from "./state.js";
-import {percentDecode, decodeUtf8} from "./text.js";
+import {compareNames, errorText, percentDecode, decodeUtf8, renderText} from "./text.js";
 
 /** The id of the open confirmation prompt. @type {string | null} */
 let openPromptId = null;
@@ -12,33 +12,39 @@ let promptToFocus = null;
 /** The status of each action, by its status key. @type {Map<string, {busy: boolean, ok: boolean, text: string}>} */
 const actionStatuses = new Map();
 
-/**
- * Renders a page header.
- * @param {string} title
- * @param {preact.ComponentChildren} [description]
- */
-export function pageHeader(title, description) {
-  return h("header", {class: "head"}, h("h1", {tabIndex: -1}, title), description && h("p", null, description));
+/** @typedef {preact.ComponentChildren} Children */
+
+/** @param {string} title @param {Children} [description] */
+export const pageHeader = (title, description) =>
+  h("header", {class: "head"}, h("h1", {tabIndex: -1}, title), description && h("p", null, description));
+
+/** @param {string} title @param {...Children} children */
+export const section = (title, ...children) => h("section", {"aria-label": title}, h("h2", null, title), ...children);
+
+/** @param {string} tag @param {string} name the class @returns {(...children: Children[]) => preact.VNode<any>} */
+function styled(tag, name) {
+  return (...children) => h(tag, {class: name}, ...children);
 }
 
-/**
- * Renders a section with a heading.
- * @param {string} title
- * @param {...preact.ComponentChildren} children
- */
-export function section(title, ...children) {
-  return h("section", {"aria-label": title}, h("h2", null, title), ...children);
-}
+export const emptyNote = styled("p", "empty");
+export const note = styled("p", "quiet");
+export const remark = styled("p", "remark");
+export const buttonRow = styled("p", "buttons");
+export const quiet = styled("span", "quiet");
 
-/** @param {...preact.ComponentChildren} children */
-export function emptyNote(...children) {
-  return h("p", {class: "empty"}, ...children);
-}
+export const commandText = styled("code", "command");
 
-/** @param {string} command the equivalent shell command */
-export function commandText(command) {
-  return h("code", {class: "command"}, command);
-}
+/** @param {string} href @param {...Children} children */
+export const link = (href, ...children) => h("a", {href}, ...children);
+
+/** Renders stored text that may wrap anywhere. @param {string} text */
+export const looseText = (text) => h("bdi", {class: "loose"}, renderText(text));
+
+/** Returns the handler of a field whose value changes the page. @param {(value: string) => void} store */
+export const onValue = (store) => (/** @type {any} */ event) => {
+  store(event.currentTarget.value);
+  redraw();
+};
 
 /**
  * Runs an action and records its status for {@link actionStatus}.
@@ -55,11 +61,7 @@ export async function runAction(statusKey, action) {
   try {
     actionStatuses.set(statusKey, {busy: false, ok: true, text: (await action()) ?? ""});
   } catch (error) {
-    actionStatuses.set(statusKey, {
-      busy: false,
-      ok: false,
-      text: error instanceof Error ? error.message : String(error),
-    });
+    actionStatuses.set(statusKey, {busy: false, ok: false, text: errorText(error)});
   }
   redraw();
 }
@@ -143,15 +145,12 @@ const MAX_VISIBLE_ITEMS = 100;
  * @param {string} pluralNoun the plural name of the items
  * @param {T[]} all
  * @param {(one: T) => string} text
- * @returns {{visible: T[], control: preact.ComponentChildren}}
+ * @returns {{visible: T[], control: Children}}
  */
 export function filterList(pluralNoun, all, text) {
   const filterText = (filterTexts.get(pluralNoun) ?? "").toLowerCase();
   const matches = filterText === "" ? all : all.filter((item) => text(item).toLowerCase().includes(filterText));
-  const onInput = (/** @type {any} */ event) => {
-    filterTexts.set(pluralNoun, event.currentTarget.value);
-    redraw();
-  };
+  const onInput = onValue((value) => filterTexts.set(pluralNoun, value));
   const control = all.length > FILTER_THRESHOLD && [
     h(
       "div",
@@ -189,6 +188,10 @@ export function resetPageState() {
 export function button(label, onClick, attributes) {
   return h("button", {key: label, type: "button", onClick, ...attributes}, label);
 }
+
+/** @param {string} label @param {string} statusKey @param {() => Promise<string | void>} action @param {object} [attributes] */
+export const actionButton = (label, statusKey, action, attributes) =>
+  button(label, () => void runAction(statusKey, action), attributes);
 
 /**
  * Renders a button for an irreversible action, which asks for confirmation inline.
@@ -259,14 +262,10 @@ async function copy(text) {
 export function copyButton(text) {
   const statusKey = `copy ${text}`;
   return [
-    button(
-      "Copy",
-      () =>
-        void runAction(statusKey, async () => {
-          await copy(text);
-          return "Copied.";
-        }),
-    ),
+    actionButton("Copy", statusKey, async () => {
+      await copy(text);
+      return "Copied.";
+    }),
     actionStatus(statusKey),
   ];
 }
@@ -276,13 +275,16 @@ export function copyButton(text) {
  * @param {string} statusKey
  * @param {(fields: Record<string, string>, form: HTMLFormElement) => Promise<string | void>} action
  * @param {Record<string, any>} attributes
- * @param {...preact.ComponentChildren} children
+ * @param {...Children} children
  */
 export function form(statusKey, action, attributes, ...children) {
   return h(
     "form",
     {
       ...attributes,
+      // The second half of a double click would confirm a warning that the user has not read.
+      onClick: (/** @type {any} */ event) =>
+        event.detail > 1 && event.target.type === "submit" && event.preventDefault(),
       onSubmit: (/** @type {SubmitEvent & {currentTarget: HTMLFormElement}} */ event) => {
         event.preventDefault();
         const target = event.currentTarget;
@@ -298,7 +300,7 @@ export function form(statusKey, action, attributes, ...children) {
  * Renders a labelled input.
  * @param {string} label
  * @param {Record<string, any>} attributes the input's attributes
- * @param {preact.ComponentChildren} [hint]
+ * @param {Children} [hint]
  */
 export function field(label, attributes, hint) {
   return h(
@@ -346,7 +348,7 @@ export function selectField(label, {value: initialValue, ...attributes}, options
  * Renders a table that collapses into cards on narrow screens.
  * @param {string} label
  * @param {string[]} headings the column headings; a leading dot marks a numeric column
- * @param {{key: string, cells: preact.ComponentChildren[], class?: string}[]} rows
+ * @param {{key: string, cells: Children[], class?: string}[]} rows
  */
 export function table(label, headings, rows) {
   const names = headings.map((heading) => heading.replace(/^\./u, ""));
@@ -381,12 +383,11 @@ export function table(label, headings, rows) {
 /**
  * Returns a node's colour class, which is the same on every page.
  * @param {string} node
- * @returns {string}
  */
 export function nodeColorClass(node) {
   const names = [...(appState.cluster?.members ?? []), ...(appState.cluster?.withoutSeat ?? [])]
     .map((member) => member.name)
-    .sort((a, b) => a.localeCompare(b, "en", {numeric: true}));
+    .sort(compareNames);
   return `tone${Math.max(0, names.indexOf(node)) % 8}`;
 }
 
@@ -402,5 +403,9 @@ export function nodeLink(node) {
 
 /** Returns the members sorted by name. @returns {MemberDocument[]} */
 export function sortedMembers() {
-  return [...(appState.cluster?.members ?? [])].sort((a, b) => a.name.localeCompare(b.name, "en", {numeric: true}));
+  return [...(appState.cluster?.members ?? [])].sort((a, b) => compareNames(a.name, b.name));
 }
+
+export const reachableNodes = () => sortedMembers().flatMap((member) => (member.reachable ? member.name : []));
+
+export const memberNames = () => sortedMembers().map((member) => member.name);

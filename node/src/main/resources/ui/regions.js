@@ -1,7 +1,7 @@
 /** The regions and the replication lag between them, on the start page of a cluster that has several. */
 import {fetchJson} from "./api.js";
 import {h} from "./lib/preact.module.js";
-import {emptyNote, section, table, loadOnVisit} from "./parts.js";
+import {emptyNote, section, table, loadOnVisit, quiet} from "./parts.js";
 import {appState} from "./state.js";
 import {formatLatency, formatCount, formatDuration} from "./text.js";
 
@@ -19,7 +19,7 @@ function lagItem({to, seconds, partitionsDue, reportedSecondsAgo}) {
     {key: to},
     `to ${to}: ${seconds < 10 ? formatLatency(seconds) : formatDuration(seconds)}`,
     partitionsDue > 0 && `, ${formatCount(partitionsDue, "partition")} to send`,
-    reportedSecondsAgo > 5 && h("span", {class: "quiet"}, ` (reported ${formatDuration(reportedSecondsAgo)} ago)`),
+    reportedSecondsAgo > 5 && quiet(` (reported ${formatDuration(reportedSecondsAgo)} ago)`),
   );
 }
 

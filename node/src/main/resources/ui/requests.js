@@ -7,14 +7,17 @@ import {
   copyButton,
   emptyNote,
   pageHeader,
-  sortedMembers,
   nodeLink,
   section,
   keepRowsWhileInUse,
   table,
   loadOnVisit,
+  link,
+  remark,
+  looseText,
+  memberNames,
 } from "./parts.js";
-import {formatLatency, renderTime, renderName, formatNumber, renderText} from "./text.js";
+import {formatLatency, renderTime, renderName, formatNumber} from "./text.js";
 
 const REFRESH_MILLIS = 5_000;
 const MAX_SLOW_REQUESTS = 20;
@@ -37,10 +40,10 @@ let loaded = false;
 const slowRequestId = (request) => `${request.node} ${request.id}`;
 
 async function load() {
-  const nodes = sortedMembers().map((member) => member.name);
+  const nodes = memberNames();
   const [top, slowest] = await Promise.all([
-    queryNodes("v1/admin/top/keys", nodes, (response) => response.json()),
-    queryNodes(`v1/admin/slow?limit=${MAX_SLOW_REQUESTS}`, nodes, (response) => response.json()),
+    queryNodes("v1/admin/top/keys", nodes),
+    queryNodes(`v1/admin/slow?limit=${MAX_SLOW_REQUESTS}`, nodes),
   ]);
   const fetched = Object.entries(slowest.responses)
     .flatMap(([node, response]) => response.requests.map((/** @type {SlowDocument} */ request) => ({...request, node})))
@@ -69,9 +72,8 @@ const hotKeyId = (hotKey) => `${hotKey.strong} ${hotKey.path}`;
  * @param {boolean} strong
  */
 const keyLink = (path, strong) =>
-  h(
-    "a",
-    {href: `#/${strong ? "strong" : "keys"}/${path}`},
+  link(
+    `#/${strong ? "strong" : "keys"}/${path}`,
     path
       .split("/")
       .filter(Boolean)
@@ -128,7 +130,7 @@ function tableRow(request) {
         timingBreakdown(request),
       ),
       nodeLink(request.node),
-      h("bdi", {class: "loose"}, renderText(request.who)),
+      looseText(request.who),
       renderTime(request.at),
     ],
   };
@@ -138,8 +140,7 @@ export function requestsPage() {
   loadOnVisit("requests", load, REFRESH_MILLIS);
   return [
     pageHeader("Requests"),
-    unresponsive.length > 0 &&
-      h("p", {class: "remark"}, `${unresponsive.join(", ")} did not respond, so some requests are missing.`),
+    unresponsive.length > 0 && remark(`${unresponsive.join(", ")} did not respond, so some requests are missing.`),
     section(
       "Most requested in the last minute",
       hotKeys.length > 0

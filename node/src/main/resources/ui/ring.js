@@ -13,6 +13,7 @@ import {
   section,
   table,
   nodeColorClass,
+  link,
 } from "./parts.js";
 import {redraw, appState} from "./state.js";
 import {formatCount, formatNumber, percentEncode, shortenNodeNames} from "./text.js";
@@ -43,7 +44,6 @@ const xy = ([x, y]) => `${x.toFixed(2)} ${y.toFixed(2)}`;
  * @param {number} from a share of the circle
  * @param {number} to
  * @param {number} radius
- * @returns {string}
  */
 function arc(from, to, radius) {
   // An SVG arc cannot draw a full circle.
@@ -256,10 +256,7 @@ const toggleNode = (node) => () => {
   redraw();
 };
 
-/**
- * @param {RingDocument} ring
- * @param {ReturnType<typeof pendingHints>} hints
- */
+/** @param {RingDocument} ring @param {ReturnType<typeof pendingHints>} hints */
 function shareTable(ring, hints) {
   return table(
     "Shares",
@@ -306,7 +303,7 @@ export function ringPage() {
     h("button", null, "Find"),
   );
   return [
-    pageHeader("Ring", [`${summary}. Version ${ring.epoch}: `, h("a", {href: "#/history/plan"}, "see its changes")]),
+    pageHeader("Ring", [`${summary}. Version ${ring.epoch}: `, link("#/history/plan", "see its changes")]),
     h(
       "div",
       {class: "ring"},

@@ -1,10 +1,12 @@
-/** Turns the lines of a change feed into the rows of the Feed page. No I/O. */
+/** Turns the lines of a change feed, and the items of a collection, into table rows. No I/O. */
 import {encodedNameOf} from "./text.js";
 
 /** These limits bound the memory of a page that stays open. */
 export const MAX_ROWS = 200;
 const MAX_SIBLINGS = 3;
 const MAX_CHARACTERS = 160;
+
+/** The start of a value; null if it is binary. @typedef {{text: string | null, size: number}} Preview */
 
 /**
  * @typedef {object} Row
@@ -14,7 +16,7 @@ const MAX_CHARACTERS = 160;
  * @property {string} sort percent-encoded; empty for a plain key
  * @property {string} reason why the key is gone; empty if it has a value
  * @property {number} siblings
- * @property {{text: string | null, size: number}[]} values the start of the first siblings; null if binary
+ * @property {Preview[]} values of the first siblings
  */
 
 /**
@@ -29,19 +31,19 @@ const MAX_CHARACTERS = 160;
 export const emptyLog = () => ({rows: [], page: [], received: 0, position: null});
 
 /**
- * Returns the text of an event's JSON values, because parsing would round long numbers.
+ * Returns the text of a response's JSON values, because parsing would round long numbers.
  * @param {string} line
+ * @param {number} siblingDepth the depth of a sibling's members
  */
-function inlineValues(line) {
+function inlineValues(line, siblingDepth) {
   const values = [];
   let depth = 0;
   let from = 0;
   for (const {0: token, index} of line.matchAll(/"[^"\\]*(?:\\.[^"\\]*)*":?|[{}[\],]/gsu)) {
-    // The members of a sibling are at depth 3.
-    if (depth === 3 && from > 0 && (token === "," || token === "}")) {
+    if (depth === siblingDepth && from > 0 && (token === "," || token === "}")) {
       values.push(line.slice(from, index));
       from = 0;
-    } else if (depth === 3 && token === '"value":') {
+    } else if (depth === siblingDepth && token === '"value":') {
       from = index + token.length;
     }
     depth += Number(token === "{" || token === "[") - Number(token === "}" || token === "]");
@@ -55,13 +57,17 @@ function truncate(text) {
   return characters.slice(0, MAX_CHARACTERS).join("") + (characters.length > MAX_CHARACTERS ? "…" : "");
 }
 
-/** @param {Record<string, any>[]} siblings @param {string} line */
-function previews(siblings, line) {
-  const inline = inlineValues(line);
-  return siblings.slice(0, MAX_SIBLINGS).map((sibling) => {
-    const text = "value" in sibling ? inline.shift() : sibling.text;
-    return {text: text === undefined ? null : truncate(text), size: sibling.size};
-  });
+/** @param {Record<string, any>[]} siblings @param {string[]} inline loses the values of these siblings */
+const previews = (siblings, inline) =>
+  siblings
+    .map((sibling) => ({text: "value" in sibling ? inline.shift() : sibling.text, size: sibling.size}))
+    .slice(0, MAX_SIBLINGS)
+    .map(({text, size}) => ({text: text === undefined ? null : truncate(text), size}));
+
+/** @param {Record<string, any>[]} items @param {string} page the text of the response */
+export function previewsOfItems(items, page) {
+  const inline = inlineValues(page, 5);
+  return items.map((item) => previews(item.siblings, inline));
 }
 
 /**
@@ -80,7 +86,7 @@ export function applyFeedLine(log, line, at) {
   } else if (event.type === "value" || event.type === "deleted") {
     const {siblings = [], reason = ""} = event;
     const names = {key: encodedNameOf(event, "key"), sort: encodedNameOf(event, "sort")};
-    const values = previews(siblings, line);
+    const values = previews(siblings, inlineValues(line, 3));
     log.page.push({id: String(++log.received), at, ...names, reason, siblings: siblings.length, values});
     log.page.splice(0, log.page.length - MAX_ROWS);
   }

@@ -1,4 +1,5 @@
 /** The state that all pages share. A change triggers a redraw, at most once per animation frame. */
+import {percentEncode} from "./text.js";
 
 /**
  * @typedef {object} AppState
@@ -57,37 +58,21 @@ export function updateState(changes) {
   redraw();
 }
 
-/**
- * Whether the access token has a permission for the whole cluster.
- * @param {"read" | "write" | "admin"} permission
- * @returns {boolean}
- */
-export function hasPermission(permission) {
-  const identity = appState.identity;
-  return identity !== null && identity.buckets.length === 0 && allows(identity, permission);
-}
+/** @typedef {WhoamiDocument["allow"][number]} Permission */
+
+/** @param {WhoamiDocument} identity @param {Permission} permission */
+export const allows = ({allow}, permission) =>
+  allow.includes(permission) || (permission === "read" && allow.includes("admin"));
 
 /**
- * Whether the access token has a permission for a bucket.
- * @param {"read" | "write" | "admin"} permission
- * @param {string} bucket
- * @returns {boolean}
+ * Whether the access token has a permission.
+ * @param {Permission} permission
+ * @param {string} [bucket] percent-encoded; by default, the whole cluster
  */
-export function hasBucketPermission(permission, bucket) {
-  const identity = appState.identity;
-  return (
-    identity !== null &&
-    (identity.buckets.length === 0 || identity.buckets.includes(bucket)) &&
-    allows(identity, permission)
-  );
-}
-
-/**
- * @param {WhoamiDocument} identity
- * @param {"read" | "write" | "admin"} permission
- */
-function allows(identity, permission) {
-  return identity.allow.includes(permission) || (permission === "read" && identity.allow.includes("admin"));
+export function hasPermission(permission, bucket) {
+  const {identity} = appState;
+  const inScope = identity?.buckets.length === 0 || identity?.buckets.some((name) => percentEncode(name) === bucket);
+  return identity !== null && inScope === true && allows(identity, permission);
 }
 
 /** This node's name. */

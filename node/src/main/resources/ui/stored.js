@@ -2,7 +2,8 @@
 import {queryString, valuePath} from "./address.js";
 import {LONG_TIMEOUT_MILLIS, RequestError, fetchJson, send} from "./api.js";
 import {bytesToStore, deadlineOf, draftOf, jsonError, ttlQuery} from "./edit.js";
-import {mergePatch} from "./patch.js";
+import {planEdit} from "./patch.js";
+import {previewsOfItems} from "./rows.js";
 import {hasPermission, redraw} from "./state.js";
 import {formatCount, encodedNameOf} from "./text.js";
 import {differingLines, firstDifference, displayText} from "./value.js";
@@ -11,8 +12,7 @@ const PAGE_SIZE = 100;
 /** Longer values are not compared line by line. */
 const MAX_COMPARED_CHARACTERS = 4 << 20;
 const SIBLINGS_TYPE = "application/vnd.gramme.siblings+json";
-const MERGE_PATCH_TYPE = "application/merge-patch+json";
-const OPERATIONS_PATCH_TYPE = "application/vnd.gramme.patch+json";
+const PATCH_TYPE = "application/vnd.gramme.patch+json";
 const LOCK_TYPE = "application/vnd.gramme.lock";
 
 /**
@@ -38,7 +38,7 @@ const LOCK_TYPE = "application/vnd.gramme.lock";
 /** @typedef {import("./edit.js").Draft} Draft */
 /** @typedef {ValueMetadata & SiblingContent} Sibling */
 
-/** @typedef {{contentType?: string, size: number, lastModified: string}} Summary */
+/** @typedef {{size: number, lastModified: string}} Summary */
 
 /**
  * An entry of a list, with percent-encoded names.
@@ -46,6 +46,7 @@ const LOCK_TYPE = "application/vnd.gramme.lock";
  * @property {string} key empty in a collection
  * @property {string} sort empty for a plain key
  * @property {Summary[]} siblings empty in a bucket's list
+ * @property {import("./rows.js").Preview[]} values likewise
  * @property {LockDocument} [lock] in a list of locks
  */
 
@@ -65,10 +66,11 @@ const LOCK_TYPE = "application/vnd.gramme.lock";
  * @property {Sibling[]} siblings
  * @property {{lines: Set<string>, offset: number}} difference how the siblings differ
  * @property {string} context
- * @property {{etag: string, version: string} | null} current of a strong key that exists
+ * @property {string} etag empty if nothing is stored
  * @property {LockDocument | null} lock if the strong key is a held lock
  * @property {ExplainDocument | null} replicas
  * @property {Draft | null} draft the value being edited
+ * @property {string | null} reviewed the document that was shown with the draft's last conflict
  * @property {string} warnedJson the type and text of the invalid JSON that the user was last warned about
  * @property {ValueMetadata} metadata the draft's metadata
  * @property {boolean} loaded
@@ -87,10 +89,11 @@ export const emptyViewState = () => ({
   siblings: [],
   difference: {lines: new Set(), offset: 0},
   context: "",
-  current: null,
+  etag: "",
   lock: null,
   replicas: null,
   draft: null,
+  reviewed: null,
   warnedJson: "",
   metadata: {type: "", meta: {}},
   loaded: false,
@@ -99,7 +102,7 @@ export const emptyViewState = () => ({
 /**
  * Requests one page of a bucket's list or of a collection.
  * @param {KeyView} view
- * @returns {Promise<{entries: any[], next?: string}>}
+ * @returns {Promise<{entries: any[], next?: string, values?: Entry["values"][]}>}
  */
 async function fetchPage({bucket, key, collection, prefix, reverse, plain, cursor, strong, locks}) {
   if (strong) {
@@ -110,8 +113,9 @@ async function fetchPage({bucket, key, collection, prefix, reverse, plain, curso
   }
   if (collection) {
     const path = `v1/items/${bucket}/${key}${queryString({limit: PAGE_SIZE, prefix, reverse, cursor})}`;
-    const {items, next} = await fetchJson(path, {timeoutMillis: LONG_TIMEOUT_MILLIS});
-    return {entries: items, next};
+    const text = await (await send(path, {timeoutMillis: LONG_TIMEOUT_MILLIS})).text();
+    const {items, next} = JSON.parse(text);
+    return {entries: items, next, values: previewsOfItems(items, text)};
   }
   const listed = await fetchJson(`v1/kv/${bucket}${queryString({limit: PAGE_SIZE, prefix, items: !plain, cursor})}`);
   return {entries: listed.keys, next: listed.cursor};
@@ -125,16 +129,16 @@ export async function loadEntries(view) {
   const targetCount = view.entries.length + PAGE_SIZE;
   const deadline = Date.now() + 3_000;
   do {
-    const {entries, next} = await fetchPage(view);
-    for (const entry of entries) {
-      // Keep only the description of each value, because values may be megabytes.
-      const siblings = (entry.siblings ?? []).map((/** @type {Summary} */ {contentType, size, lastModified}) => ({
-        contentType,
-        size,
-        lastModified,
-      }));
-      const key = encodedNameOf(entry, view.locks ? "name" : "key");
-      view.entries.push({key, sort: encodedNameOf(entry, "sort"), siblings, lock: view.locks ? entry : undefined});
+    const {entries, next, values = []} = await fetchPage(view);
+    for (const [i, entry] of entries.entries()) {
+      // Keep only the start of each value, because values may be megabytes.
+      view.entries.push({
+        key: encodedNameOf(entry, view.locks ? "name" : "key"),
+        sort: encodedNameOf(entry, "sort"),
+        siblings: (entry.siblings ?? []).map((/** @type {Summary} */ {size, lastModified}) => ({size, lastModified})),
+        values: values[i] ?? [],
+        lock: view.locks ? entry : undefined,
+      });
     }
     view.cursor = encodeURIComponent(next ?? "");
     redraw();
@@ -152,22 +156,6 @@ const hasItems = ({bucket, key}) =>
     (page) => page.items.length > 0 || "next" in page,
     () => false,
   );
-
-/**
- * Fetches one sibling's raw bytes, because parsing its inline JSON would round large numbers.
- * @param {KeyView} view
- * @param {any} summary
- * @param {number} index
- * @returns {Promise<Sibling>}
- */
-async function fetchSibling(view, summary, index) {
-  // A document's tag changes with every patch, so a busy one is read again whole, with its context.
-  const raw = await send(valuePath(view) + (view.merges ? "" : `?sibling=${summary.tag}`), {
-    timeoutMillis: LONG_TIMEOUT_MILLIS,
-  });
-  view.context = (view.merges && raw.headers.get("Gramme-Context")) || view.context;
-  return siblingFromResponse(raw, summary, index);
-}
 
 /**
  * @param {Response} raw a response with a raw value
@@ -220,13 +208,19 @@ async function explain({bucket, key, sort, strong}) {
     : null;
 }
 
+/** @param {unknown} error @param {string} type */
+const hasType = (error, type) => error instanceof RequestError && error.type === type;
+
 /** @param {unknown} error */
 function nullIfAbsent(error) {
-  if (error instanceof RequestError && error.type === "key-not-found") {
+  if (hasType(error, "key-not-found")) {
     return null;
   }
   throw error;
 }
+
+/** A proxy that compresses responses marks their ETags as weak. @param {Response | null} response */
+const etagOf = (response) => response?.headers.get("ETag")?.replace("W/", "") ?? "";
 
 /** Reads a strong key's value, or its holder if it is a lock. @param {KeyView} view */
 async function readStrong(view) {
@@ -244,8 +238,29 @@ async function readStrong(view) {
   };
   view.siblings = raw && !isLock ? [await siblingFromResponse(raw, summary, 0)] : [];
   view.lock = (await lock?.json()) ?? null;
-  const etag = (isLock ? lock : raw)?.headers.get("ETag");
-  view.current = etag ? {etag, version: summary.tag} : null;
+  view.etag = etagOf(isLock ? lock : raw);
+}
+
+/** Reads the values of a plain key or an item, with the context and ETag that belong to them. @param {KeyView} view */
+async function readSiblings(view) {
+  const options = {timeoutMillis: LONG_TIMEOUT_MILLIS};
+  const listing = await send(valuePath(view), {...options, headers: {Accept: SIBLINGS_TYPE}}).catch((error) => {
+    nullIfAbsent(error);
+    Object.assign(view, {siblings: [], context: error.context, etag: ""});
+  });
+  if (listing) {
+    /** @type {any[]} */
+    const summaries = (await listing.json()).siblings;
+    // Inline JSON would have rounded numbers. A document's tag changes with every patch, so it is read again whole.
+    const raws = await Promise.all(
+      summaries.map(({tag}) => send(valuePath(view) + (view.merges ? "" : `?sibling=${tag}`), options)),
+    );
+    const source = view.merges ? raws[0] : listing;
+    view.siblings = await Promise.all(raws.map((raw, i) => siblingFromResponse(raw, summaries[i], i)));
+    view.context = source.headers.get("Gramme-Context") ?? "";
+    view.etag = etagOf(source);
+  }
+  view.difference = compareSiblings(view.siblings);
 }
 
 /** @param {KeyView} view */
@@ -263,115 +278,118 @@ export async function readKey(view) {
   const replicas = explain(view);
   const items = view.sort === "" && hasItems(view);
   view.merges ||= (await fetchJson(`v1/buckets/${view.bucket}`).catch(() => null))?.siblings === "merge";
-  try {
-    const response = await send(valuePath(view), {
-      headers: {Accept: SIBLINGS_TYPE},
-      timeoutMillis: LONG_TIMEOUT_MILLIS,
-    });
-    const body = await response.json();
-    view.context = body.context;
-    view.siblings = await Promise.all(
-      body.siblings.map((/** @type {any} */ summary, /** @type {number} */ index) =>
-        fetchSibling(view, summary, index),
-      ),
-    );
-  } catch (error) {
-    if (!(error instanceof RequestError) || error.type !== "key-not-found") {
-      throw error;
-    }
-    view.siblings = [];
-    view.context = error.context;
-  }
-  view.difference = compareSiblings(view.siblings);
+  await readSiblings(view);
   view.replicas = await replicas;
   view.hasItems = await items;
   view.loaded = true;
 }
 
+/** Every write has a request id, because a browser silently resends a request whose connection was reset. */
+const newRequestId = () => crypto.getRandomValues(new Uint32Array(4)).join("-");
+
 /**
- * Changes a strong key only if it still is as shown, and reads it again.
+ * Sends a write that applies only if the key is as it was last read.
  * @param {KeyView} view
- * @param {string} path
- * @param {import("./api.js").RequestOptions} options
+ * @param {string} method
+ * @param {ValueMetadata} [metadata] its absolute expiry time is preserved
+ * @param {Uint8Array | string} [body]
  */
-async function compareAndSet(view, path, options) {
-  /** @type {Record<string, string>} */
-  const condition = view.current ? {"If-Match": view.current.etag} : {"If-None-Match": "*"};
-  try {
-    return await send(path, {...options, headers: {...options.headers, ...condition}});
-  } catch (error) {
-    if (!(error instanceof RequestError) || error.type !== "precondition-failed") {
-      throw error;
-    }
-    await readStrong(view);
-    throw new Error(
-      "Nothing was changed: another client changed the key first. Review its current state, shown above.",
-      {
-        cause: error,
-      },
-    );
+async function sendWrite(view, method, {type, meta, deadline} = {type: "", meta: {}}, body, etag = view.etag) {
+  const headers = {
+    ...meta,
+    ...(type && {"Content-Type": type}),
+    ...(view.context && {"Gramme-Context": view.context}),
+    [etag ? "If-Match" : "If-None-Match"]: etag || "*",
+    "Idempotency-Key": newRequestId(),
+  };
+  const path = valuePath(view) + ttlQuery(deadline, performance.now());
+  return send(path, {method, headers, body, timeoutMillis: LONG_TIMEOUT_MILLIS});
+}
+
+/** The type `conflict` means that a counter has changed. @param {KeyView} view @param {unknown} error */
+const isConflict = (view, error) =>
+  hasType(error, "precondition-failed") || (view.merges && hasType(error, "conflict"));
+
+/** @param {KeyView} view @param {string} [fields] */
+function conflictError(view, fields) {
+  const change = view.etag ? `changed ${fields || "the key"}` : "deleted the key";
+  return new Error(`Nothing was changed: another client ${change} first. Review its current state, shown above.`);
+}
+
+/** Returns a handler for a failed write, which shows the current state after a conflict. @param {KeyView} view */
+const showConflict = (view) => async (/** @type {unknown} */ error) => {
+  if (!isConflict(view, error)) {
+    throw error;
   }
+  await readKey(view);
+  if (view.siblings.length === 1) {
+    // The editor has no fields for the metadata and expiry time, so storing again must not restore the old ones.
+    view.metadata = {...view.siblings[0], type: view.metadata.type};
+  }
+  throw conflictError(view);
+};
+
+/** @param {KeyView} view @param {string} message */
+const readAfterWrite = (view, message) =>
+  readKey(view).then(
+    () => message + (view.siblings.length > 1 ? " Another client wrote concurrently: review the siblings." : ""),
+    () => `${message} The key could not be read afterwards.`,
+  );
+
+/** @param {KeyView} view @param {Response} response */
+function finishEdit(view, {headers}) {
+  const durable = formatCount(Number.parseInt(headers.get("Gramme-Durable") ?? "", 10), "node");
+  view.draft = null;
+  return readAfterWrite(
+    view,
+    view.strong ? `Stored as version ${headers.get("Gramme-Version")}.` : `Stored, durable on ${durable}.`,
+  );
 }
 
 /**
- * Sends a write. If it would overwrite increments that are not shown, the document is read again.
- * @param {KeyView} view
- * @param {string} path
- * @param {import("./api.js").RequestOptions} options
- */
-async function sendWrite(view, path, options) {
-  try {
-    return await (view.strong ? compareAndSet(view, path, options) : send(path, options));
-  } catch (error) {
-    if (!view.merges || !(error instanceof RequestError) || error.type !== "conflict") {
-      throw error;
-    }
-    await readKey(view);
-    throw new Error("Nothing was changed: another client changed a counter first. Review the document, shown above.", {
-      cause: error,
-    });
-  }
-}
-
-/**
- * Replaces all siblings shown. A concurrent write by another client is kept as a sibling; on a strong key, it makes
- * this write fail.
+ * Replaces all siblings shown.
  * @param {KeyView} view
  * @param {Uint8Array} bytes
- * @param {ValueMetadata} manner the metadata; its absolute expiry time is preserved
- * @param {string} [method] PATCH if the bytes are a patch
+ * @param {ValueMetadata} metadata
  */
-export async function writeValue(view, bytes, {type, meta, deadline}, method = "PUT") {
-  const headers = {...meta, ...(type && {"Content-Type": type}), ...(view.context && {"Gramme-Context": view.context})};
-  const path = valuePath(view) + ttlQuery(deadline, performance.now());
-  const body = /** @type {BodyInit} */ (bytes);
-  const response = await sendWrite(view, path, {method, headers, body, timeoutMillis: LONG_TIMEOUT_MILLIS});
-  const durable = Number.parseInt(response.headers.get("Gramme-Durable") ?? "", 10);
-  view.draft = null;
-  await readKey(view);
-  redraw();
-  if (view.strong) {
-    return `Stored as version ${response.headers.get("Gramme-Version")}.`;
-  }
-  const siblingNote = view.siblings.length > 1 ? " Another client wrote concurrently: review the siblings." : "";
-  return `Stored, durable on ${formatCount(durable, "node")}.${siblingNote}`;
+export async function writeValue(view, bytes, metadata) {
+  return finishEdit(view, await sendWrite(view, "PUT", metadata, bytes).catch(showConflict(view)));
 }
 
+const MAX_ATTEMPTS = 3;
+
 /**
- * Sends only the fields that the user changed, so that concurrent changes to the others are kept. A new document, and a
- * change that a merge patch cannot express, is stored whole.
+ * Applies the user's changes to the current document, unless another client has changed the same fields.
  * @param {KeyView} view
  * @param {Draft} draft
  * @param {string} text
  */
 export async function writeDocument(view, draft, text) {
-  const patch = view.siblings.length > 0 ? mergePatch(draft.text, text) : null;
-  if (patch === "") {
-    view.draft = null;
-    return "Nothing was changed.";
+  for (let attempt = 1; ; attempt++) {
+    await readSiblings(view);
+    const [stored] = view.siblings;
+    const current = stored ? (stored.draft?.text ?? stored.text ?? "binary") : "";
+    const {conflicts, method, body} = planEdit(draft.text, view.reviewed ?? draft.text, current, text);
+    if (conflicts.length > 0) {
+      view.reviewed = current;
+      throw conflictError(view, conflicts.filter(Boolean).join(", "));
+    }
+    if (body === "") {
+      view.draft = null;
+      return "There is nothing to change.";
+    }
+    const isPatch = method === "PATCH";
+    const deadline = isPatch ? undefined : (stored ?? view.metadata).deadline;
+    const metadata = {type: isPatch ? PATCH_TYPE : "application/json", meta: {}, deadline};
+    // A busy document never keeps its ETag, so the last patch requires only that it exists.
+    const etag = isPatch && attempt === MAX_ATTEMPTS ? "*" : view.etag;
+    const response = await sendWrite(view, method, metadata, body, etag).catch((error) =>
+      attempt < MAX_ATTEMPTS && isConflict(view, error) ? null : showConflict(view)(error),
+    );
+    if (response) {
+      return finishEdit(view, response);
+    }
   }
-  const metadata = {type: patch ? MERGE_PATCH_TYPE : "application/json", meta: {}, deadline: view.metadata.deadline};
-  return writeValue(view, new TextEncoder().encode(patch ?? text), metadata, patch ? "PATCH" : "PUT");
 }
 
 const RETRY_WINDOW_MILLIS = 50_000;
@@ -383,18 +401,21 @@ const RETRY_WINDOW_MILLIS = 50_000;
  */
 export async function applyPatch(view, body) {
   const earlier = view.unconfirmed?.body === body ? view.unconfirmed : null;
-  const patch = earlier ?? {body, id: crypto.getRandomValues(new Uint32Array(4)).join("-"), sent: Date.now()};
+  const patch = earlier ?? {body, id: newRequestId(), sent: Date.now()};
   const isLate = Date.now() - patch.sent > RETRY_WINDOW_MILLIS;
   const repeat = isLate ? "late" : String(earlier !== null);
-  const headers = {"Content-Type": OPERATIONS_PATCH_TYPE, "Idempotency-Key": patch.id, "Gramme-Repeat": repeat};
+  const condition = view.etag && {"If-Match": "*"};
+  const headers = {"Content-Type": PATCH_TYPE, "Idempotency-Key": patch.id, "Gramme-Repeat": repeat, ...condition};
   // A late repeat is only ever confirmed, so the user's next attempt is a new patch.
   view.unconfirmed = isLate ? null : patch;
-  await send(valuePath(view), {method: "PATCH", headers, body});
+  await send(valuePath(view), {method: "PATCH", headers, body}).catch((error) => {
+    if (isConflict(view, error)) {
+      view.unconfirmed = earlier;
+    }
+    return showConflict(view)(error);
+  });
   view.unconfirmed = null;
-  return readKey(view).then(
-    () => "Applied.",
-    () => "Applied, but the document could not be read afterwards.",
-  );
+  return readAfterWrite(view, "Applied.");
 }
 
 /**
@@ -417,16 +438,10 @@ export async function writeEdited(view, draft, text, type) {
   return writeValue(view, bytes, {...view.metadata, type});
 }
 
-/**
- * Deletes all siblings shown, or the version of a strong key that is shown.
- * @param {KeyView} view
- */
+/** Deletes all siblings shown. @param {KeyView} view */
 export async function deleteKey(view) {
-  await sendWrite(view, valuePath(view), {
-    method: "DELETE",
-    headers: view.strong ? {} : {"Gramme-Context": view.context},
-  });
-  await readKey(view);
+  await sendWrite(view, "DELETE").catch(showConflict(view));
+  return readAfterWrite(view, "Deleted.");
 }
 
 /**
@@ -435,8 +450,9 @@ export async function deleteKey(view) {
  * @param {LockDocument} lock
  */
 export async function breakLock(view, {token}) {
+  const headers = {"Idempotency-Key": newRequestId()};
   try {
-    await send(`v1/locks/${view.bucket}/${view.key}${queryString({token})}`, {method: "DELETE"});
+    await send(`v1/locks/${view.bucket}/${view.key}${queryString({token})}`, {method: "DELETE", headers});
   } finally {
     await readKey(view);
   }

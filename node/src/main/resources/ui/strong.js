@@ -2,10 +2,21 @@
 import {h} from "./lib/preact.module.js";
 import {fetchJson} from "./api.js";
 import {problemItem} from "./overview.js";
-import {commandText, emptyNote, nodeLink, actionStatus, confirmButton, section, table} from "./parts.js";
-import {updateState, hasPermission, hasBucketPermission} from "./state.js";
+import {
+  buttonRow,
+  commandText,
+  emptyNote,
+  nodeLink,
+  actionStatus,
+  confirmButton,
+  section,
+  table,
+  note,
+  looseText,
+} from "./parts.js";
+import {updateState, hasPermission} from "./state.js";
 import {breakLock} from "./stored.js";
-import {percentDecode, decodeUtf8, renderTime, renderText} from "./text.js";
+import {renderTime} from "./text.js";
 
 /** @typedef {import("./stored.js").KeyView} KeyView */
 
@@ -25,13 +36,13 @@ export function strongKeyStatus(cluster) {
         commandText("gramme cluster enable strong"),
         ".",
       ),
-      hasPermission("admin") && h("p", {class: "buttons"}, confirmButton("Enable", question, "enable", enable)),
+      hasPermission("admin") && buttonRow(confirmButton("Enable", question, "enable", enable)),
       actionStatus("enable"),
     ];
   }
   const problems = cluster.troubles.filter((trouble) => trouble.reason.startsWith("strong-"));
   return problems.length === 0
-    ? h("p", {class: "quiet"}, "Strong keys are enabled, and every partition has a majority.")
+    ? note("Strong keys are enabled, and every partition has a majority.")
     : h("ul", {class: "reasons", "aria-label": "Problems"}, problems.map(problemItem));
 }
 
@@ -43,23 +54,10 @@ export function lockCard(view) {
     h(
       "article",
       {class: "card", "aria-label": "Lock"},
-      h(
-        "p",
-        null,
-        "This lock is held",
-        lock.owner && [" by ", h("b", null, h("bdi", {class: "loose"}, renderText(lock.owner)))],
-      ),
-      h(
-        "p",
-        {class: "quiet"},
-        `Fencing token ${lock.token} · expires `,
-        renderTime(lock.expires),
-        " unless it is renewed",
-      ),
-      hasBucketPermission("write", decodeUtf8(percentDecode(view.bucket)) ?? "") &&
-        h(
-          "p",
-          {class: "buttons"},
+      h("p", null, "This lock is held", lock.owner && [" by ", h("b", null, looseText(lock.owner))]),
+      note(`Fencing token ${lock.token} · expires `, renderTime(lock.expires), " unless it is renewed"),
+      hasPermission("write", view.bucket) &&
+        buttonRow(
           confirmButton(
             "Break",
             "Break this lock? Its holder keeps working until its next renewal fails.",

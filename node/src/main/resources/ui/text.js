@@ -6,10 +6,7 @@ const INVISIBLE = /[\p{C}\p{Zl}\p{Zp}]+/gu;
 const INVISIBLE_IN_MULTILINE = /(?:(?![\n\t])[\p{C}\p{Zl}\p{Zp}])+/gu;
 const UNITS = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"];
 
-/**
- * @param {string} character
- * @returns {string}
- */
+/** @param {string} character */
 function escapeCode(character) {
   const point = character.codePointAt(0) ?? 0;
   return point < 256 ? `\\x${point.toString(16).padStart(2, "0")}` : `\\u{${point.toString(16)}}`;
@@ -71,7 +68,6 @@ export function renderBytes(bytes, multiline = false) {
 /**
  * Percent-encodes a bucket or key. The console uses this form internally too, because names may be binary.
  * @param {Uint8Array | string} name
- * @returns {string}
  */
 export function percentEncode(name) {
   const bytes = typeof name === "string" ? new TextEncoder().encode(name) : name;
@@ -83,10 +79,7 @@ export function percentEncode(name) {
   }).join("");
 }
 
-/**
- * @param {string} path a name encoded by {@link percentEncode}
- * @returns {Uint8Array}
- */
+/** @param {string} path a name encoded by {@link percentEncode} */
 export function percentDecode(path) {
   const parts = path.match(/%[0-9a-f]{2}|[^]/giu) ?? [];
   return Uint8Array.from(parts, (part) =>
@@ -94,10 +87,7 @@ export function percentDecode(path) {
   );
 }
 
-/**
- * @param {string} base64
- * @returns {Uint8Array}
- */
+/** @param {string} base64 */
 export function decodeBase64(base64) {
   return Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
 }
@@ -124,16 +114,12 @@ export function renderName(path) {
 /**
  * @param {number} value
  * @param {number} [digits] the decimal places for values below 100
- * @returns {string}
  */
 export function formatNumber(value, digits = 0) {
   return value.toLocaleString("en", {maximumFractionDigits: Math.abs(value) >= 100 ? 0 : digits});
 }
 
-/**
- * @param {number} value
- * @returns {string}
- */
+/** @param {number} value */
 export function formatBytes(value) {
   const power = value < 1 ? 0 : Math.min(UNITS.length - 1, Math.floor(Math.log2(value) / 10));
   return `${formatNumber(value / 1024 ** power, power === 0 ? 0 : 1)} ${UNITS[power]}`;
@@ -142,7 +128,6 @@ export function formatBytes(value) {
 /**
  * Formats a short duration, such as a latency.
  * @param {number} seconds
- * @returns {string}
  */
 export function formatLatency(seconds) {
   return seconds >= 1 ? `${formatNumber(seconds, 2)} s` : `${formatNumber(seconds * 1000, seconds < 0.01 ? 1 : 0)} ms`;
@@ -151,7 +136,6 @@ export function formatLatency(seconds) {
 /**
  * Formats a long duration, such as an uptime.
  * @param {number} seconds
- * @returns {string}
  */
 export function formatDuration(seconds) {
   const minutes = Math.floor(seconds / 60);
@@ -166,10 +150,7 @@ export function formatDuration(seconds) {
         : `${Math.max(0, Math.floor(seconds))} s`;
 }
 
-/**
- * @param {number} millis
- * @returns {string}
- */
+/** @param {number} millis */
 export function formatTime(millis) {
   return new Date(millis).toLocaleTimeString("en-GB");
 }
@@ -193,7 +174,6 @@ export function renderTime(iso) {
  * @param {number} count
  * @param {string} singular
  * @param {string} [plural]
- * @returns {string}
  */
 export function formatCount(count, singular, plural = `${singular}s`) {
   return `${formatNumber(count)} ${count === 1 ? singular : plural}`;
@@ -219,3 +199,9 @@ export function shortenNodeNames(names) {
   const cut = first.slice(0, prefixLength).replace(/\d+$/u, "").length;
   return hosts.map((host) => (host.length <= 4 ? host : host.slice(cut, cut + 4)));
 }
+
+/** @param {unknown} error */
+export const errorText = (error) => (error instanceof Error ? error.message : String(error));
+
+/** Orders n2 before n10. @param {string} a @param {string} b */
+export const compareNames = (a, b) => a.localeCompare(b, "en", {numeric: true});

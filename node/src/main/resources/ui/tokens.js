@@ -2,6 +2,7 @@
 import {queryNodes, fetchJson, storeToken} from "./api.js";
 import {h} from "./lib/preact.module.js";
 import {
+  buttonRow,
   focusFirstField,
   button,
   copyButton,
@@ -16,6 +17,8 @@ import {
   section,
   table,
   loadOnVisit,
+  quiet,
+  remark,
 } from "./parts.js";
 import {updateState, localNodeName, hasPermission, redraw, appState} from "./state.js";
 import {renderTime} from "./text.js";
@@ -33,7 +36,7 @@ async function load() {
   /** @type {TokenDocument[]} */
   const all = (await fetchJson("v1/admin/tokens")).tokens;
   const others = sortedMembers().flatMap((member) => (member.name === localNodeName() ? [] : member.name));
-  const peerResults = await queryNodes("v1/admin/tokens", others, (response) => response.json());
+  const peerResults = await queryNodes("v1/admin/tokens", others);
   const peerTokens = Object.values(peerResults.responses).flatMap((response) => response.tokens);
   tokenDocuments = all.map((token) => ({
     ...token,
@@ -56,7 +59,7 @@ async function create(fields, target) {
     ...(fields.expires && {expires: fields.expires}),
     ...(fields.requests && {requests: fields.requests}),
   };
-  createdToken = await fetchJson("v1/admin/tokens", {method: "POST", body: body, timeoutMillis: 30_000});
+  createdToken = await fetchJson("v1/admin/tokens", {method: "POST", body, timeoutMillis: 30_000});
   target.reset();
   if (appState.identity?.open) {
     // The cluster now requires a token, so this page needs one too.
@@ -76,10 +79,8 @@ function createdTokenCard() {
     {class: "card made", role: "status", ref: focusFirstField},
     h("p", null, h("b", null, `The token ${name} is shown only once. `), "Nodes keep only its hash, so save it now."),
     h("pre", {class: "value", tabIndex: 0}, token),
-    notes.map((note) => h("p", {key: note}, note)),
-    h(
-      "p",
-      {class: "buttons"},
+    notes.map((text) => h("p", {key: text}, text)),
+    buttonRow(
       copyButton(token),
       button("I have saved it", () => {
         createdToken = null;
@@ -99,7 +100,7 @@ function tableRow(token) {
       token.buckets?.join(", ") || "all",
       token.state + (token.from === "configuration" ? ", from the configuration" : ""),
       token.expires ? renderTime(token.expires) : "never",
-      token.lastUsed ? renderTime(token.lastUsed) : h("span", {class: "quiet"}, "not since the nodes started"),
+      token.lastUsed ? renderTime(token.lastUsed) : quiet("not since the nodes started"),
       token.from === "cluster" &&
         hasPermission("admin") &&
         confirmButton("Revoke", `Reject all clients that use ${token.name}?`, "tokens", async () => {
@@ -137,11 +138,7 @@ export function tokensPage() {
     createdTokenCard(),
     actionStatus("tokens"),
     unresponsive.length > 0 &&
-      h(
-        "p",
-        {class: "remark"},
-        `${unresponsive.join(", ")} did not respond, so the last-used times may be incomplete.`,
-      ),
+      remark(`${unresponsive.join(", ")} did not respond, so the last-used times may be incomplete.`),
     control,
     tokenDocuments.length > 0 &&
       table("Tokens", ["Name", "Permissions", "Buckets", "State", "Expires", "Last used", ""], visible.map(tableRow)),

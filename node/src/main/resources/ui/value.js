@@ -1,7 +1,7 @@
 /** Formats stored values for reading and comparing. */
 import {h} from "./lib/preact.module.js";
 import {charsetOf, decode} from "./charset.js";
-import {decodeUtf8, formatNumber, renderText, renderBytes} from "./text.js";
+import {decodeUtf8, formatBytes, formatNumber, renderText, renderBytes} from "./text.js";
 
 /** Longer values are truncated until the user expands them, because rendering megabytes is slow. */
 const PREVIEW_LENGTH = 8_192;
@@ -9,7 +9,6 @@ const PREVIEW_LENGTH = 8_192;
 /**
  * Indents JSON with one member per line. Only whitespace changes, so long numbers keep all digits.
  * @param {string} text
- * @returns {string}
  */
 export function indentJson(text) {
   let depth = 0;
@@ -89,7 +88,6 @@ export function firstDifference([first, ...others]) {
  * otherwise the start of the line or shortly before the difference.
  * @param {string | Uint8Array} content
  * @param {number} offset
- * @returns {number}
  */
 export function previewStart(content, offset) {
   if (offset < PREVIEW_LENGTH / 2) {
@@ -155,3 +153,13 @@ export const isEditable = (text) => text !== null && !/(?!\r\n|[\n\t])\p{Cc}/u.t
 
 /** @param {{text: string | null, bytes: Uint8Array}} value */
 export const isLong = ({text, bytes}) => (text ?? bytes).length > PREVIEW_LENGTH;
+
+/** @param {import("./rows.js").Preview[]} values */
+export const previewList = (values) =>
+  h(
+    "ul",
+    null,
+    values.map(({text, size}) =>
+      text ? h("li", null, h("bdi", {class: "name"}, renderText(text))) : h("li", {class: "quiet"}, formatBytes(size)),
+    ),
+  );
