@@ -135,15 +135,14 @@ public final class GrammeSessionRepository implements FindByIndexNameSessionRepo
      * its session id. The others have handles as their ids, which are the same in every process and which
      * {@link #deleteById} accepts, but which cannot serve as a cookie.
      *
-     * @throws IllegalArgumentException if the index is not {@link #PRINCIPAL_NAME_INDEX_NAME}
+     * @param indexName {@link #PRINCIPAL_NAME_INDEX_NAME}; any other index is empty
      * @throws IllegalStateException if the cluster is below feature level 4
      * @throws GrammeException if the index or one of the sessions cannot be read
      */
     @Override
     public Map<String, GrammeSession> findByIndexNameAndIndexValue(String indexName, String principal) {
         if (!PRINCIPAL_NAME_INDEX_NAME.equals(indexName)) {
-            throw new IllegalArgumentException("sessions have no index named '" + indexName
-                    + "'; the only index is FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME");
+            return Map.of();
         }
         SessionId current = CurrentRequest.sessionId().orElse(null);
         String collection = PrincipalIndex.collectionKey(principal);

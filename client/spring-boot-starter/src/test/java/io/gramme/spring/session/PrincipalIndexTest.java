@@ -82,9 +82,10 @@ class PrincipalIndexTest {
     }
 
     @Test
-    void rejectsAnUnknownIndex() {
-        assertThatThrownBy(() -> sessions.findByIndexNameAndIndexValue("email", "alice"))
-                .hasMessageContainingAll("'email'", "PRINCIPAL_NAME_INDEX_NAME");
+    void anUnknownIndexIsEmpty() {
+        logIn("alice");
+
+        assertThat(sessions.findByIndexNameAndIndexValue("email", "alice")).isEmpty();
     }
 
     @Test
