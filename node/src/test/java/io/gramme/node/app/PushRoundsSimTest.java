@@ -61,7 +61,7 @@ class PushRoundsSimTest {
         assertThat(IntStream.range(0, 6))
                 .allSatisfy(node -> assertThat(replicas.metric(node, "gramme_hints_pending"))
                         .isZero());
-        assertThat(replicas.metric(0, "gramme_region_lag_seconds{region=\"us\"}"))
+        assertThat(replicas.metric(0, "gramme_region_lag_seconds{region=\"us\",to_region=\"us\"}"))
                 .isBetween(cutDuration.toSeconds() - 2.0, cutDuration.toSeconds() + 10.0);
         assertThat(replicas.metric(0, "gramme_region_relays_total{outcome=\"missed\"}"))
                 .isEqualTo(40);
@@ -75,9 +75,9 @@ class PushRoundsSimTest {
         assertThat(IntStream.range(0, 6))
                 .allSatisfy(node ->
                         assertThat(replicas.record(node, "both").siblings()).hasSize(2));
-        assertThat(replicas.metric(0, "gramme_region_lag_seconds{region=\"us\"}"))
+        assertThat(replicas.metric(0, "gramme_region_lag_seconds{region=\"us\",to_region=\"us\"}"))
                 .isZero();
-        assertThat(replicas.metric(0, "gramme_region_partitions_due{region=\"us\"}"))
+        assertThat(replicas.metric(0, "gramme_region_partitions_due{region=\"us\",to_region=\"us\"}"))
                 .isZero();
     }
 

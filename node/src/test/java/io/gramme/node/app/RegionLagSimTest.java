@@ -280,7 +280,7 @@ class RegionLagSimTest {
         fixture.run(Duration.ofSeconds(3));
         assertThat(fixture.alarms(0))
                 .anyMatch(alarm -> alarm.contains("region us was removed") && alarm.contains("accepted since"));
-        assertThat(replicas.metric(0, "gramme_region_lag_seconds{region=\"us\"}"))
+        assertThat(replicas.metric(0, "gramme_region_lag_seconds{region=\"us\",to_region=\"us\"}"))
                 .isNaN();
     }
 

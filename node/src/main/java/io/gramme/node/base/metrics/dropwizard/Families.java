@@ -178,12 +178,17 @@ final class Families {
             "gramme_antientropy_partitions_untrusted",
             "Partitions that are untrusted on this node until they are repaired.");
 
+    // Both labels name the receiving region. A Prometheus target's own label "region" replaces the first.
     static final Family REGION_LAG = Family.gauge(
             "gramme_region_lag_seconds",
             "Age of the oldest write of this node that another region may lack.",
-            "region");
+            "region",
+            "to_region");
     static final Family REGION_DUE = Family.gauge(
-            "gramme_region_partitions_due", "Partitions that this node must push to another region.", "region");
+            "gramme_region_partitions_due",
+            "Partitions that this node must push to another region.",
+            "region",
+            "to_region");
     static final Family REGION_RELAYS = Family.counter(
             "gramme_region_relays_total",
             "Writes relayed to another region; push rounds deliver the missed ones.",

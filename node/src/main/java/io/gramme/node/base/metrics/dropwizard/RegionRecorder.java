@@ -19,14 +19,14 @@ final class RegionRecorder implements RegionMetrics {
 
     @Override
     public void lag(String region, long millis, int partitionsDue) {
-        instruments.millisGauge(Families.REGION_LAG, region).set(millis);
-        instruments.settableGauge(Families.REGION_DUE, region).set(partitionsDue);
+        instruments.millisGauge(Families.REGION_LAG, region, region).set(millis);
+        instruments.settableGauge(Families.REGION_DUE, region, region).set(partitionsDue);
     }
 
     @Override
     public void removeRegion(String region) {
-        instruments.remove(Families.REGION_LAG, region);
-        instruments.remove(Families.REGION_DUE, region);
+        instruments.remove(Families.REGION_LAG, region, region);
+        instruments.remove(Families.REGION_DUE, region, region);
     }
 
     @Override

@@ -240,12 +240,12 @@ final class Dashboard {
                 Families.REGION_LAG,
                 "Replication lag, by node and receiving region",
                 "s",
-                new PanelQuery("{{instance}} to {{region}}", selector(Families.REGION_LAG)));
+                new PanelQuery("{{instance}} to {{to_region}}", selector(Families.REGION_LAG)));
         panel(
                 Families.REGION_DUE,
                 "Partitions to push, by node and receiving region",
                 "short",
-                new PanelQuery("{{instance}} to {{region}}", selector(Families.REGION_DUE)));
+                new PanelQuery("{{instance}} to {{to_region}}", selector(Families.REGION_DUE)));
         panel(
                 Families.REGION_RELAYS,
                 "Relays to other regions",

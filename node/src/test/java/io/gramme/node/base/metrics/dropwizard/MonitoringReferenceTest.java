@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -78,6 +80,19 @@ class MonitoringReferenceTest {
                 .allSatisfy(rule -> assertThat(unknownNames(String.valueOf(rule.get("expr"))))
                         .as(rule.toString())
                         .isEmpty());
+    }
+
+    /** Prometheus renames a scraped label if the target has one of the same name. */
+    @Test
+    void theDashboardAndTheAlertsUseNoLabelThatTargetsCommonlyHave() throws IOException {
+        String label =
+                "(app|cluster|component|container|endpoint|env|host|node|pod|region|release|role|service|version|zone)";
+        // A legend, an alert's text, a grouping and a matcher.
+        String use = "(\\{\\{|[lL]abels\\.|\\b(by|on) \\([^)]*\\b)" + label + "\\b|\\b" + label + "(=|!=|!~)";
+
+        assertThat(Pattern.compile(use).matcher(Dashboard.json() + RULES).results())
+                .map(MatchResult::group)
+                .isEmpty();
     }
 
     @Test
