@@ -24,8 +24,11 @@ public final class DnsCache {
     /** The maximum number of addresses per name. */
     public static final int MAX_ADDRESSES = 16;
 
-    /** How long a {@linkplain #suggest suggested} address is kept although lookups do not return it. */
-    public static final long SUGGESTION_TTL_MILLIS = 120_000;
+    /**
+     * How long a {@linkplain #suggest suggested} address is kept although lookups do not return it. Covers a record
+     * with the common TTL of five minutes, plus the time to publish it and the caches on the way.
+     */
+    public static final long SUGGESTION_TTL_MILLIS = 600_000;
 
     /** In access order, for LRU eviction. */
     private final Map<String, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);

@@ -66,6 +66,20 @@ class DnsCacheTest {
     }
 
     @Test
+    void usesASuggestedAddressForTenMinutesWhileTheRecordIsOutdated() {
+        lookUp(0, "10.0.0.1");
+        cache.suggest(NAME, "10.0.1.1", 0);
+        cache.markReachable(NAME, "10.0.1.1");
+
+        for (long now = 30_000; now < 600_000; now += 30_000) {
+            lookUp(now, "10.0.0.1");
+            assertThat(cache.addresses(NAME)).as("after %d ms", now).startsWith("10.0.1.1");
+        }
+        lookUp(600_000, "10.0.0.1");
+        assertThat(cache.addresses(NAME)).containsExactly("10.0.0.1");
+    }
+
+    @Test
     void holdsABoundedNumberOfNamesAndAddresses() {
         for (int i = 0; i <= DnsCache.MAX_NAMES; i++) {
             cache.beginLookup("n" + i, 0);
