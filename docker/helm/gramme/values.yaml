@@ -52,7 +52,8 @@ podSecurityContext: {}
 
 # RollingUpdate, or OnDelete to replace the pods yourself.
 updateStrategy: RollingUpdate
-# The pause after each pod of a rolling update, in which clients find the pod's new address in DNS.
+# The pause after each pod of a rolling update, in which clients find the pod's new address in DNS. Before
+# Kubernetes 1.34, it delays each pod's first readiness probe instead.
 minReadySeconds: 30
 # The chart refuses an upgrade that would stop a pod while another one is not ready. To upgrade anyway, set this to the
 # revision in the error message. It has no effect on later revisions.
@@ -86,6 +87,9 @@ tls:
 
 service:
   type: ClusterIP
+  annotations: {}
+# The Service that gives each pod its DNS name. Annotate it to have ExternalDNS publish the pods under region.domain.
+headlessService:
   annotations: {}
 
 # At most one pod is evicted at a time.

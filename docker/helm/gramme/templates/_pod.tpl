@@ -25,11 +25,23 @@ tolerations:
 {{- end }}
 {{- end }}
 
+{{- define "gramme.minReadySeconds" -}}
+{{- hasKey .Values "minReadySeconds" | ternary .Values.minReadySeconds 30 -}}
+{{- end }}
+
 {{- /* The pod template of the nodes. */ -}}
 {{- define "gramme.pod" -}}
 {{- $scheme := include "gramme.scheme" . | upper -}}
 {{- $live := dict "path" "/health/live" "port" "admin" "scheme" $scheme -}}
 {{- $ready := dict "path" "/health/ready" "port" "admin" "scheme" $scheme -}}
+{{- $readiness := dict "httpGet" $ready "periodSeconds" 2 "timeoutSeconds" 2 -}}
+{{- /*
+Before Kubernetes 1.34, an update with parallel pod management ignores minReadySeconds. A pod's address is in DNS
+before the pod is ready, so a delayed first probe gives clients the same time to find it.
+*/ -}}
+{{- if semverCompare "<1.34.0-0" .Capabilities.KubeVersion.Version -}}
+{{- $_ := set $readiness "initialDelaySeconds" (include "gramme.minReadySeconds" . | int) -}}
+{{- end -}}
 metadata:
   labels:
     {{- include "gramme.selector" . | nindent 4 }}
@@ -85,7 +97,7 @@ spec:
       livenessProbe:
         {{- dict "httpGet" $live "periodSeconds" 10 "timeoutSeconds" 5 "failureThreshold" 6 | merge (deepCopy (.Values.livenessProbe | default dict)) | toYaml | nindent 8 }}
       readinessProbe:
-        {{- dict "httpGet" $ready "periodSeconds" 2 "timeoutSeconds" 2 | merge (deepCopy (.Values.readinessProbe | default dict)) | toYaml | nindent 8 }}
+        {{- $readiness | merge (deepCopy (.Values.readinessProbe | default dict)) | toYaml | nindent 8 }}
       lifecycle:
         preStop:
           # Gives Services time to stop routing requests here before SIGTERM drains the node.

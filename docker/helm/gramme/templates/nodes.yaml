@@ -20,7 +20,7 @@ spec:
   replicas: {{ .Values.replicas }}
   # The initial members wait for each other, so pods start in parallel. Updates still roll one pod at a time.
   podManagementPolicy: Parallel
-  minReadySeconds: {{ hasKey .Values "minReadySeconds" | ternary .Values.minReadySeconds 30 }}
+  minReadySeconds: {{ include "gramme.minReadySeconds" . }}
   updateStrategy:
     type: {{ $strategy }}
     {{- if eq $strategy "RollingUpdate" }}

@@ -24,6 +24,10 @@ metadata:
   labels:
     {{- include "gramme.labels" . | nindent 4 }}
     gramme.io/nodes: "true"
+  {{- with get (.Values.headlessService | default dict) "annotations" }}
+  annotations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true

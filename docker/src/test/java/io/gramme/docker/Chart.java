@@ -28,16 +28,24 @@ record Chart(List<HasMetadata> objects) {
     static Chart render(Path dir, String release, Map<String, Object> values, List<HasMetadata> existing) {
         try (FakeApiServer server = new FakeApiServer(existing)) {
             server.start();
-            return runHelmTemplate(dir, release, values);
+            return runHelmTemplate(dir, release, values, "1.35.0");
         }
     }
 
-    private static Chart runHelmTemplate(Path dir, String release, Map<String, Object> values) {
+    /** Renders the release {@code shop} for an empty cluster with the given version of Kubernetes. */
+    static Chart forKubernetes(String version, Map<String, Object> values) {
+        try (FakeApiServer server = new FakeApiServer(List.of())) {
+            server.start();
+            return runHelmTemplate(DIRECTORY, "shop", values, version);
+        }
+    }
+
+    private static Chart runHelmTemplate(Path dir, String release, Map<String, Object> values, String kubeVersion) {
         TemplateCommand helm = new Helm(dir)
                 .template()
                 .withName(release)
                 .withNamespace("stores")
-                .withKubeVersion("1.35.0");
+                .withKubeVersion(kubeVersion);
         values.forEach(helm::set);
         List<HasMetadata> objects = new ArrayList<>();
         for (String document : helm.call().split("(?m)^---$")) {

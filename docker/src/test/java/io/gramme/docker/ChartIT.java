@@ -35,6 +35,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The objects that {@code helm install} sends to Kubernetes. */
 class ChartIT {
@@ -239,6 +241,28 @@ class ChartIT {
                     .hasSizeLessThanOrEqualTo(object instanceof StatefulSet ? 52 : 63);
             assertThat(object.getMetadata().getLabels().values()).allMatch(label -> label.length() <= 63);
         });
+    }
+
+    @Test
+    void annotatesEachServiceSeparately() {
+        Chart chart =
+                Chart.with(Map.of("service.annotations.note", "clients", "headlessService.annotations.note", "pods"));
+        assertMatchesSchema(chart);
+
+        assertThat(List.of(NAME, NAME + "-nodes"))
+                .map(name -> chart.the(Service.class, name).getMetadata().getAnnotations())
+                .containsExactly(Map.of("note", "clients"), Map.of("note", "pods"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1.27.0, 45", "v1.33.5-eks-113cf36, 45", "v1.34.0-gke.1,", "1.35.0,"})
+    void delaysReadinessWhereKubernetesIgnoresMinReadySeconds(String version, Integer delaySeconds) {
+        Chart chart = Chart.forKubernetes(version, Map.of("minReadySeconds", 45));
+        assertMatchesSchema(chart);
+
+        assertThat(node(chart).getReadinessProbe().getInitialDelaySeconds()).isEqualTo(delaySeconds);
+        assertThat(chart.the(StatefulSet.class, NAME).getSpec().getMinReadySeconds())
+                .isEqualTo(45);
     }
 
     @Test
