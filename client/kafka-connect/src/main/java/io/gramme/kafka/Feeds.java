@@ -10,12 +10,16 @@ interface Feeds extends AutoCloseable {
     /** Opens a part without blocking. Its first page has no events. */
     Feed open(int part, From from);
 
+    /** Waits until any feed has received a result since the last call, but at most for the given time. */
+    void awaitResult(Duration maxWait) throws InterruptedException;
+
     @Override
     void close();
 
     /** One open part, which reconnects by itself once it has delivered a page. */
     interface Feed extends AutoCloseable {
-        Result poll(Duration wait) throws InterruptedException;
+        /** Returns the next result without blocking. */
+        Result poll();
 
         @Override
         void close();
@@ -24,7 +28,7 @@ interface Feeds extends AutoCloseable {
     /** The result of a poll. */
     sealed interface Result {}
 
-    /** No page arrived in time. */
+    /** No page has arrived. */
     record NoPage() implements Result {}
 
     /** The cluster can no longer deliver all changes since the cursor. The feed has ended. */

@@ -22,7 +22,6 @@ public final class GrammeSourceTask extends SourceTask {
     private final Time time;
     private final List<PartReader> readers = new ArrayList<>();
     private @Nullable Feeds feeds;
-    private int blockingReaderIndex;
 
     /** Called by the Connect worker. */
     public GrammeSourceTask() {
@@ -59,13 +58,18 @@ public final class GrammeSourceTask extends SourceTask {
 
     @Override
     public synchronized List<SourceRecord> poll() throws InterruptedException {
+        List<SourceRecord> records = pollParts();
+        if (records.isEmpty() && feeds != null) {
+            feeds.awaitResult(MAX_WAIT);
+            return pollParts();
+        }
+        return records;
+    }
+
+    private List<SourceRecord> pollParts() {
         List<SourceRecord> records = new ArrayList<>();
         for (PartReader reader : readers) {
-            records.addAll(reader.poll(Duration.ZERO));
-        }
-        if (records.isEmpty() && !readers.isEmpty()) {
-            blockingReaderIndex = (blockingReaderIndex + 1) % readers.size();
-            return readers.get(blockingReaderIndex).poll(MAX_WAIT);
+            records.addAll(reader.poll());
         }
         return records;
     }

@@ -76,13 +76,13 @@ final class PartReader implements AutoCloseable {
         }
     }
 
-    /** Returns the next records, or none if there are none within about the given time. */
-    List<SourceRecord> poll(Duration wait) throws InterruptedException {
+    /** Returns the next records, if there are any, without waiting for the feed. */
+    List<SourceRecord> poll() {
         if (state instanceof Committing committing) {
-            return awaitCommit(committing.firstPage(), wait);
+            return checkCommit(committing.firstPage());
         }
         Feed feed = feed();
-        Result result = feed == null ? new Feeds.NoPage() : feed.poll(wait);
+        Result result = feed == null ? new Feeds.NoPage() : feed.poll();
         if (result instanceof Page page) {
             return state instanceof Following following ? onPage(following, page) : onFirstPage(page);
         }
@@ -121,7 +121,7 @@ final class PartReader implements AutoCloseable {
         return List.of(heartbeat(firstPage));
     }
 
-    private List<SourceRecord> awaitCommit(Page firstPage, Duration wait) throws InterruptedException {
+    private List<SourceRecord> checkCommit(Page firstPage) {
         if (isReached(nextCommitCheck)) {
             nextCommitCheck = time.elapsed().plus(COMMIT_CHECK_INTERVAL);
             if (firstPage.cursor().equals(offsets.committedCursors().get(part))) {
@@ -137,11 +137,7 @@ final class PartReader implements AutoCloseable {
                     name(),
                     settings.heartbeatTopic());
         }
-        if (isReached(nextHeartbeat)) {
-            return List.of(heartbeat(firstPage));
-        }
-        time.sleep(wait);
-        return List.of();
+        return isReached(nextHeartbeat) ? List.of(heartbeat(firstPage)) : List.of();
     }
 
     private void follow(String cursor, boolean copying) {

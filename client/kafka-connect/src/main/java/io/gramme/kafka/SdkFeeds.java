@@ -13,10 +13,12 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Flow;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /** Reads feeds through the SDK's publisher, because opening its iterator blocks while the cluster is unreachable. */
@@ -27,6 +29,8 @@ final class SdkFeeds implements Feeds {
     private final Settings settings;
     private final GrammeClient client;
     private final AsyncBucket<byte[], byte[]> bucket;
+    /** Holds an element if any feed has received a result since the last wait. */
+    private final BlockingQueue<Boolean> arrival = new ArrayBlockingQueue<>(1);
 
     SdkFeeds(Settings settings) {
         this.settings = settings;
@@ -41,9 +45,14 @@ final class SdkFeeds implements Feeds {
                 .withPrefix(settings.prefix())
                 .withPart(part, settings.partCount())
                 .withHeartbeat(Collections.min(List.of(settings.heartbeatInterval(), MAX_FEED_HEARTBEAT)));
-        SubscribedFeed feed = new SubscribedFeed();
+        SubscribedFeed feed = new SubscribedFeed(() -> arrival.offer(true));
         bucket.changes(from, options).subscribe(feed);
         return feed;
+    }
+
+    @Override
+    public void awaitResult(Duration maxWait) throws InterruptedException {
+        arrival.poll(maxWait.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     @Override
@@ -54,7 +63,12 @@ final class SdkFeeds implements Feeds {
     /** Requests one page at a time, so its queue holds at most a page and the final failure. Thread-safe. */
     private static final class SubscribedFeed implements Feed, Flow.Subscriber<ChangePage<byte[], byte[]>> {
         private final CompletableFuture<Flow.Subscription> subscription = new CompletableFuture<>();
-        private final BlockingQueue<Result> results = new LinkedBlockingQueue<>();
+        private final Queue<Result> results = new ConcurrentLinkedQueue<>();
+        private final Runnable onResult;
+
+        SubscribedFeed(Runnable onResult) {
+            this.onResult = onResult;
+        }
 
         @Override
         public void onSubscribe(Flow.Subscription newSubscription) {
@@ -67,7 +81,7 @@ final class SdkFeeds implements Feeds {
             try {
                 List<Event> events =
                         page.changes().stream().map(SubscribedFeed::event).toList();
-                results.add(new Page(events, page.cursor(), page.copying(), page.behind()));
+                enqueue(new Page(events, page.cursor(), page.copying(), page.behind()));
             } catch (RuntimeException e) {
                 // The SDK would only log this and cancel, and the task would seem to be running.
                 onError(e);
@@ -84,12 +98,12 @@ final class SdkFeeds implements Feeds {
             String detail =
                     failure instanceof GrammeException ? String.valueOf(failure.getMessage()) : failure.toString();
             if (failure instanceof CursorTooOldException) {
-                results.add(new CursorTooOld(detail));
+                enqueue(new CursorTooOld(detail));
             } else if (failure instanceof GrammeException grammeFailure
                     && isTemporary(grammeFailure.failure().status())) {
-                results.add(new Unavailable(detail));
+                enqueue(new Unavailable(detail));
             } else {
-                results.add(new Rejected(detail));
+                enqueue(new Rejected(detail));
             }
         }
 
@@ -100,12 +114,17 @@ final class SdkFeeds implements Feeds {
 
         @Override
         public void onComplete() {
-            results.add(new Rejected("the feed ended unexpectedly"));
+            enqueue(new Rejected("the feed ended unexpectedly"));
+        }
+
+        private void enqueue(Result result) {
+            results.add(result);
+            onResult.run();
         }
 
         @Override
-        public Result poll(Duration wait) throws InterruptedException {
-            Result result = results.poll(wait.toNanos(), TimeUnit.NANOSECONDS);
+        public Result poll() {
+            Result result = results.poll();
             if (result instanceof Page) {
                 subscription.join().request(1);
             }

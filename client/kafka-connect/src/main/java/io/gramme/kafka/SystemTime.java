@@ -1,7 +1,6 @@
 package io.gramme.kafka;
 
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 
 /** The JVM's monotonic clock. */
 final class SystemTime implements Time {
@@ -10,10 +9,5 @@ final class SystemTime implements Time {
     @Override
     public Duration elapsed() {
         return Duration.ofNanos(System.nanoTime() - originNanos);
-    }
-
-    @Override
-    public void sleep(Duration duration) throws InterruptedException {
-        TimeUnit.NANOSECONDS.sleep(duration.toNanos());
     }
 }

@@ -2,10 +2,8 @@ package io.gramme.kafka;
 
 import java.time.Duration;
 
-/** The port through which a task reads the clock and sleeps. */
+/** The port through which a task reads the clock. */
 interface Time {
     /** Returns the time since an arbitrary origin. It never decreases. */
     Duration elapsed();
-
-    void sleep(Duration duration) throws InterruptedException;
 }

@@ -42,6 +42,9 @@ final class FakeWorker implements OffsetStorageReader, Time {
         final int part;
         final From from;
         final Queue<Result> results = new ArrayDeque<>();
+        /** Results that arrive only once the task waits. */
+        final Queue<Result> laterResults = new ArrayDeque<>();
+
         boolean closed;
 
         ScriptedFeed(int part, From from) {
@@ -50,12 +53,8 @@ final class FakeWorker implements OffsetStorageReader, Time {
         }
 
         @Override
-        public Result poll(Duration wait) {
-            if (results.isEmpty()) {
-                sleep(wait);
-                return new Feeds.NoPage();
-            }
-            return results.remove();
+        public Result poll() {
+            return results.isEmpty() ? new Feeds.NoPage() : results.remove();
         }
 
         @Override
@@ -74,6 +73,14 @@ final class FakeWorker implements OffsetStorageReader, Time {
             ScriptedFeed feed = new ScriptedFeed(part, from);
             openedFeeds.add(feed);
             return feed;
+        }
+
+        @Override
+        public void awaitResult(Duration maxWait) {
+            openedFeeds.stream()
+                    .filter(feed -> !feed.laterResults.isEmpty())
+                    .findFirst()
+                    .ifPresentOrElse(feed -> feed.results.add(feed.laterResults.remove()), () -> sleep(maxWait));
         }
 
         @Override
@@ -189,8 +196,7 @@ final class FakeWorker implements OffsetStorageReader, Time {
         return now;
     }
 
-    @Override
-    public void sleep(Duration duration) {
+    void sleep(Duration duration) {
         now = now.plus(duration);
     }
 }

@@ -93,6 +93,19 @@ class GrammeSourceTaskTest {
         assertThat(describe(records)).containsExactly("heartbeat@at30", "heartbeat@at60");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4})
+    void aPageOfAnyPartEndsTheWaitOfItsTask(int part) {
+        worker.settings.put("gramme.parts", "4");
+        worker.startWithOffsets(1);
+        Duration before = worker.elapsed();
+
+        worker.feed(part).laterResults.add(page("c1", value("a", "1")));
+
+        assertThat(describe(worker.poll())).containsExactly("a@c1");
+        assertThat(worker.elapsed()).as("the virtual time").isEqualTo(before);
+    }
+
     @Test
     void sendsAHeartbeatAfterTheChangesOfItsPage() {
         worker.startWithOffsets(1);
