@@ -34,6 +34,9 @@ final class Broker implements AutoCloseable {
                         entry("auto.create.topics.enable", "false"),
                         entry("offsets.topic.replication.factor", "1"),
                         entry("offsets.topic.num.partitions", "1"),
+                        entry("transaction.state.log.replication.factor", "1"),
+                        entry("transaction.state.log.min.isr", "1"),
+                        entry("transaction.state.log.num.partitions", "1"),
                         entry("group.initial.rebalance.delay.ms", "0"),
                         entry("log.cleaner.backoff.ms", "500"),
                         entry("log.cleaner.dedupe.buffer.size", "8388608")));

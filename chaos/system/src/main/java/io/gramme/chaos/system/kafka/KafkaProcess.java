@@ -2,6 +2,7 @@ package io.gramme.chaos.system.kafka;
 
 import java.io.IOException;
 import java.io.Writer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,6 +49,20 @@ final class KafkaProcess implements AutoCloseable {
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .start();
         return process;
+    }
+
+    /** @param signal such as {@code STOP} */
+    void signal(String signal) throws IOException, InterruptedException {
+        if (new ProcessBuilder("sh", "-c", "kill -" + signal + " " + process.pid())
+                        .start()
+                        .waitFor()
+                != 0) {
+            throw new AssertionError("cannot send SIG" + signal + " to the process; see " + log);
+        }
+    }
+
+    String readLog() throws IOException {
+        return Files.readString(log, StandardCharsets.ISO_8859_1);
     }
 
     void requireRunning() {

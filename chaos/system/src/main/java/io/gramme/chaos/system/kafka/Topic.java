@@ -43,7 +43,9 @@ final class Topic implements AutoCloseable {
     Topic(Broker broker, String name) {
         this.name = name;
         clientConfig = Map.of("bootstrap.servers", broker.address());
-        consumer = new KafkaConsumer<>(clientConfig, new StringDeserializer(), new StringDeserializer());
+        Map<String, Object> consumerConfig =
+                Map.of("bootstrap.servers", broker.address(), "isolation.level", "read_committed");
+        consumer = new KafkaConsumer<>(consumerConfig, new StringDeserializer(), new StringDeserializer());
         producer = new KafkaProducer<>(clientConfig, new StringSerializer(), new StringSerializer());
     }
 

@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -46,32 +47,32 @@ final class Worker implements AutoCloseable {
         }
     }
 
-    Worker(RealCluster cluster, Broker broker) throws IOException {
+    /** @param overrides worker settings that replace or add to the usual ones */
+    Worker(RealCluster cluster, Broker broker, String name, Map<String, String> overrides) throws IOException {
         address = "http://127.0.0.1:" + cluster.freePort();
-        Path plugins = cluster.directory().resolve("plugins");
+        Path plugins = cluster.directory().resolve(name + "-plugins");
         unzip(Path.of(System.getProperty("gramme.kafka.plugin")), plugins);
-        process = new KafkaProcess(
-                cluster.directory(),
-                "worker",
-                Map.ofEntries(
-                        entry("bootstrap.servers", broker.address()),
-                        entry("listeners", address),
-                        entry("group.id", "connect"),
-                        entry("plugin.path", plugins.toString()),
-                        // Finds only plugins that have a service loader manifest.
-                        entry("plugin.discovery", "service_load"),
-                        entry("key.converter", "org.apache.kafka.connect.json.JsonConverter"),
-                        entry("value.converter", "org.apache.kafka.connect.json.JsonConverter"),
-                        entry("config.storage.topic", "connect-configs"),
-                        entry("config.storage.replication.factor", "1"),
-                        entry("offset.storage.topic", "connect-offsets"),
-                        entry("offset.storage.replication.factor", "1"),
-                        entry("offset.storage.partitions", "1"),
-                        entry("status.storage.topic", "connect-status"),
-                        entry("status.storage.replication.factor", "1"),
-                        entry("status.storage.partitions", "1"),
-                        entry("offset.flush.interval.ms", "3000"),
-                        entry("scheduled.rebalance.max.delay.ms", "0")));
+        Map<String, String> settings = new HashMap<>(Map.ofEntries(
+                entry("bootstrap.servers", broker.address()),
+                entry("listeners", address),
+                entry("group.id", "connect"),
+                entry("plugin.path", plugins.toString()),
+                // Finds only plugins that have a service loader manifest.
+                entry("plugin.discovery", "service_load"),
+                entry("key.converter", "org.apache.kafka.connect.json.JsonConverter"),
+                entry("value.converter", "org.apache.kafka.connect.json.JsonConverter"),
+                entry("config.storage.topic", "connect-configs"),
+                entry("config.storage.replication.factor", "1"),
+                entry("offset.storage.topic", "connect-offsets"),
+                entry("offset.storage.replication.factor", "1"),
+                entry("offset.storage.partitions", "1"),
+                entry("status.storage.topic", "connect-status"),
+                entry("status.storage.replication.factor", "1"),
+                entry("status.storage.partitions", "1"),
+                entry("offset.flush.interval.ms", "3000"),
+                entry("scheduled.rebalance.max.delay.ms", "0")));
+        settings.putAll(overrides);
+        process = new KafkaProcess(cluster.directory(), name, settings);
     }
 
     private static void unzip(Path archive, Path directory) throws IOException {
@@ -85,6 +86,10 @@ final class Worker implements AutoCloseable {
 
     void start() throws IOException {
         process.start("org.apache.kafka.connect.cli.ConnectDistributed");
+        awaitReady();
+    }
+
+    private void awaitReady() {
         Await.until("the worker is not ready", TIMEOUT, 500, () -> {
             Response health = send("GET", "/health", "");
             return health.status() == 200 ? "" : health.toString();
@@ -99,6 +104,18 @@ final class Worker implements AutoCloseable {
             return last[0].status() == 409 ? last[0].body() : "";
         });
         return last[0];
+    }
+
+    void restartTasks() {
+        Response response = send("POST", CONNECTOR_PATH + "/restart?includeTasks=true", "");
+        if (response.status() != 202) {
+            throw new AssertionError("the worker does not restart the tasks: " + response);
+        }
+    }
+
+    /** Whether this worker runs the task with the given status. */
+    boolean runs(JsonNode task) {
+        return address.equals("http://" + task.path("worker_id").asText());
     }
 
     /** Waits until the connector has this number of tasks, all in the given state, and returns their status. */
@@ -132,6 +149,20 @@ final class Worker implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new AssertionError("interrupted", interrupted);
         }
+    }
+
+    void pause() throws IOException, InterruptedException {
+        process.signal("STOP");
+    }
+
+    /** Resumes the worker, and waits until it is a member of its group again. */
+    void resume() throws IOException, InterruptedException {
+        process.signal("CONT");
+        awaitReady();
+    }
+
+    String readLog() throws IOException {
+        return process.readLog();
     }
 
     void kill() {
