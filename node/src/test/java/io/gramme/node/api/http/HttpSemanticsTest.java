@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The rules of RFC 9110 that the routes implement. {@link HttpSemanticsIT} covers those of the parser and connection.
@@ -69,7 +72,6 @@ class HttpSemanticsTest {
     void comparesEntityTagsAsSpecified() {
         String path = "/v1/kv/semantics/conditions";
         String etag = put(path, "v").header("ETag");
-        assertThat(put(path, "w", "If-Match: W/" + etag).status()).as("weak").isEqualTo(412);
         assertThat(put(path, "w", "If-Match: \"*\"").status())
                 .as("a tag that is an asterisk")
                 .isEqualTo(412);
@@ -83,6 +85,23 @@ class HttpSemanticsTest {
         assertThat(cluster.data(0).request("GET", path, both, new byte[0]).status())
                 .as("If-Match comes first")
                 .isEqualTo(412);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"W/\"%s\"", "\"%s-gzip\"", "W/\"%s-br\"", "\"%s-zstd\""})
+    void conditionsAcceptAnETagThatACompressingProxyHasChanged(String proxyFormat) {
+        cluster.withStrongKeys();
+        for (String path : List.of("/v1/kv/semantics/k", "/v1/items/semantics/k/s", "/v1/strong/semantics/k")) {
+            String etag = proxyFormat.formatted(put(path, "v").header("ETag").replace("\"", ""));
+            assertThat(send("GET", path, "", "If-None-Match: " + etag).status()).isEqualTo(304);
+            assertThat(send("GET", path, "", "If-Match: " + etag).status()).isEqualTo(200);
+            assertThat(put(path, "w", "If-Match: " + etag).status()).isEqualTo(204);
+            assertThat(put(path, "x", "If-Match: " + etag).status())
+                    .as("outdated")
+                    .isEqualTo(412);
+            assertThat(send("GET", path, "", "If-Match: " + etag).status()).isEqualTo(412);
+            assertThat(put(path, "x", "If-Match: W/*").status()).isEqualTo(412);
+        }
     }
 
     @Test

@@ -53,6 +53,44 @@ class RemainingTtlTest {
     }
 
     @Test
+    void aNotModifiedResponseReportsTheCurrentExpiry() {
+        put("/v1/kv/b/k?ttl=1h", "1");
+        Response first = cluster.data(0).get("/v1/kv/b/k");
+        cluster.run(Duration.ofSeconds(5));
+
+        Response unchanged =
+                new SimHttpClient(cluster.data(0)).expect(304, "GET /v1/kv/b/k", "If-None-Match", first.header("ETag"));
+
+        assertThat(unchanged.header("Gramme-Ttl")).matches("3594\\d{3}ms");
+        assertThat(unchanged.header("Gramme-Expires")).isNotNull().isEqualTo(first.header("Gramme-Expires"));
+    }
+
+    /** A document keeps its ETag when it gains or loses a TTL, and a 304 cannot remove a cached header. */
+    @Test
+    void cachesMayNotStoreAnExpiryTime() {
+        put("/v1/buckets/docs", "{\"siblings\":\"merge\"}");
+        cluster.run(Duration.ofSeconds(5));
+        SimHttpClient client = new SimHttpClient(cluster.data(0));
+        put("/v1/kv/docs/k", "{\"a\":1}");
+        Response permanent = client.expect(200, "GET /v1/kv/docs/k");
+        assertThat(permanent.header("Cache-Control")).isEqualTo("no-cache");
+
+        client.expect(
+                204,
+                "PUT /v1/kv/docs/k?ttl=1h {\"a\":1}",
+                "Content-Type",
+                "application/json",
+                "Gramme-Context",
+                permanent.header("Gramme-Context"));
+
+        Response unchanged = client.expect(304, "GET /v1/kv/docs/k", "If-None-Match", permanent.header("ETag"));
+        assertThat(unchanged.header("Gramme-Ttl")).isNotNull();
+        assertThat(unchanged.header("Cache-Control")).isEqualTo("no-store");
+        assertThat(client.expect(200, "GET /v1/kv/docs/k").header("Cache-Control"))
+                .isEqualTo("no-store");
+    }
+
+    @Test
     void isAbsentForTheDefaultTtlOfTheBucketOnly() {
         put("/v1/buckets/carts", "{\"ttl\":\"7d\"}");
         cluster.run(Duration.ofSeconds(5));

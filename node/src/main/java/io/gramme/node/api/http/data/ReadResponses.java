@@ -66,20 +66,23 @@ final class ReadResponses {
             return;
         }
         String ifMatch = exchange.header(HttpHeaders.IF_MATCH);
-        if (ifMatch != null && !Etags.matchesStrongly(ifMatch, view.etag())) {
+        if (ifMatch != null && !Etags.matchesVersion(ifMatch, view.etag())) {
             services.responses().putContext(exchange, key, view.context());
             exchange.setHeader(HttpHeaders.ETAG, ValueResponses.etag(view, false));
             exchange.problem(Problem.of(412, "precondition-failed", "the key's ETag does not match"));
             return;
         }
+        putTtl(exchange, key, view.siblings());
         if (isUnchanged(exchange, view)) {
+            if (!isDocument(view, accepted)) {
+                ValueResponses.putExpires(exchange, view.siblings().get(0).content());
+            }
             services.responses().putContext(exchange, key, view.context());
             exchange.setHeader(HttpHeaders.ETAG, etag(exchange, view));
             exchange.setHeader(HttpHeaders.VARY, Headers.VARY_ACCEPT);
             exchange.empty(304);
             return;
         }
-        putTtl(exchange, key, view.siblings());
         services.responses().respondView(exchange, key, view, accepted);
     }
 
@@ -87,6 +90,12 @@ final class ReadResponses {
         long ttlMillis = RemainingTtl.millis(siblings, services.buckets().settings(key.bucket()), services.clock());
         if (ttlMillis > 0) {
             exchange.setHeader(Headers.TTL, ttlMillis + "ms");
+        }
+        // A 304 cannot remove a cached header, and a document keeps its ETag when it loses its TTL. No cache sees the
+        // responses of a client stream.
+        if (exchange.canStream()
+                && siblings.stream().anyMatch(sibling -> sibling.content().expiryMillis() > 0)) {
+            exchange.setHeader(HttpHeaders.CACHE_CONTROL, "no-store");
         }
     }
 
@@ -107,7 +116,10 @@ final class ReadResponses {
     /** Returns the ETag of the representation for this client; the document and the raw value differ. */
     private static String etag(HttpExchange exchange, LiveView view) {
         ValueResponses.Representation accepted = Negotiation.ofView(exchange.header(HttpHeaders.ACCEPT), view);
-        return ValueResponses.etag(
-                view, view.siblings().size() > 1 || accepted == ValueResponses.Representation.DOCUMENT);
+        return ValueResponses.etag(view, isDocument(view, accepted));
+    }
+
+    private static boolean isDocument(LiveView view, ValueResponses.Representation accepted) {
+        return view.siblings().size() > 1 || accepted == ValueResponses.Representation.DOCUMENT;
     }
 }

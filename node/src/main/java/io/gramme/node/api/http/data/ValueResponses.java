@@ -100,11 +100,15 @@ public final class ValueResponses {
         respondRaw(exchange, sibling);
     }
 
-    private static void respondRaw(HttpExchange exchange, Sibling sibling) {
-        Content content = sibling.content();
+    static void putExpires(HttpExchange exchange, Content content) {
         if (content.expiryMillis() > 0) {
             exchange.setHeader(Headers.EXPIRES, formatTime(content.expiryMillis()));
         }
+    }
+
+    private static void respondRaw(HttpExchange exchange, Sibling sibling) {
+        Content content = sibling.content();
+        putExpires(exchange, content);
         if (!content.contentType().isEmpty()) {
             exchange.setHeaderIfValid(HttpHeaders.CONTENT_TYPE, content.contentType());
         }

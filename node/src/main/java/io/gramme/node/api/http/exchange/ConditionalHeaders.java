@@ -43,14 +43,14 @@ public record ConditionalHeaders(
         }
         List<String> versions = hasWildcard
                 ? List.of("*")
-                : tags.stream().map(ConditionalHeaders::strongVersion).toList();
+                : tags.stream().map(ConditionalHeaders::version).toList();
         return new ConditionalHeaders(versions, ifNoneMatchHeader != null, null);
     }
 
-    /** Returns the version that a tag identifies. A weak tag matches none: it does not imply equal bytes. */
-    private static String strongVersion(Etags.Tag tag) {
+    /** Returns the version that a tag identifies. */
+    private static String version(Etags.Tag tag) {
         String version = tag.version();
-        return tag.weak() || version.equals("*") || version.length() > MAX_TAG_LENGTH ? NO_MATCH : version;
+        return version.equals("*") || version.length() > MAX_TAG_LENGTH ? NO_MATCH : version;
     }
 
     private static ConditionalHeaders invalid(String detail) {
