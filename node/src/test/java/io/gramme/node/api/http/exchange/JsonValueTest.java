@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.HexFormat;
+import java.util.Map;
+import java.util.function.IntFunction;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -42,6 +45,19 @@ class JsonValueTest {
             })
     void encodesInvalidJsonAsBase64(String value) {
         assertThat(render(value)).matches("\\{\"base64\":\"[A-Za-z0-9+/=]*\"}");
+    }
+
+    /** The limits are documented, so an upgrade of the parser must not move them. */
+    @Test
+    void encodesJsonBeyondTheLimitsAsBase64() {
+        Map<Integer, IntFunction<String>> limits = Map.of(
+                500, depth -> "[".repeat(depth) + "]".repeat(depth),
+                1_000, "1"::repeat,
+                50_000, length -> "{\"" + "n".repeat(length) + "\":1}");
+        limits.forEach((limit, json) -> {
+            assertThat(render(json.apply(limit))).startsWith("{\"value\":");
+            assertThat(render(json.apply(limit + 1))).startsWith("{\"base64\":");
+        });
     }
 
     @ParameterizedTest
