@@ -126,7 +126,7 @@ public record HttpCall(HttpServerRequest request) implements Call {
         if (body == null) {
             response().end();
         } else {
-            response().end(BufferInternal.buffer(Unpooled.wrappedBuffer(body)));
+            response().end(BufferInternal.buffer(Unpooled.wrappedBuffer(EventSourceErrors.convert(request, body))));
         }
     }
 
