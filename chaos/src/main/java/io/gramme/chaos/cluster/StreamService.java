@@ -71,7 +71,7 @@ final class StreamService {
                 services,
                 new BucketRoutes(services, node.bucketEditor(0)),
                 HttpMetrics.NONE,
-                new AccessControl(node.tokens(0), ports.clock()),
+                new AccessControl(node.tokens(0), services.settings(), ports.clock()),
                 new AuditTrail(node.audit(), () -> "sim", ports.clock()));
         streams = new Streams(new Streams.Ports(api, node.views(0), loop.timers(), loop.loop()));
     }

@@ -64,16 +64,9 @@ final class NodeHttpSource implements HttpAssembly.ComponentSource {
             Clock clock,
             Randomness randomness) {
         GrammeConfig.Replication replication = config.replication();
-        HttpSettings settings = new HttpSettings(
-                config.cluster().name(),
-                (int) config.timeouts().request().toMillis(),
-                (int) config.limits().maxValueBytes(),
-                Version.TEXT,
-                config.listen().allowedOrigins(),
-                config.tls().isOn() ? "https" : "http");
         return new HttpAssembly.StaticServices(
                 config.node().name(),
-                settings,
+                HttpSettings.of(config, Version.TEXT),
                 new AdminServices.Quorum(replication.r(), replication.w()),
                 connectionsPerLoop,
                 metrics::http,

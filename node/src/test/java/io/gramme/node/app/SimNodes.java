@@ -178,12 +178,7 @@ public final class SimNodes {
         GrammeConfig.Replication replication = config.replication();
         HttpAssembly.StaticServices services = new HttpAssembly.StaticServices(
                 config.node().name(),
-                new HttpSettings(
-                        config.cluster().name(),
-                        (int) config.timeouts().request().toMillis(),
-                        (int) config.limits().maxValueBytes(),
-                        Version.TEXT,
-                        config.listen().allowedOrigins()),
+                HttpSettings.of(config, Version.TEXT),
                 new AdminServices.Quorum(replication.r(), replication.w()),
                 config.limits().connections(),
                 metrics::http,

@@ -211,7 +211,7 @@ public final class HttpAssembly {
                 services,
                 new BucketRoutes(services, components.bucketEditor()),
                 metrics,
-                new AccessControl(components.tokens(), staticServices.clock()),
+                new AccessControl(components.tokens(), staticServices.settings(), staticServices.clock()),
                 newAuditTrail());
         api.setLagSource(region -> source.lag().status().localLag(region));
         api.setChangeRoutes(new ChangeRoutes(services, components.feeds()));
@@ -259,7 +259,7 @@ public final class HttpAssembly {
                 services,
                 new AdminForwarder(services, source.peers()),
                 staticServices.metricsFactory().get(),
-                new AccessControl(source.tokens(), staticServices.clock()),
+                new AccessControl(source.tokens(), staticServices.settings(), staticServices.clock()),
                 newAuditTrail());
         new TaskRoutes(source.tasks()).addTo(api.routes());
         new ExplainRoutes(this::coordinator, services).addTo(api.routes());

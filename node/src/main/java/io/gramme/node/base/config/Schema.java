@@ -129,7 +129,8 @@ final class Schema {
             "listen.allowedOrigins",
             ValueTypes.list(Origins.origin(), 64),
             "",
-            "Web origins whose scripts may use the data and admin ports from a browser (CORS); `*` allows all.");
+            "Web origins whose scripts may use the data and admin ports from a browser (CORS); `*` allows all."
+                    + " Without access tokens, a browser may also address the node by their host names.");
 
     static final Setting<TlsMode> TLS_MODE = add(
             "tls.mode",

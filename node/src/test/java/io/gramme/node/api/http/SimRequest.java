@@ -60,7 +60,8 @@ final class SimRequest {
         this.method = method;
         this.target = target;
         this.requestBody = body;
-        requestHeaders.add("Host", "localhost").addAll(headers);
+        requestHeaders.add("Host", "localhost");
+        headers.forEach(requestHeaders::set);
         if (body.length > 0 || method.equals("PUT") || method.equals("POST")) {
             requestHeaders.set("Content-Length", Integer.toString(body.length));
         }

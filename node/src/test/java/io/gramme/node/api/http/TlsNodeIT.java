@@ -1,5 +1,6 @@
 package io.gramme.node.api.http;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,7 +9,9 @@ import io.gramme.node.app.Await;
 import io.gramme.node.app.LiveCluster;
 import io.gramme.node.base.tls.TestAuthority;
 import io.gramme.node.base.tls.TestAuthority.Issued;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -73,6 +76,24 @@ class TlsNodeIT {
                 .isEqualTo(200);
         assertThat(get(client, cluster.adminPort(0), "/metrics").body())
                 .contains("gramme_tls_certificate_remaining_seconds 2");
+    }
+
+    /** A browser presents its client certificate on behalf of every page. */
+    @Test
+    void aBrowserMayUseAnyNameButAForeignPageIsRejected() throws Exception {
+        String browser = "GET /v1/ring HTTP/1.1\r\nHost: gramme.internal\r\nAccept-Language: en\r\n";
+        assertThat(statusLine(browser)).contains(" 200 ");
+        assertThat(statusLine(browser + "Origin: https://page.example\r\n")).contains(" 403 ");
+    }
+
+    private static String statusLine(String head) throws Exception {
+        try (Socket socket = CA.clientContext(CA.client("app", 3))
+                .getSocketFactory()
+                .createSocket("127.0.0.1", cluster.dataPort(0))) {
+            socket.setSoTimeout((int) ClusterExtension.WAIT.toMillis());
+            socket.getOutputStream().write((head + "\r\n").getBytes(US_ASCII));
+            return new BufferedReader(new InputStreamReader(socket.getInputStream(), US_ASCII)).readLine();
+        }
     }
 
     @Test

@@ -151,7 +151,7 @@ public final class AdminApi {
         String path = exchange.path();
         boolean isAdminPath = path.startsWith("/v1/admin/");
         if (!isAdminPath && !path.equals("/metrics") && !path.equals(WhoamiRoutes.PATH)) {
-            return true;
+            return access.admitPublic(exchange);
         }
         if (!access.authenticate(exchange)) {
             return false;

@@ -22,10 +22,7 @@ import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.list.Sweep;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Ring;
-import io.vertx.core.http.HttpHeaders;
 import java.util.HashSet;
-import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -81,11 +78,6 @@ public final class SweepRoutes {
             exchange.methodNotAllowed("POST");
             return;
         }
-        if (isForbiddenCrossOrigin(exchange)) {
-            String detail = "a web page of another origin may not clear data; add its origin to listen.allowedOrigins";
-            exchange.problem(Problem.of(403, "forbidden", detail));
-            return;
-        }
         KvPath path = KvPath.parse(exchange.path(), CLEAR);
         Query query = query(exchange, path, CLEAR_PARAMETERS);
         Integer w = query.number("w", 1, DataServices.MAX_QUORUM);
@@ -105,23 +97,6 @@ public final class SweepRoutes {
     private static ObjectNode clearDocument(Step step) {
         ObjectNode json = Json.object().put("deleted", step.keys() + step.items());
         return step.unconfirmed() == 0 ? json : json.put("unconfirmed", step.unconfirmed());
-    }
-
-    /**
-     * A browser sends a POST without custom headers to any origin, without a preflight request. Any web page could
-     * otherwise clear a cluster that has no access tokens, such as one on a developer's machine.
-     */
-    private boolean isForbiddenCrossOrigin(HttpExchange exchange) {
-        String origin = exchange.header(HttpHeaders.ORIGIN);
-        if (origin == null
-                || exchange.header(HttpHeaders.AUTHORIZATION) != null
-                || "same-origin".equals(exchange.header("Sec-Fetch-Site"))) {
-            return false;
-        }
-        List<String> allowed = services.settings().allowedOrigins();
-        return !origin.endsWith("://" + exchange.header(HttpHeaders.HOST))
-                && !allowed.contains("*")
-                && !allowed.contains(origin.toLowerCase(Locale.ROOT));
     }
 
     private static Query query(HttpExchange exchange, KvPath path, Set<String> bucketParameters) {

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Authenticates requests by bearer token (RFC 6750) and enforces permissions and rate limits. A cluster that has never
- * had an access token allows every request. Confined to one event loop.
+ * had an access token allows every request that passes the {@link WebPageGuard}. Confined to one event loop.
  */
 public final class AccessControl {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.http");
@@ -26,6 +26,7 @@ public final class AccessControl {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
     private final Supplier<AccessTokenTable> tables;
+    private final WebPageGuard webPages;
     private final Clock clock;
     private final LogThrottle logThrottle;
     private @Nullable String lastHeader;
@@ -48,8 +49,9 @@ public final class AccessControl {
     };
 
     /** @param tables supplies this loop's current view of the access tokens */
-    public AccessControl(Supplier<AccessTokenTable> tables, Clock clock) {
+    public AccessControl(Supplier<AccessTokenTable> tables, HttpSettings settings, Clock clock) {
         this.tables = tables;
+        this.webPages = new WebPageGuard(settings);
         this.clock = clock;
         this.logThrottle = new LogThrottle(clock, LOGS_PER_MINUTE);
     }
@@ -93,14 +95,20 @@ public final class AccessControl {
         }
     }
 
+    /** Admits a request that needs no access token. Returns {@code false} after responding with 403. */
+    public boolean admitPublic(HttpExchange exchange) {
+        return !tables.get().allowsAnonymous() || webPages.admits(exchange);
+    }
+
     /**
-     * Authenticates a request and records its permissions. Returns {@code false} after responding with 401, 429 or 503.
+     * Authenticates a request and records its permissions. Returns {@code false} after responding with 401, 403, 429 or
+     * 503.
      */
     public boolean authenticate(HttpExchange exchange) {
         AccessTokenTable table = tables.get();
         if (table.allowsAnonymous()) {
             exchange.setCaller(anonymous);
-            return true;
+            return webPages.admits(exchange);
         }
         String header = exchange.header(HttpHeaders.AUTHORIZATION);
         String bearerToken = header != null && header.regionMatches(true, 0, SCHEME, 0, SCHEME.length())

@@ -1,5 +1,7 @@
 package io.gramme.node.api.http.exchange;
 
+import io.gramme.node.base.config.GrammeConfig;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -10,6 +12,7 @@ import java.util.List;
  * @param maxValueBytes the maximum value size for buckets without their own limit; at most 8 MiB
  * @param version the software version, for {@code /version}
  * @param allowedOrigins the origins that may call the ports from a browser, or {@code *}; empty for none
+ * @param hostNames the hosts in this node's own addresses
  * @param scheme {@code http} or {@code https}, for the URLs of the members' data ports
  */
 public record HttpSettings(
@@ -18,9 +21,11 @@ public record HttpSettings(
         int maxValueBytes,
         String version,
         List<String> allowedOrigins,
+        List<String> hostNames,
         String scheme) {
     public HttpSettings {
         allowedOrigins = List.copyOf(allowedOrigins);
+        hostNames = List.copyOf(hostNames);
     }
 
     /** Creates the settings of a node without TLS. */
@@ -30,7 +35,22 @@ public record HttpSettings(
             int maxValueBytes,
             String version,
             List<String> allowedOrigins) {
-        this(clusterName, requestTimeoutMillis, maxValueBytes, version, allowedOrigins, "http");
+        this(clusterName, requestTimeoutMillis, maxValueBytes, version, allowedOrigins, List.of(), "http");
+    }
+
+    public static HttpSettings of(GrammeConfig config, String version) {
+        GrammeConfig.Listen listen = config.listen();
+        List<String> hostNames = new ArrayList<>(List.of(
+                listen.data().host(), listen.admin().host(), listen.peer().host()));
+        listen.advertise().ifPresent(hostNames::add);
+        return new HttpSettings(
+                config.cluster().name(),
+                (int) config.timeouts().request().toMillis(),
+                (int) config.limits().maxValueBytes(),
+                version,
+                listen.allowedOrigins(),
+                hostNames,
+                config.tls().isOn() ? "https" : "http");
     }
 
     /** The absolute limit on value size, regardless of bucket settings. */

@@ -84,7 +84,7 @@ final class StreamFixture implements Coordinator {
                 services,
                 new BucketRoutes(services, noEditor),
                 HttpMetrics.NONE,
-                new AccessControl(OpenAccess::get, clock),
+                new AccessControl(OpenAccess::get, services.settings(), clock),
                 new AuditTrail(new AuditLog(SimFiles.empty(), executor), () -> "n0", clock));
         streams = new Streams(new Streams.Ports(api, views, timers, executor));
     }
