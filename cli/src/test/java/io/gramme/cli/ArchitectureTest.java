@@ -19,6 +19,7 @@ class ArchitectureTest {
                     ".output",
                     ".api",
                     ".data",
+                    ".importer",
                     ".lock",
                     ".bench",
                     ".verify",

@@ -8,19 +8,17 @@ import io.gramme.cli.bench.BenchMeter;
 import io.gramme.cli.bench.BenchSchedule;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
-import io.gramme.cli.data.CompletedPrefix;
-import io.gramme.cli.data.LineInput;
 import io.gramme.cli.data.UnionMerge;
 import io.gramme.cli.diagnostics.ClusterChecks;
 import io.gramme.cli.diagnostics.Finding;
 import io.gramme.cli.diagnostics.MachineChecks;
+import io.gramme.cli.importer.CompletedPrefix;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.ProgressBar;
 import io.gramme.common.text.Suggestions;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,7 +28,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the pure building blocks of commands. */
 class CliPartsTest {
@@ -54,7 +51,7 @@ class CliPartsTest {
     void acknowledgedOffsetsNeverPassAGap() {
         for (long seed = 1; seed <= 10_000; seed++) {
             Random random = new Random(seed);
-            CompletedPrefix acknowledged = new CompletedPrefix(7);
+            CompletedPrefix acknowledged = new CompletedPrefix(7, 0);
             List<Long> endOffsets = new ArrayList<>();
             List<Boolean> done = new ArrayList<>();
             List<Integer> pending = new ArrayList<>();
@@ -119,29 +116,6 @@ class CliPartsTest {
         assertThat(ProgressBar.formatLine("import", "bytes", 50, 200, 2))
                 .isEqualTo("import  ██████░░░░░░░░░░░░░░░░░░  25%  50/200 bytes  25 bytes/s  ETA 0:06");
         assertThat(ProgressBar.formatLine("export", "keys", 1000, 0, 4)).isEqualTo("export  1,000 keys  250 keys/s");
-    }
-
-    @Test
-    void tracksTheOffsetOfEachLine(@TempDir Path dir) throws IOException {
-        Path file = dir.resolve("lines");
-        Files.writeString(file, "äb\n\nlast");
-        try (LineInput in = new LineInput(Files.newInputStream(file), 0, 0)) {
-            assertThat(in.next()).isEqualTo("äb");
-            assertThat(in.offset()).isEqualTo(4);
-            assertThat(in.next()).isEmpty();
-            assertThat(in.next()).isEqualTo("last");
-            assertThat(in.offset()).isEqualTo(9);
-            assertThat(in.next()).isNull();
-        }
-        Files.write(file, "\ufeffäb\r\nlast\rone".getBytes(StandardCharsets.UTF_16LE));
-        try (LineInput in = new LineInput(Files.newInputStream(file), 10, 1)) {
-            assertThat(in.next())
-                    .as("the BOM sets the encoding of the whole file")
-                    .isEqualTo("last");
-            assertThat(in.lineNumber()).isEqualTo(2);
-            assertThat(in.offset()).isEqualTo(20);
-            assertThat(in.next()).isEqualTo("one");
-        }
     }
 
     @Test

@@ -116,6 +116,12 @@ class RealCliIT {
 
     @Test
     @Order(4)
+    void theLastRecordOfAKeyWinsInEveryKindOfBucket() throws IOException {
+        new ImportScenarios("127.0.0.1:" + nodes.basePort(), dir).run();
+    }
+
+    @Test
+    @Order(4)
     void aBundleContainsNodeReportsButNoUserData() throws IOException {
         run("put", "marked-bucket/marked-key", "marked-value", "--token", "marked-token");
         run("get", "marked-bucket/marked-key", "--token", "marked-token");

@@ -41,6 +41,18 @@ import picocli.CommandLine.Parameters;
                     + " not be included."
         })
 public final class ExportCommand implements Callable<Integer> {
+    /**
+     * An exported item has {@code "type":"item"}, and a strong key {@code "type":"strong"}. Release 0.3.0 rejects this
+     * field, whereas it would ignore the sort key and import a collection as siblings of one plain key.
+     */
+    public static final String TYPE = "type";
+
+    public static final String ITEM = "item";
+    public static final String STRONG = "strong";
+
+    /** A line from a merge bucket has {@code "document":true}, which release 0.3.0 ignores. */
+    public static final String DOCUMENT = "document";
+
     private static final Totals ZERO_TOTALS = new Totals(0, 0, 0, true);
 
     private final CliContext cli;
@@ -154,9 +166,9 @@ public final class ExportCommand implements Callable<Integer> {
         }
 
         Totals plus(JsonNode line) {
-            return switch (line.path(ImportLine.TYPE).asText()) {
-                case ImportLine.STRONG -> new Totals(keys, items, strongKeys + 1, fullCoverage);
-                case ImportLine.ITEM -> new Totals(keys, items + 1, strongKeys, fullCoverage);
+            return switch (line.path(TYPE).asText()) {
+                case STRONG -> new Totals(keys, items, strongKeys + 1, fullCoverage);
+                case ITEM -> new Totals(keys, items + 1, strongKeys, fullCoverage);
                 default -> new Totals(keys + 1, items, strongKeys, fullCoverage);
             };
         }
@@ -293,14 +305,14 @@ public final class ExportCommand implements Callable<Integer> {
             return null;
         }
         document.remove(List.of("context", "etag"));
-        document.put("bucket", bucket);
+        JsonNames.put(document, "bucket", bucket);
         if (strong) {
-            document.put(ImportLine.TYPE, ImportLine.STRONG);
+            document.put(TYPE, STRONG);
         } else if (JsonNames.has(document, "sort")) {
-            document.put(ImportLine.TYPE, ImportLine.ITEM);
+            document.put(TYPE, ITEM);
         }
         if (hasDocuments && !strong) {
-            document.put(ImportLine.DOCUMENT, true);
+            document.put(DOCUMENT, true);
         }
         document.path("siblings").forEach(sibling -> ((ObjectNode) sibling).remove("tag"));
         return document;

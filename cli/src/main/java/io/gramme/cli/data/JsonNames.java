@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
  * Converts buckets, keys and sort keys between {@link ArgumentBytes} and JSON, where bytes that are not UTF-8 are in a
  * field with the suffix {@code Base64}.
  */
-final class JsonNames {
+public final class JsonNames {
     private static final String BASE64_SUFFIX = "Base64";
 
     private JsonNames() {}
 
-    static void put(ObjectNode document, String field, String name) {
+    public static void put(ObjectNode document, String field, String name) {
         if (StandardCharsets.UTF_8.newEncoder().canEncode(name)) {
             document.put(field, name);
         } else {
@@ -31,7 +31,7 @@ final class JsonNames {
                 : ArgumentBytes.fromBase64(field + BASE64_SUFFIX, base64);
     }
 
-    static boolean has(JsonNode document, String field) {
+    public static boolean has(JsonNode document, String field) {
         return document.has(field) || document.has(field + BASE64_SUFFIX);
     }
 }

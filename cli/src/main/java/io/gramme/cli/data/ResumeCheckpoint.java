@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The checkpoint from which an interrupted export or import resumes. It is keyed by the job's parameters, not only by a
  * file name, and stored in the user's CLI directory because the data's directory may be read-only.
  */
-final class ResumeCheckpoint {
+public final class ResumeCheckpoint {
     private static final int NAME_DIGITS = 32;
     private static final int TAIL_BYTES = 1 << 12;
 
@@ -30,7 +30,7 @@ final class ResumeCheckpoint {
     private boolean warned;
 
     /** @param jobParameters the parameters that identify the job; runs with equal parameters share a checkpoint */
-    ResumeCheckpoint(Console console, String command, String... jobParameters) {
+    public ResumeCheckpoint(Console console, String command, String... jobParameters) {
         this.console = console;
         byte[] jobKey = String.join("\n", jobParameters).getBytes(StandardCharsets.UTF_8);
         String hash = HexFormat.of().formatHex(sha256().digest(jobKey)).substring(0, NAME_DIGITS);
@@ -38,8 +38,7 @@ final class ResumeCheckpoint {
     }
 
     /** The checkpoint of an interrupted run, or {@code null} if there is none or it is unreadable. */
-    @Nullable
-    Properties load() {
+    public @Nullable Properties load() {
         try {
             return CliDirectory.read(file).orElse(null);
         } catch (CommandFailure unreadable) {
@@ -48,7 +47,7 @@ final class ResumeCheckpoint {
     }
 
     /** Saves a checkpoint. If that fails, the job continues with a warning but cannot be resumed. */
-    void save(Properties properties) {
+    public void save(Properties properties) {
         try {
             CliDirectory.write(
                     file, properties, "Checkpoint of gramme export or import; the same command resumes from here.");
@@ -62,16 +61,16 @@ final class ResumeCheckpoint {
     }
 
     /** Deletes the checkpoint once the job is complete. */
-    void delete() throws IOException {
+    public void delete() throws IOException {
         if (Files.exists(file)) {
             Files.delete(file);
         }
     }
 
-    /** The SHA-256 hash of a file's content. */
-    static String contentHash(Path file) throws IOException {
+    /** The SHA-256 hash of a stream's content. Closes the stream. */
+    public static String contentHash(InputStream content) throws IOException {
         MessageDigest digest = sha256();
-        try (InputStream in = new DigestInputStream(Files.newInputStream(file), digest)) {
+        try (InputStream in = new DigestInputStream(content, digest)) {
             byte[] buffer = new byte[1 << 16];
             while (in.read(buffer) >= 0) {
                 // Reading updates the digest.
@@ -93,7 +92,7 @@ final class ResumeCheckpoint {
         }
     }
 
-    private static MessageDigest sha256() {
+    public static MessageDigest sha256() {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException impossible) {

@@ -1,5 +1,5 @@
 /**
- * Commands that read and write keys and bucket settings, including export and import.
+ * Commands that read and write keys and bucket settings, including export.
  */
 @NullMarked
 package io.gramme.cli.data;

@@ -130,15 +130,17 @@ class TransferIT {
         second.forEach((put, id) -> assertThat(first).as(put).doesNotContainValue(id));
     }
 
-    /** Leaves an import that ended at line 21 of 40. */
+    /** Leaves an import that ended at line 21 of 40, because the node refused its TTL. */
     private Path failImportThenFixFile() throws IOException {
         Path file = writeLines(40);
         String original = Files.readString(file);
-        Files.writeString(file, original.replace("\"text\":\"v20\"", "\"data\":\"v20\""));
+        Files.writeString(file, original.replace("\"text\":\"v20\"", "\"text\":\"v20\",\"ttl\":\"soon\""));
+        node.on("PUT /v1/kv/b/k20", 400, Map.of(), "{\"type\":\"x/invalid-parameter\",\"detail\":\"no\"}");
         assertThat(run("import", file.toString(), "--outstanding", "1")).isEqualTo(ExitCodes.ERROR);
         assertThat(stderr()).contains("line 21");
-        assertThat(puts()).hasSize(20);
+        assertThat(puts()).hasSize(21);
         node.requests.clear();
+        node.on("PUT /v1/kv/b/k20", 204, Map.of(), "");
         return Files.writeString(file, original);
     }
 

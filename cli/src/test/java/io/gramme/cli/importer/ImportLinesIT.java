@@ -1,4 +1,4 @@
-package io.gramme.cli.data;
+package io.gramme.cli.importer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -106,7 +106,7 @@ class ImportLinesIT {
                 importFile((validLine + line.replace('\'', '"') + "\n").getBytes(StandardCharsets.UTF_8));
         assertThat(result.code()).as(result.err()).isEqualTo(ExitCodes.ERROR);
         assertThat(result.err()).contains("line 3").contains(cause);
-        assertThat(putBodies()).containsExactly("good");
+        assertThat(putBodies()).isEmpty();
     }
 
     @Test
@@ -116,7 +116,7 @@ class ImportLinesIT {
         InProcessCli.Result result = importFile(lines.getBytes(Charset.forName("windows-1252")));
         assertThat(result.code()).isEqualTo(ExitCodes.ERROR);
         assertThat(result.err()).contains("line 2").contains("UTF-8");
-        assertThat(putBodies()).containsExactly("good");
+        assertThat(putBodies()).isEmpty();
     }
 
     @Test

@@ -1,4 +1,4 @@
-package io.gramme.cli.data;
+package io.gramme.cli.importer;
 
 import java.util.HashSet;
 import java.util.Set;
@@ -14,21 +14,20 @@ public final class CompletedPrefix {
 
     private final Set<Long> completedAhead = new HashSet<>();
     private long offset;
-    private long completedCount;
     private long lastNumber;
 
-    /** @param offset the end of the prefix that an earlier run completed */
-    public CompletedPrefix(long offset) {
-        this(offset, 0);
-    }
-
-    /** @param lastNumber the number of the last piece that an earlier run completed */
-    CompletedPrefix(long offset, long lastNumber) {
+    /**
+     * Starts after the prefix that an earlier run completed.
+     *
+     * @param offset the end of that prefix
+     * @param lastNumber the number of its last piece
+     */
+    public CompletedPrefix(long offset, long lastNumber) {
         this.offset = offset;
         this.lastNumber = lastNumber;
     }
 
-    /** Registers a piece as in flight. Numbers and end offsets must increase. */
+    /** Registers a piece as in flight. Numbers must increase. */
     public synchronized void onStarted(long number, long endOffset) {
         endOffsets.put(number, endOffset);
     }
@@ -36,7 +35,6 @@ public final class CompletedPrefix {
     /** Marks a piece as complete and extends the prefix if possible. */
     public synchronized void onDone(long number) {
         completedAhead.add(number);
-        completedCount++;
         while (!endOffsets.isEmpty() && completedAhead.remove(endOffsets.firstKey())) {
             lastNumber = endOffsets.firstKey();
             offset = endOffsets.pollFirstEntry().getValue();

@@ -1,10 +1,12 @@
-package io.gramme.cli.data;
+package io.gramme.cli.importer;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.command.ArgumentBytes;
+import io.gramme.cli.data.ExportCommand;
+import io.gramme.cli.data.JsonNames;
 import io.gramme.client.transport.StoredJson;
 import io.gramme.common.text.JsonSyntax;
 import io.gramme.common.text.Suggestions;
@@ -31,18 +33,6 @@ import org.jspecify.annotations.Nullable;
  * @param document whether the line was exported from a merge bucket
  */
 record ImportLine(KeyName name, List<ImportValue> values, boolean implicitItem, boolean document) {
-    /**
-     * An exported item has {@code "type":"item"}, and a strong key {@code "type":"strong"}. Release 0.3.0 rejects this
-     * field, whereas it would ignore the sort key and import a collection as siblings of one plain key.
-     */
-    static final String TYPE = "type";
-
-    static final String ITEM = "item";
-    static final String STRONG = "strong";
-
-    /** A line from a merge bucket has {@code "document":true}, which release 0.3.0 ignores. */
-    static final String DOCUMENT = "document";
-
     /** Whether lines are stored as the kind of key that they name, or are converted. */
     enum Conversion {
         NONE,
@@ -76,24 +66,24 @@ record ImportLine(KeyName name, List<ImportValue> values, boolean implicitItem, 
     static ImportLine read(String line, @Nullable String bucket, Consumer<String> onUnknownField) {
         if (line.stripLeading().startsWith("[")) {
             throw new IllegalArgumentException(
-                    "found a JSON array, but an import needs one object per line; convert the file with: jq -c '.[]' FILE");
+                    "found a JSON array, but an export has one object per line; convert the file with: jq -c '.[]' FILE");
         }
         if (line.strip().equals("{")) {
             throw new IllegalArgumentException(
-                    "found indented JSON, but an import needs one object per line; convert the file with: jq -c . FILE");
+                    "found indented JSON, but an export has one object per line; convert the file with: jq -c . FILE");
         }
         JsonNode document = document(line);
         if (!document.isObject()) {
             throw new IllegalArgumentException("not a JSON object; expected {\"bucket\":…,\"key\":…,\"text\":…}");
         }
-        boolean hasItemType = document.path(TYPE).asText().equals(ITEM);
-        boolean strong = document.path(TYPE).asText().equals(STRONG);
+        boolean hasItemType = document.path(ExportCommand.TYPE).asText().equals(ExportCommand.ITEM);
+        boolean strong = document.path(ExportCommand.TYPE).asText().equals(ExportCommand.STRONG);
         if (strong || (JsonNames.has(document, "sort") && hasItemType)) {
-            ((ObjectNode) document).remove(TYPE);
+            ((ObjectNode) document).remove(ExportCommand.TYPE);
         }
-        boolean fromMergeBucket = document.path(DOCUMENT).booleanValue();
+        boolean fromMergeBucket = document.path(ExportCommand.DOCUMENT).booleanValue();
         if (fromMergeBucket) {
-            ((ObjectNode) document).remove(DOCUMENT);
+            ((ObjectNode) document).remove(ExportCommand.DOCUMENT);
         }
         List<ImportValue> values = new ArrayList<>();
         if (document.has("siblings")) {

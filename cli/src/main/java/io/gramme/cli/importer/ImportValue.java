@@ -1,4 +1,4 @@
-package io.gramme.cli.data;
+package io.gramme.cli.importer;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.output.Json;
@@ -27,13 +27,15 @@ import org.jspecify.annotations.Nullable;
  * @param metadata with names in lower case
  * @param expires the expiry time; {@code null} if the value never expires or {@code ttl} is given
  * @param ttl the TTL as text, for handwritten lines
+ * @param lastModified the time of the original write, if the line has a valid one
  */
 record ImportValue(
         byte[] bytes,
         @Nullable String contentType,
         Map<String, String> metadata,
         @Nullable Instant expires,
-        @Nullable String ttl) {
+        @Nullable String ttl,
+        @Nullable Instant lastModified) {
     /** Field names that are commonly mistaken for the value field. */
     static final Set<String> MISTAKEN_VALUE_FIELDS = Set.of("data", "body", "content", "payload", "val");
 
@@ -76,7 +78,18 @@ record ImportValue(
                 type,
                 sibling.has("metadata") ? ImportLine.parseMetadata(sibling.path("metadata")) : Map.of(),
                 sibling.has("expires") ? parseTime(ImportLine.requireString(sibling, "expires")) : null,
-                sibling.has("ttl") ? ImportLine.requireString(sibling, "ttl") : null);
+                sibling.has("ttl") ? ImportLine.requireString(sibling, "ttl") : null,
+                lastModified(sibling));
+    }
+
+    private static @Nullable Instant lastModified(JsonNode sibling) {
+        try {
+            return sibling.has("lastModified")
+                    ? parseTime(sibling.path("lastModified").asText())
+                    : null;
+        } catch (IllegalArgumentException informationalOnly) {
+            return null;
+        }
     }
 
     private static byte[] bytes(JsonNode sibling, boolean hasContentType) {

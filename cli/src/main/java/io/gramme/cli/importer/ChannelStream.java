@@ -1,0 +1,42 @@
+package io.gramme.cli.importer;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.util.function.LongConsumer;
+
+/** Reads the first bytes of a file without moving or closing its channel, so that several streams can share it. */
+final class ChannelStream extends InputStream {
+    private final FileChannel channel;
+    private final long size;
+    private final LongConsumer onProgress;
+    private long position;
+
+    /** @param onProgress receives the position after each read */
+    ChannelStream(FileChannel channel, long size, LongConsumer onProgress) {
+        this.channel = channel;
+        this.size = size;
+        this.onProgress = onProgress;
+    }
+
+    @Override
+    public int read() throws IOException {
+        byte[] one = new byte[1];
+        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+    }
+
+    @Override
+    public int read(byte[] bytes, int offset, int length) throws IOException {
+        if (position == size) {
+            return length == 0 ? 0 : -1;
+        }
+        int count = channel.read(ByteBuffer.wrap(bytes, offset, (int) Math.min(length, size - position)), position);
+        if (count < 0) {
+            throw new IOException("the file became shorter during the import");
+        }
+        position += count;
+        onProgress.accept(position);
+        return count;
+    }
+}

@@ -1,0 +1,55 @@
+package io.gramme.cli.importer;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.cli.api.KeyName;
+import io.gramme.cli.data.JsonNames;
+import io.gramme.cli.output.Console;
+import io.gramme.cli.output.Json;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
+
+/** Shows the first records that an import would write. */
+final class DryRun {
+    private static final int MAX_RECORDS = 10;
+    private static final int MAX_VALUE_BYTES = 1 << 10;
+    private static final Pattern CONTROL_CHARACTER = Pattern.compile("\\p{Cc}");
+
+    private final ArrayNode first = Json.array();
+    private final StringBuilder text = new StringBuilder();
+
+    private DryRun() {}
+
+    /** @param unit what the input consists of, in the plural */
+    static void show(ImportPlan plan, String unit, Console console) throws IOException {
+        DryRun run = new DryRun();
+        plan.forEach(ImportInput.CHECK, run::add);
+        ObjectNode document = Json.object().put("lines", plan.recordCount()).put("duplicates", plan.duplicateCount());
+        document.set("first", run.first);
+        console.document(document, run.text::toString);
+        console.note("dry run: " + (plan.recordCount() - plan.duplicateCount()) + " of " + plan.recordCount() + " "
+                + unit + " would be imported; nothing was written");
+    }
+
+    private void add(ImportPlan.Entry entry) {
+        KeyName name = entry.content().name();
+        for (ImportValue value : entry.content().values()) {
+            if (first.size() == MAX_RECORDS) {
+                return;
+            }
+            byte[] bytes = value.bytes();
+            String start = new String(bytes, 0, Math.min(bytes.length, MAX_VALUE_BYTES), StandardCharsets.UTF_8)
+                    + (bytes.length > MAX_VALUE_BYTES ? "…" : "");
+            ObjectNode row = first.addObject().put("line", entry.lineNumber());
+            JsonNames.put(row, "bucket", name.bucket());
+            JsonNames.put(row, "key", name.key());
+            if (name.sort() != null) {
+                JsonNames.put(row, "sort", name.sort());
+            }
+            row.put("preview", start);
+            text.append(CONTROL_CHARACTER.matcher(name + "  " + start).replaceAll("?"))
+                    .append('\n');
+        }
+    }
+}

@@ -1,0 +1,209 @@
+package io.gramme.cli.importer;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.ConfirmationPrompt;
+import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.api.Sdk;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.data.ResumeCheckpoint;
+import io.gramme.cli.output.Json;
+import io.gramme.client.GrammeClient;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Imports an export, or the records of an ordinary file. */
+@Command(
+        name = "import",
+        description = {
+            "Imports an export or, with --key-field, the records of a CSV, TSV, JSON array or JSON lines file.",
+            "The file is checked before the first write, and the last line of a key wins.",
+            "An lww bucket overwrites existing values. Elsewhere, a record, strong key or document with a different"
+                    + " value stops the import, unless --skip-existing or --replace is given; the plain keys of an"
+                    + " export become siblings.",
+            "To resume an import, run the same command again."
+        })
+public final class ImportCommand implements Callable<Integer> {
+    private final CliContext cli;
+
+    @Parameters(index = "0", paramLabel = "FILE", description = "The file; - reads stdin.")
+    Path file = Path.of("");
+
+    @Option(
+            names = "--bucket",
+            paramLabel = "BUCKET",
+            description = "Target bucket (default: the bucket named in each line of an export).")
+    @Nullable
+    String bucket;
+
+    @Mixin
+    FormatOptions format = new FormatOptions();
+
+    @Option(names = "--dry-run", description = "Checks the file and shows its first records. Contacts no node.")
+    boolean dryRun;
+
+    @Option(names = "--skip-existing", description = "Skips keys that already have a value (best effort).")
+    boolean skipExisting;
+
+    @Option(
+            names = "--replace",
+            description = "Overwrites records, strong keys and documents that have a different value.")
+    boolean replace;
+
+    @Option(names = "--strong", description = "Stores all lines as strong keys. Items and siblings are errors.")
+    boolean strong;
+
+    @Option(names = "--plain", description = "Stores the lines of strong keys as plain keys.")
+    boolean plain;
+
+    @Option(
+            names = "--outstanding",
+            paramLabel = "N",
+            description = "Maximum number of writes in flight (default: 64).")
+    int maxInFlight = 64;
+
+    @Option(
+            names = "--w",
+            paramLabel = "N",
+            description = "Number of durable replicas to wait for. Strong keys always use a majority.")
+    @Nullable
+    Integer w;
+
+    public ImportCommand(CliContext cli) {
+        this.cli = cli;
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        rejectBoth(strong && plain, "--strong and --plain");
+        rejectBoth(strong && w != null, "--strong and --w");
+        rejectBoth(replace && skipExisting, "--replace and --skip-existing");
+        format.validate(bucket, conversion());
+        ImportInput.requireExists(file);
+        // An unreachable cluster is reported before a pipe is consumed.
+        JsonNode ring = dryRun
+                ? null
+                : cli.http()
+                        .send(cli.baseUris(), CliRequest.get("/v1/ring"))
+                        .orFail()
+                        .json();
+        try (ImportInput input = ImportInput.open(file, cli.console());
+                ImportPlan plan = new ImportPlan(
+                        format.open(input, bucket, conversion(), cli.console()), format.hasRecords(), cli.console())) {
+            if (ring == null) {
+                plan.check(name -> {});
+                DryRun.show(plan, unit(), cli.console());
+            } else {
+                runImport(plan, checkpointFor(input, ring), ring);
+            }
+            return ExitCodes.OK;
+        }
+    }
+
+    private static void rejectBoth(boolean bothSet, String options) {
+        if (bothSet) {
+            throw new CommandFailure(ExitCodes.USAGE, options + " contradict each other; pass only one of them");
+        }
+    }
+
+    private ImportLine.Conversion conversion() {
+        return strong
+                ? ImportLine.Conversion.TO_STRONG
+                : plain ? ImportLine.Conversion.TO_PLAIN : ImportLine.Conversion.NONE;
+    }
+
+    private String unit() {
+        return format.hasRecords() ? "records" : "lines";
+    }
+
+    /** An import resumes only for the same content, cluster and options. */
+    private ResumeCheckpoint checkpointFor(ImportInput input, JsonNode ring) throws IOException {
+        return new ResumeCheckpoint(
+                cli.console(),
+                "import" + (strong ? "-strong" : "") + (plain ? "-plain" : ""),
+                ResumeCheckpoint.contentHash(input.stream(ImportInput.CHECK)),
+                ring.path("cluster").asText(),
+                String.valueOf(bucket),
+                Boolean.toString(skipExisting),
+                format.fingerprint());
+    }
+
+    private void runImport(ImportPlan plan, ResumeCheckpoint checkpoint, JsonNode ring) throws IOException {
+        int inFlight = Math.max(1, maxInFlight);
+        try (GrammeClient client = Sdk.builder(cli).maxInFlightPerNode(inFlight).build()) {
+            ImportRequests requests = new ImportRequests(client, cli, ring);
+            Set<String> lwwBuckets = new TreeSet<>();
+            plan.check(name -> {
+                if (!name.strong() && requests.siblingsSetting(name.bucket()).equals(Optional.of(ImportWrites.LWW))) {
+                    lwwBuckets.add(name.bucket());
+                }
+            });
+            confirmOverwriting(lwwBuckets);
+            ImportRun run = new ImportRun(checkpoint, inFlight, cli.console());
+            ImportWrites writes = new ImportWrites(
+                    requests,
+                    new ImportWrites.Settings(run.id, format.hasRecords(), skipExisting, replace, w),
+                    cli.console());
+            try {
+                run.run(plan, writes, requests.maxWriteDuration());
+            } catch (CommandFailure failure) {
+                if (writes.replaced.get() > 0) {
+                    cli.console().warn("before it stopped, the import replaced " + writes.replaced + " values");
+                }
+                throw failure;
+            }
+            printSummary(plan, writes, run.rejectedCount());
+            run.requireComplete();
+        }
+    }
+
+    /** Scripts rely on an import that overwrites, so only a terminal is asked. */
+    private void confirmOverwriting(Set<String> lwwBuckets) {
+        if (lwwBuckets.isEmpty() || skipExisting || replace) {
+            return;
+        }
+        String warning = "the import overwrites existing values in " + String.join(", ", lwwBuckets)
+                + " (siblings=lww), even newer ones; --skip-existing keeps them";
+        if (Boolean.getBoolean("gramme.inTerminal") && !cli.yes) {
+            ConfirmationPrompt.get(cli, warning, "import now?", "to import");
+        } else {
+            cli.console().warn(warning);
+        }
+    }
+
+    private void printSummary(ImportPlan plan, ImportWrites writes, long rejected) {
+        ObjectNode document = Json.object()
+                .put("lines", plan.recordCount())
+                .put("written", writes.written.get())
+                .put("skipped", writes.skipped.get())
+                .put("replaced", writes.replaced.get())
+                .put("duplicates", plan.duplicateCount())
+                .put("rejected", rejected);
+        String text = writes.written + " values written, " + writes.skipped + " skipped, from " + plan.recordCount()
+                + " " + unit() + clause(writes.replaced.get(), "values replaced")
+                + clause(plan.duplicateCount(), "duplicates ignored") + clause(rejected, "rejected") + "\n";
+        cli.console().document(document, () -> text);
+        if (writes.expired.get() > 0) {
+            cli.console().note(writes.expired + " of them had expired");
+        }
+        if (writes.olderSiblings.get() > 0) {
+            cli.console()
+                    .warn(writes.olderSiblings + " siblings were skipped, because an lww bucket keeps only the newest");
+        }
+    }
+
+    private static String clause(long count, String label) {
+        return count == 0 ? "" : "; " + count + " " + label;
+    }
+}

@@ -1,0 +1,308 @@
+package io.gramme.cli.importer;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.cli.api.DocumentSupport;
+import io.gramme.cli.api.KeyName;
+import io.gramme.cli.api.QueryStringBuilder;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.data.GetCommand;
+import io.gramme.cli.output.Console;
+import io.gramme.cli.output.Json;
+import io.gramme.client.transport.RawAnswer;
+import io.gramme.client.transport.RawRequest;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
+import java.util.function.BinaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes import lines idempotently. A key's first value is written only if the key is absent. Otherwise the key is
+ * read, and only the missing values are written, so a line that is imported again has no further effect. {@link Target}
+ * lists what happens to a different value. Only the command's thread calls {@link #write}.
+ */
+final class ImportWrites {
+    static final String LWW = "lww";
+
+    private static final String CONTEXT = "Gramme-Context";
+    private static final int MAX_WARNED_BUCKETS = 100;
+
+    /**
+     * The options that affect writes.
+     *
+     * @param runId identifies the import across resumptions; request ids are derived from it
+     * @param records whether the input has ordinary records, rather than the lines of an export
+     */
+    record Settings(
+            String runId,
+            boolean records,
+            boolean skipExisting,
+            boolean replace,
+            @Nullable Integer w) {}
+
+    /** What a line is stored as, and thus what happens if its key has a different value. */
+    private enum Target {
+        /** Both values are kept. */
+        SIBLINGS(null),
+        /** The stored value is overwritten and counted. */
+        LAST_WRITER(null),
+        /** For this and the following targets, the import stops, unless it is to replace values. */
+        RECORD("the key"),
+        DOCUMENT("the document"),
+        STRONG("the strong key");
+
+        private final @Nullable String conflictSubject;
+
+        Target(@Nullable String conflictSubject) {
+            this.conflictSubject = conflictSubject;
+        }
+    }
+
+    /** A value with its request id. */
+    private record ValueWithId(ImportValue value, String id) {
+        ValueWithId withNewId() {
+            return new ValueWithId(value, UUID.randomUUID().toString());
+        }
+    }
+
+    private final ImportRequests requests;
+    private final Settings settings;
+    private final Console console;
+    private final Set<String> warnedBuckets = new HashSet<>();
+    final AtomicLong written = new AtomicLong();
+    final AtomicLong skipped = new AtomicLong();
+
+    /** Of the written values, those that overwrote a different one. */
+    final AtomicLong replaced = new AtomicLong();
+
+    /** Of the skipped values, those that had expired. */
+    final AtomicLong expired = new AtomicLong();
+
+    /** Of the skipped values, the older siblings that an lww bucket cannot hold. */
+    final AtomicLong olderSiblings = new AtomicLong();
+
+    ImportWrites(ImportRequests requests, Settings settings, Console console) {
+        this.requests = requests;
+        this.settings = settings;
+        this.console = console;
+    }
+
+    /** Imports one line. The future fails with a {@link CommandFailure}. */
+    CompletableFuture<Void> write(ImportPlan.Entry entry) {
+        KeyName name = entry.content().name();
+        List<ValueWithId> values = unexpired(entry);
+        if (values.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        Target target = targetOf(entry.content());
+        if (target == Target.DOCUMENT && values.size() > 1) {
+            return CompletableFuture.failedFuture(new RejectedRecord(
+                    ExitCodes.CONFLICT,
+                    "the line has " + values.size() + " siblings, but a key in the merge bucket " + name.bucket()
+                            + " holds one document",
+                    "keep one of them, or " + ImportRequests.NEW_BUCKET_ADVICE));
+        }
+        return store(name, target, target == Target.LAST_WRITER ? newest(values) : values);
+    }
+
+    private List<ValueWithId> unexpired(ImportPlan.Entry entry) {
+        Instant now = Instant.now();
+        List<ValueWithId> unexpired = new ArrayList<>();
+        int ordinal = 0;
+        for (ImportValue value : entry.content().values()) {
+            String idSource = settings.runId() + "\n" + entry.number() + "\n" + ordinal++;
+            // A strong key stores rejections by request id, so a resumed import would be refused again whatever the key
+            // holds.
+            UUID id = entry.content().name().strong()
+                    ? UUID.randomUUID()
+                    : UUID.nameUUIDFromBytes(idSource.getBytes(StandardCharsets.UTF_8));
+            if (value.expires() == null || value.expires().isAfter(now)) {
+                unexpired.add(new ValueWithId(value, id.toString()));
+            } else {
+                expired.incrementAndGet();
+                skipped.incrementAndGet();
+            }
+        }
+        return unexpired;
+    }
+
+    private Target targetOf(ImportLine line) {
+        if (line.name().strong()) {
+            return Target.STRONG;
+        }
+        String bucket = line.name().bucket();
+        Optional<String> setting = requests.siblingsSetting(bucket);
+        if (setting.equals(Optional.of(DocumentSupport.MERGE))) {
+            return Target.DOCUMENT;
+        }
+        if (line.document()
+                && setting.isPresent()
+                && warnedBuckets.size() < MAX_WARNED_BUCKETS
+                && warnedBuckets.add(bucket)) {
+            console.warn(bucket + " is not a merge bucket, so the documents are stored as plain JSON values, which"
+                    + " cannot be patched");
+            console.suggestNext(DocumentSupport.remedy(bucket, setting.get()));
+        }
+        if (setting.equals(Optional.of(LWW))) {
+            return Target.LAST_WRITER;
+        }
+        return settings.records() ? Target.RECORD : Target.SIBLINGS;
+    }
+
+    /** The sibling that an lww bucket would have kept, or the last one if the line has no timestamps. */
+    private List<ValueWithId> newest(List<ValueWithId> siblings) {
+        skipped.addAndGet(siblings.size() - 1);
+        olderSiblings.addAndGet(siblings.size() - 1);
+        Comparator<ValueWithId> byTime = Comparator.comparing(
+                sibling -> Optional.ofNullable(sibling.value().lastModified()).orElse(Instant.MIN));
+        BinaryOperator<ValueWithId> newer = (earlier, later) -> byTime.compare(earlier, later) > 0 ? earlier : later;
+        return List.of(siblings.stream().reduce(newer).orElseThrow());
+    }
+
+    private CompletableFuture<Void> store(KeyName name, Target target, List<ValueWithId> values) {
+        return put(name, values.get(0), Map.of("If-None-Match", "*")).thenCompose(first -> {
+            if (first.status() != ImportRequests.HTTP_PRECONDITION_FAILED) {
+                requireStored(first);
+                return completeNewKey(name, values, first.header(CONTEXT));
+            }
+            if (settings.skipExisting()) {
+                skipped.addAndGet(values.size());
+                return CompletableFuture.completedFuture(null);
+            }
+            return read(name).thenCompose(stored -> writeMissing(name, target, values, stored));
+        });
+    }
+
+    /**
+     * Adds the other siblings to a key that the first one created. If the bucket requires a context, all siblings are
+     * written with that of the first write, which covers no other value, so they replace only it.
+     */
+    private CompletableFuture<Void> completeNewKey(KeyName name, List<ValueWithId> values, @Nullable String context) {
+        if (values.size() == 1) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return put(name, values.get(1), Map.of()).thenCompose(second -> {
+            if (second.status() != ImportRequests.HTTP_PRECONDITION_REQUIRED || context == null) {
+                requireStored(second);
+                return writeSiblings(name, values.subList(2, values.size()), Map.of());
+            }
+            written.decrementAndGet();
+            return writeSiblings(
+                    name, values.stream().map(ValueWithId::withNewId).toList(), Map.of(CONTEXT, context));
+        });
+    }
+
+    /** Writes the values that an existing key does not have yet. */
+    private CompletableFuture<Void> writeMissing(
+            KeyName name, Target target, List<ValueWithId> desired, JsonNode stored) {
+        List<JsonNode> others = new ArrayList<>(Json.list(stored.path("siblings"), sibling -> sibling));
+        List<ValueWithId> unmatched =
+                subtractStored(others, desired, (value, sibling) -> value.matches(sibling, false));
+        // Equivalent JSON also matches, because merge buckets reformat it, as did the imports of earlier releases.
+        List<ValueWithId> missing = subtractStored(
+                others,
+                unmatched,
+                target == Target.DOCUMENT
+                        ? ImportValue::isSameDocument
+                        : (value, sibling) -> value.matches(sibling, true));
+        if (target == Target.SIBLINGS || (missing.isEmpty() && others.isEmpty())) {
+            skipped.addAndGet(desired.size() - missing.size());
+            return writeSiblings(name, missing, Map.of());
+        }
+        if (target.conflictSubject != null && !settings.replace()) {
+            throw new CommandFailure(
+                    ExitCodes.CONFLICT,
+                    target.conflictSubject + " already has a different value",
+                    "pass --replace to overwrite such keys, or --skip-existing to keep them");
+        }
+        boolean withContext = settings.replace() && (target == Target.RECORD || target == Target.LAST_WRITER);
+        Map<String, String> headers = withContext && stored.hasNonNull("context")
+                ? Map.of(CONTEXT, stored.path("context").asText())
+                : Map.of();
+        return writeSiblings(name, List.of(desired.get(0).withNewId()), headers)
+                .thenRun(() -> replaced.addAndGet(others.isEmpty() ? 0 : 1));
+    }
+
+    /** Reads the key's siblings document, which is empty if the key does not exist. */
+    private CompletableFuture<JsonNode> read(KeyName name) {
+        Map<String, String> headers = requests.newHeaders();
+        headers.put("Accept", GetCommand.SIBLINGS_TYPE);
+        return requests.send(name, RawRequest.of("GET", name.valuePath(), headers))
+                .thenApply(response -> response.status() <= ImportRequests.HTTP_MULTIPLE_CHOICES
+                        ? ImportRequests.parseJson(response)
+                        : Json.object());
+    }
+
+    /** Returns the desired values that are not stored, and removes the matches from {@code existing}. */
+    private static List<ValueWithId> subtractStored(
+            List<JsonNode> existing, List<ValueWithId> desired, BiPredicate<ImportValue, JsonNode> matches) {
+        List<ValueWithId> missing = new ArrayList<>();
+        for (ValueWithId candidate : desired) {
+            JsonNode match = existing.stream()
+                    .filter(sibling -> matches.test(candidate.value(), sibling))
+                    .findFirst()
+                    .orElse(null);
+            if (match == null) {
+                missing.add(candidate);
+            } else {
+                existing.remove(match);
+            }
+        }
+        return missing;
+    }
+
+    /** Writes the values sequentially, so that an overloaded node receives fewer requests. */
+    private CompletableFuture<Void> writeSiblings(
+            KeyName name, List<ValueWithId> values, Map<String, String> conditions) {
+        CompletableFuture<Void> chain = CompletableFuture.completedFuture(null);
+        for (ValueWithId value : values) {
+            chain = chain.thenCompose(done -> put(name, value, conditions)).thenAccept(ImportWrites::requireStored);
+        }
+        return chain;
+    }
+
+    private static void requireStored(RawAnswer response) {
+        if (response.status() == ImportRequests.HTTP_PRECONDITION_REQUIRED) {
+            throw new RejectedRecord(
+                    ExitCodes.CONFLICT,
+                    "the key already has a different value, and its bucket requires a context to add another",
+                    "run gramme bucket set BUCKET requireContext=false for the import, or use --skip-existing");
+        }
+    }
+
+    private CompletableFuture<RawAnswer> put(KeyName name, ValueWithId valueWithId, Map<String, String> conditions) {
+        ImportValue value = valueWithId.value();
+        Map<String, String> headers = requests.newHeaders();
+        headers.putAll(conditions);
+        headers.put("Idempotency-Key", valueWithId.id());
+        if (value.contentType() != null) {
+            headers.put("Content-Type", value.contentType());
+        }
+        value.metadata().forEach((field, text) -> headers.put("Gramme-Meta-" + field, text));
+        String ttl = value.expires() == null
+                ? value.ttl()
+                : Math.max(1, Duration.between(Instant.now(), value.expires()).toMillis()) + "ms";
+        QueryStringBuilder query = new QueryStringBuilder()
+                .add("w", name.strong() ? null : settings.w())
+                .add("ttl", ttl);
+        return requests.send(name, new RawRequest("PUT", name.valuePath() + query, headers, value.bytes()))
+                .thenApply(response -> {
+                    if (response.status() < ImportRequests.HTTP_MULTIPLE_CHOICES) {
+                        written.incrementAndGet();
+                    }
+                    return response;
+                });
+    }
+}

@@ -1,0 +1,30 @@
+package io.gramme.cli.importer;
+
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Builds the messages about invalid or ambiguous input. */
+final class InputErrors {
+    private static final int MAX_QUOTED_CHARS = 64;
+    private static final int MAX_QUOTED_NAMES = 12;
+
+    private InputErrors() {}
+
+    static CommandFailure at(long line, String problem, String remedy) {
+        return new CommandFailure(ExitCodes.ERROR, "line " + line + ": " + problem, remedy);
+    }
+
+    /** The start of a text in double quotes, with control characters escaped. */
+    static String quote(String text) {
+        return new TextNode(text.length() > MAX_QUOTED_CHARS ? text.substring(0, MAX_QUOTED_CHARS) + "…" : text)
+                .toString();
+    }
+
+    static String quote(List<String> names) {
+        return names.stream().limit(MAX_QUOTED_NAMES).map(InputErrors::quote).collect(Collectors.joining(", "))
+                + (names.size() > MAX_QUOTED_NAMES ? ", …" : "");
+    }
+}

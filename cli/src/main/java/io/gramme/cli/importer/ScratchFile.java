@@ -1,0 +1,83 @@
+package io.gramme.cli.importer;
+
+import io.gramme.cli.command.CliDirectory;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.common.text.FileErrors;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/** A private temporary file. On Unix it is unlinked at once, so that a killed import leaves nothing behind. */
+final class ScratchFile implements Closeable {
+    private final FileChannel channel;
+
+    ScratchFile() {
+        try {
+            channel = FileChannel.open(
+                    Files.createTempFile(directory(), "gramme-import", null),
+                    StandardOpenOption.READ,
+                    StandardOpenOption.WRITE,
+                    StandardOpenOption.DELETE_ON_CLOSE);
+        } catch (IOException e) {
+            throw unwritable(e);
+        }
+    }
+
+    private static Path directory() {
+        return Path.of(String.valueOf(
+                CliDirectory.firstNonBlank(System.getenv("TMPDIR"), System.getProperty("java.io.tmpdir"))));
+    }
+
+    private static CommandFailure unwritable(IOException cause) {
+        return new CommandFailure(
+                ExitCodes.ERROR,
+                "cannot write a temporary file in " + directory() + ": " + FileErrors.describe(cause),
+                "set TMPDIR to a writable directory with enough free space");
+    }
+
+    FileChannel channel() {
+        return channel;
+    }
+
+    void write(ByteBuffer bytes, long position) {
+        try {
+            for (long next = position; bytes.hasRemaining(); ) {
+                next += channel.write(bytes, next);
+            }
+        } catch (IOException e) {
+            throw unwritable(e);
+        }
+    }
+
+    /** An unbuffered stream that appends to the file. Closing it has no effect. */
+    OutputStream appender() {
+        return new OutputStream() {
+            @Override
+            public void write(int b) throws IOException {
+                write(new byte[] {(byte) b}, 0, 1);
+            }
+
+            @Override
+            public void write(byte[] bytes, int offset, int length) throws IOException {
+                ScratchFile.this.write(ByteBuffer.wrap(bytes, offset, length), channel.size());
+            }
+        };
+    }
+
+    /** An unbuffered stream of the present content. */
+    InputStream stream() throws IOException {
+        return new ChannelStream(channel, channel.size(), position -> {});
+    }
+
+    @Override
+    public void close() throws IOException {
+        channel.close();
+    }
+}

@@ -1,0 +1,96 @@
+package io.gramme.cli.importer;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import java.io.IOException;
+import java.io.StringReader;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The header and the separator of a CSV or TSV file. The header is the first line that has the key field as a cell
+ * with some separator, so titles above it need no option.
+ *
+ * @param offset the number of characters before the header
+ * @param names the header's cells; empty for a column without a name
+ */
+record TableLayout(long line, int offset, char separator, List<String> names) {
+    static final Pattern LINE_BREAK = Pattern.compile("\r\n?|\n");
+
+    private static final int MAX_TITLE_LINES = 100;
+    private static final Pattern SEPARATOR_LINE = Pattern.compile("(?i)\"?sep=([^\"\r\n])\"?[,;\t]*[\r\n]");
+
+    /** @param head the start of the text */
+    static TableLayout detect(String head, boolean preferTabs, String keyField, TableOptions options)
+            throws IOException {
+        Matcher separatorLine = SEPARATOR_LINE.matcher(head);
+        Character declared = options.separatorChar();
+        String separators = declared != null
+                ? declared.toString()
+                : separatorLine.lookingAt() ? separatorLine.group(1) : preferTabs ? "\t,;|" : ",;\t|";
+        int lastLine = options.headerLine == null ? MAX_TITLE_LINES : options.headerLine;
+        List<TableLayout> others = new ArrayList<>();
+        Matcher lineBreak = LINE_BREAK.matcher(head);
+        for (int line = 1, offset = 0; line <= lastLine; line++, offset = lineBreak.end()) {
+            List<TableLayout> matches = new ArrayList<>();
+            for (int i = 0; i < separators.length() && (options.headerLine == null || line == lastLine); i++) {
+                char separator = separators.charAt(i);
+                List<String> names = firstRow(head.substring(offset), separator, options.noQuotes);
+                boolean hasKey = names.stream().anyMatch(name -> RecordKeys.isSameName(name, keyField));
+                (hasKey ? matches : others).add(new TableLayout(line, offset, separator, names));
+            }
+            if (!matches.isEmpty()) {
+                return only(matches);
+            }
+            if (!lineBreak.find()) {
+                break;
+            }
+        }
+        throw noHeader(keyField, others);
+    }
+
+    private static TableLayout only(List<TableLayout> matches) {
+        List<TableLayout> split =
+                matches.stream().filter(layout -> layout.names().size() > 1).toList();
+        if (split.size() > 1) {
+            throw InputErrors.at(
+                    split.get(0).line(),
+                    "the separator of the header may be " + split.get(0).quotedSeparator() + " or "
+                            + split.get(1).quotedSeparator(),
+                    "pass --separator");
+        }
+        return split.isEmpty() ? matches.get(0) : split.get(0);
+    }
+
+    private static CommandFailure noHeader(String keyField, List<TableLayout> rows) {
+        String widest = rows.stream()
+                .max(Comparator.comparingLong(row ->
+                        row.names().stream().filter(name -> !name.isEmpty()).count()))
+                .map(row -> "; line " + row.line() + " has " + InputErrors.quote(row.names()))
+                .orElse("");
+        return new CommandFailure(
+                ExitCodes.ERROR,
+                "found no header with the column " + InputErrors.quote(keyField) + widest,
+                "pass a column's name as --key-field; if the header was not recognized, pass --separator or"
+                        + " --header-line");
+    }
+
+    private static List<String> firstRow(String text, char separator, boolean noQuotes) throws IOException {
+        try (CsvRows in = new CsvRows(new StringReader(text), separator, noQuotes)) {
+            List<String> cells = in.next();
+            return cells == null
+                    ? List.of()
+                    : cells.stream().map(RecordKeys::trim).toList();
+        } catch (JsonProcessingException notARow) {
+            return List.of();
+        }
+    }
+
+    String quotedSeparator() {
+        return InputErrors.quote(String.valueOf(separator));
+    }
+}

@@ -1,0 +1,220 @@
+package io.gramme.cli.importer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.cli.FakeNode;
+import io.gramme.cli.InProcessCli;
+import io.gramme.cli.InProcessCli.Result;
+import io.gramme.cli.command.ExitCodes;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests what an import does with duplicate keys, existing values and values that the target rejects. */
+class ImportOutcomesIT {
+    private static final String CSV = "id,n\nk,2\n";
+
+    @TempDir
+    Path dir;
+
+    private FakeNode node;
+    private InputStream originalStdin;
+
+    @BeforeEach
+    void start() throws IOException {
+        originalStdin = System.in;
+        System.setProperty("gramme.dir", dir.resolve("home").toString());
+        node = new FakeNode();
+        node.on("GET /v1/ring", 200, Map.of(), json("{'members':[{'state':'alive','data':'" + node.address() + "'}]}"));
+        List.of("k", "l", "m").forEach(key -> node.on("PUT /v1/kv/b/" + key, 204, Map.of(), ""));
+    }
+
+    @AfterEach
+    void stop() {
+        node.close();
+        System.setIn(originalStdin);
+        System.clearProperty("gramme.dir");
+        System.clearProperty("gramme.inTerminal");
+    }
+
+    private static String json(String text) {
+        return text.replace('\'', '"');
+    }
+
+    private static String line(String key, String value) {
+        return json("{'key':'" + key + "','value':" + value + "}\n");
+    }
+
+    private static void type(String text) {
+        System.setIn(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private Result run(String... args) {
+        List<String> allArgs = new ArrayList<>(List.of(args));
+        allArgs.addAll(List.of("-e", node.address()));
+        return InProcessCli.run(allArgs);
+    }
+
+    private Result importText(String text, String... options) throws IOException {
+        Path file = Files.writeString(dir.resolve("input"), text);
+        List<String> args = new ArrayList<>(List.of("import", file.toString(), "--bucket=b", "--outstanding=1"));
+        args.addAll(List.of(options));
+        return run(args.toArray(String[]::new));
+    }
+
+    private void setSiblings(String setting) {
+        node.on("GET /v1/buckets/b", 200, Map.of(), json("{'siblings':'" + setting + "'}"));
+    }
+
+    private void givenStored(String value) {
+        node.on("PUT /v1/kv/b/k", 412, Map.of(), "").enqueue("PUT /v1/kv/b/k", 204, Map.of(), "");
+        String sibling = "{'contentType':'application/json','value':" + value + "}";
+        node.on("GET /v1/kv/b/k", 200, Map.of(), json("{'context':'C','siblings':[" + sibling + "]}"));
+    }
+
+    private void refuse(String key, int status, String problem) {
+        node.on("PUT /v1/kv/b/" + key, status, Map.of(), json("{'type':'x/" + problem + "','detail':'no'}"));
+    }
+
+    private List<FakeNode.Request> puts() {
+        return node.requests.stream()
+                .filter(request -> request.line().startsWith("PUT"))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"keep", "lww", "merge"})
+    void writesOnlyTheLastLineOfAKey(String setting) throws IOException {
+        setSiblings(setting);
+        Result result = importText(line("k", "1") + line("k", "2") + line("l", "3") + line("k", "4"));
+        assertThat(puts()).extracting(FakeNode.Request::body).containsExactly("3", "4");
+        assertThat(result.out()).isEqualTo("2 values written, 0 skipped, from 4 lines; 2 duplicates ignored\n");
+        assertThat(result.err()).contains("line 1 is ignored");
+    }
+
+    @Test
+    void theLastLineOfAPipeWinsAcrossAResume() {
+        String lines = line("k", "1") + line("l", "2") + line("m", "3") + line("k", "4");
+        refuse("m", 400, "invalid-parameter");
+        type(lines);
+        assertThat(run("import", "-", "--bucket=b", "--outstanding=1").code()).isEqualTo(ExitCodes.ERROR);
+        node.on("PUT /v1/kv/b/m", 204, Map.of(), "");
+        type(lines);
+        assertThat(run("import", "-", "--bucket=b", "--outstanding=1").err()).contains("resuming after line 2");
+        assertThat(puts()).extracting(FakeNode.Request::body).containsExactly("2", "3", "3", "4");
+    }
+
+    @Test
+    void anLwwBucketIsOverwrittenWithAWarningAndACount() throws IOException {
+        setSiblings("lww");
+        givenStored("20");
+        Result result = importText(line("k", "10") + line("l", "1"));
+        assertThat(result.code()).isZero();
+        assertThat(result.err()).contains("overwrites existing values in b", "--skip-existing");
+        assertThat(result.out()).isEqualTo("2 values written, 0 skipped, from 2 lines; 1 values replaced\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"n, -v, true, 2, 0", "y, -v, true, 0, 1", "n, -y, false, 0, 1", "n, --skip-existing, false, 0, 1"})
+    void aTerminalIsAskedBeforeAnLwwBucketIsOverwritten(
+            String reply, String option, boolean asks, int exitCode, int putCount) throws IOException {
+        setSiblings("lww");
+        System.setProperty("gramme.inTerminal", "true");
+        type(reply + "\n");
+        Result result = importText(line("k", "10"), option);
+        assertThat(result.err().contains("[y/N]")).isEqualTo(asks);
+        assertThat(result.code()).isEqualTo(exitCode);
+        assertThat(puts()).hasSize(putCount);
+    }
+
+    @Test
+    void anLwwBucketReceivesTheNewestSibling() throws IOException {
+        setSiblings("lww");
+        Result result = importText(json("{'key':'k','siblings':[{'value':2,'lastModified':'2026-01-02T00:00:00Z'},"
+                + "{'value':1,'lastModified':'2026-01-01T00:00:00Z'}]}"));
+        assertThat(puts()).extracting(FakeNode.Request::body).containsExactly("2");
+        assertThat(result.err()).contains("1 siblings were skipped");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "400, invalid-patch, 1",
+        "409, document-too-large, 4",
+        "409, too-many-siblings, 4",
+        "413, value-too-large, 1",
+        "428, context-required, 4"
+    })
+    void reportsARejectedLineAndContinues(int status, String problem, int exitCode) throws IOException {
+        refuse("l", status, problem);
+        Result result = importText(line("k", "1") + line("l", "2") + line("m", "3"));
+        assertThat(puts()).extracting(FakeNode.Request::body).containsExactly("1", "2", "3");
+        assertThat(result.out()).isEqualTo("2 values written, 0 skipped, from 3 lines; 1 rejected\n");
+        assertThat(result.err()).contains("line 2: ", "the import is incomplete");
+        assertThat(result.code()).isEqualTo(exitCode);
+    }
+
+    @Test
+    void aResumedImportDoesNotHideAnEarlierRejection() throws IOException {
+        String lines = line("k", "1") + line("l", "2") + line("m", "3");
+        refuse("k", 413, "value-too-large");
+        refuse("m", 400, "invalid-parameter");
+        assertThat(importText(lines).err()).contains("line 1: ", "line 3: ");
+        node.on("PUT /v1/kv/b/m", 204, Map.of(), "");
+        Result resumed = importText(lines);
+        assertThat(resumed.err()).contains("line 1: value-too-large");
+        assertThat(resumed.code()).isEqualTo(ExitCodes.ERROR);
+    }
+
+    @Test
+    void exportsABucketNameThatIsNotUtf8() throws IOException {
+        node.on("GET /v1/kv/%FF", 200, Map.of(), json("{'keys':[{'key':'k','siblings':[{'text':'v'}]}]}"));
+        node.on("PUT /v1/kv/%FF/k", 204, Map.of(), "");
+        type(run("export", "\udcff").out());
+        run("import", "-");
+        assertThat(puts()).extracting(FakeNode.Request::line).containsExactly("PUT /v1/kv/%FF/k");
+    }
+
+    @Test
+    void anEqualRecordIsSkipped() throws IOException {
+        givenStored("{'n':2,'id':'k'}");
+        assertThat(importText(CSV, "--key-field=id").out()).isEqualTo("0 values written, 1 skipped, from 1 records\n");
+    }
+
+    @Test
+    void aDifferentRecordNeverBecomesASibling() throws IOException {
+        givenStored("{'id':'k','n':1}");
+        Result refused = importText(CSV, "--key-field=id");
+        assertThat(refused.code()).isEqualTo(ExitCodes.CONFLICT);
+        assertThat(refused.err()).contains("line 2: the key already has a different value", "--replace");
+        assertThat(puts()).hasSize(1);
+
+        givenStored("{'id':'k','n':1}");
+        assertThat(importText(CSV, "--key-field=id", "--replace").out()).contains("1 values replaced");
+        assertThat(puts().get(2).headers()).containsEntry("Gramme-Context", "C");
+    }
+
+    @Test
+    void anInvalidLastRecordPreventsAllWrites() throws IOException {
+        assertThat(importText(CSV + ",3\n", "--key-field=id").code()).isEqualTo(ExitCodes.ERROR);
+        assertThat(puts()).isEmpty();
+    }
+
+    @Test
+    void aDryRunSendsNoRequest() throws IOException {
+        assertThat(importText(CSV, "--key-field=id", "--dry-run").code()).isZero();
+        assertThat(node.requests).isEmpty();
+    }
+}
