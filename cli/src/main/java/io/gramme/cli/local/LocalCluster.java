@@ -202,14 +202,21 @@ public final class LocalCluster {
         }
     }
 
-    /** Returns the first unmet condition. Ready nodes are removed from the queue and not polled again. */
-    private String firstUnmetCondition(NodeHttp http, Deque<LocalNode> waiting, List<LocalNode> started) {
-        LocalRegions wan = LocalRegions.of(directory);
-        while (!waiting.isEmpty()) {
-            LocalNode node = waiting.element();
+    /** Fails with the end of a node's log if its process has exited. */
+    static void requireRunning(List<LocalNode> expected) {
+        for (LocalNode node : expected) {
             if (node.process().isEmpty()) {
                 throw node.managedDirectory().startupFailure(node.name());
             }
+        }
+    }
+
+    /** Returns the first unmet condition. Ready nodes are removed from the queue and not polled again. */
+    private String firstUnmetCondition(NodeHttp http, Deque<LocalNode> waiting, List<LocalNode> started) {
+        requireRunning(started);
+        LocalRegions wan = LocalRegions.of(directory);
+        while (!waiting.isEmpty()) {
+            LocalNode node = waiting.element();
             String condition = unmetCondition(
                     http,
                     node,

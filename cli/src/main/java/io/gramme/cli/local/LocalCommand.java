@@ -154,6 +154,8 @@ public final class LocalCommand {
             }
         }
         cluster.awaitReady(cli.timeoutOr(START_TIMEOUT), cli.target().credentials());
+        // The wait ignores a node that exited before it began.
+        LocalCluster.requireRunning(selected);
         cli.console().reportSuccess(joinNames(selected) + (selected.size() == 1 ? " is ready" : " are ready"));
         return ExitCodes.OK;
     }

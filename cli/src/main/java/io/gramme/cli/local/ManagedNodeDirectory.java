@@ -1,7 +1,9 @@
 package io.gramme.cli.local;
 
+import io.gramme.cli.api.Await;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.command.ProcessStatus;
 import io.gramme.common.text.FileErrors;
 import java.io.File;
 import java.io.IOException;
@@ -16,9 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /** The directory of a node that the CLI starts and stops. It holds the configuration, log and pid file. */
 public record ManagedNodeDirectory(Path directory) {
@@ -53,7 +52,7 @@ public record ManagedNodeDirectory(Path directory) {
         try {
             String[] fields = Files.readString(pidFile()).strip().split(" ", 2);
             Optional<ProcessHandle> process = ProcessHandle.of(Long.parseLong(fields[0]));
-            return process.filter(ProcessHandle::isAlive)
+            return process.filter(ProcessStatus::isRunning)
                     .filter(candidate -> (startTime(candidate).equals(fields[1]) && runsInDirectory(candidate))
                             || NodeProcesses.isNodeInDirectory(candidate, directory));
         } catch (NoSuchFileException | NumberFormatException | ArrayIndexOutOfBoundsException missing) {
@@ -141,7 +140,7 @@ public record ManagedNodeDirectory(Path directory) {
         if (process.isPresent()) {
             boolean signalled =
                     kill ? process.get().destroyForcibly() : process.get().destroy();
-            if (!signalled && process.get().isAlive()) {
+            if (!signalled && ProcessStatus.isRunning(process.get())) {
                 throw new CommandFailure(
                         ExitCodes.ERROR,
                         "cannot send a signal to " + name + ", process "
@@ -178,14 +177,14 @@ public record ManagedNodeDirectory(Path directory) {
     }
 
     private static void awaitExit(String name, ProcessHandle process, Duration timeout) {
-        try {
-            process.onExit().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException timedOut) {
-            process.destroyForcibly();
-            throw new CommandFailure(
-                    ExitCodes.ERROR, name + " did not stop within " + timeout.toSeconds() + " s and was killed");
-        } catch (InterruptedException | ExecutionException e) {
-            throw new CommandFailure(ExitCodes.ERROR, "interrupted while " + name + " was stopping");
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        while (ProcessStatus.isRunning(process)) {
+            if (System.nanoTime() - deadlineNanos > 0) {
+                process.destroyForcibly();
+                throw new CommandFailure(
+                        ExitCodes.ERROR, name + " did not stop within " + timeout.toSeconds() + " s and was killed");
+            }
+            Await.pause();
         }
     }
 

@@ -1,16 +1,22 @@
 package io.gramme.cli.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.gramme.cli.ClosedPort;
+import io.gramme.cli.FakeNode;
 import io.gramme.cli.InProcessCli;
 import io.gramme.cli.InProcessCli.Result;
+import io.gramme.cli.api.Credentials;
 import io.gramme.cli.command.ExitCodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -71,6 +77,41 @@ class NodeProcessIT {
         Files.writeString(directory.resolve("pid"), process.pid() + ANOTHER_START_TIME);
         assertThat(run("node", "stop").err()).contains("n1 has stopped");
         assertThat(process.toHandle().isAlive()).isFalse();
+    }
+
+    /** The parent, {@code cat}, never waits for its child, like the first process of many containers. */
+    @Test
+    void doesNotMistakeAZombieForARunningNode() throws IOException {
+        Process parent = new ProcessBuilder("sh", "-c", "sleep 600 & exec cat")
+                .directory(directory.toFile())
+                .start();
+        processes.add(parent);
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> parent.info().command().orElse("").endsWith("cat"));
+        ProcessHandle child = parent.children().findFirst().orElseThrow();
+        node.writePidFile(child);
+        assertThat(run("node", "stop").err()).contains("n1 has stopped");
+
+        assertThat(child.isAlive()).as("Java's view of a zombie").isTrue();
+        node.writePidFile(child);
+        assertThat(node.process()).isEmpty();
+    }
+
+    /** As when a node was killed just before the command, and its process had not yet ended. */
+    @Test
+    void reportsANodeThatExitsWhileAnotherIsAwaited() throws IOException {
+        try (FakeNode admin = new FakeNode()) {
+            int adminPort = Integer.parseInt(admin.address().split(":", -1)[1]);
+            LocalCluster cluster = LocalCluster.create(directory.resolve("cluster"), 2, adminPort - 1);
+            for (LocalNode member : cluster.nodes()) {
+                member.managedDirectory().writePidFile(start(member.directory()).toHandle());
+            }
+            CompletableFuture<Void> ready =
+                    CompletableFuture.runAsync(() -> cluster.awaitReady(Duration.ofMinutes(1), Credentials.NONE));
+            await().atMost(Duration.ofMinutes(1)).until(() -> !admin.requests.isEmpty());
+            processes.get(1).destroyForcibly();
+            assertThatThrownBy(ready::join).hasMessageContaining("n2 exited");
+        }
     }
 
     @Test
