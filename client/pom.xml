@@ -15,6 +15,7 @@
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <gramme.published>ossrh</gramme.published>
     <gramme.released>sdk.jar</gramme.released>
+    <shedlock.version>6.6.1</shedlock.version>
   </properties>
 
   <dependencies>
@@ -34,7 +35,7 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
-    <!-- Optional dependencies of io.gramme.client.metrics and io.gramme.client.traces. -->
+    <!-- Optional dependencies of the packages metrics, traces and shedlock. -->
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
@@ -48,6 +49,12 @@
     <dependency>
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-api</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-core</artifactId>
+      <version>${shedlock.version}</version>
       <optional>true</optional>
     </dependency>
     <dependency>

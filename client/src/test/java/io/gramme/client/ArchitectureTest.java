@@ -12,12 +12,15 @@ import org.junit.jupiter.api.Test;
 class ArchitectureTest {
     private static final JavaClasses CLIENT = new ClassFileImporter()
             .importUrl(GrammeClient.class.getProtectionDomain().getCodeSource().getLocation());
+    private static final String[] OPTIONAL_INTEGRATIONS = {
+        "io.gramme.client.metrics", "io.gramme.client.traces", "io.gramme.client.shedlock"
+    };
 
     @Test
     void dependsOnlyOnTheJdkAndAllowedLibraries() {
         classes()
                 .that()
-                .resideOutsideOfPackages("io.gramme.client.metrics", "io.gramme.client.traces")
+                .resideOutsideOfPackages(OPTIONAL_INTEGRATIONS)
                 .should()
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(
@@ -37,11 +40,11 @@ class ArchitectureTest {
     void coreDoesNotDependOnOptionalIntegrations() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages("io.gramme.client.metrics", "io.gramme.client.traces")
+                .resideOutsideOfPackages(OPTIONAL_INTEGRATIONS)
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("io.gramme.client.metrics", "io.gramme.client.traces")
-                .because("neither Micrometer, Dropwizard Metrics nor OpenTelemetry comes along with the SDK")
+                .resideInAnyPackage(OPTIONAL_INTEGRATIONS)
+                .because("their libraries do not come along with the SDK")
                 .check(CLIENT);
     }
 
