@@ -174,6 +174,14 @@ class LauncherIT {
                 .hasSize(environment.size());
     }
 
+    /** SIGQUIT makes the JVM print a thread dump. */
+    @Test
+    void keepsTheOutputOfTheJvmOutOfTheClisStdout() throws Exception {
+        Path launcher = install(dir.resolve("g"));
+        assertThat(run(Map.of("GRAMME_TOOL_OPTS", "-Xmx1g"), List.of(launcher.toString(), "lock", "run")))
+                .contains("[-XX:+DisplayVMOutputToStderr]");
+    }
+
     @Test
     void reportsAJavaHomeWithoutJava() throws Exception {
         Path launcher = install(dir.resolve("g"));

@@ -41,10 +41,11 @@ import picocli.CommandLine.Spec;
             "The command follows -- and gets the fencing token in GRAMME_LOCK_TOKEN. The lease is renewed until the"
                     + " command exits, and the lock is then released. Exits with 75 if the lock is held by someone else.",
             "If the lease is lost, the command and its descendants get SIGTERM, and SIGKILL a second later; the exit"
-                    + " code is 76. If gramme is terminated, they get SIGTERM, and the lock is kept until they exit. On a"
-                    + " terminal, Ctrl-C is left to the command.",
-            "The command outlives the lease if gramme is paused or gets SIGKILL, and so do processes that it detaches."
-                    + " Only the token protects data from them: see put --fence."
+                    + " code is 76. They get the same signals if gramme crashes or is killed.",
+            "If gramme gets SIGTERM, so do they all, and the lock is kept until they exit. SIGUSR1 and SIGUSR2 are passed"
+                    + " to the command alone. On a terminal, Ctrl-C is left to the command.",
+            "The command outlives the lease while gramme is paused, and so do processes that it leaves running, which"
+                    + " cause a warning. Only the token protects data from them: see put --fence."
         })
 final class LockRunCommand implements Callable<Integer> {
     static final String SYNOPSIS = "gramme lock run B/NAME [--ttl TIME] [--wait TIME] [--owner TEXT] -- COMMAND...";
@@ -105,7 +106,7 @@ final class LockRunCommand implements Callable<Integer> {
         cli.http().send(cli.baseUris(), CliRequest.get("/v1/ring")).orFail();
         try (GrammeClient client =
                 Sdk.builder(cli).requestTimeout(cli.timeoutOr(REQUEST_TIMEOUT)).build()) {
-            return new LeasedCommand(cli.console(), name, acquire(client, name)).run(command);
+            return new LeasedCommand(cli.console(), name, acquire(client, name), parseDuration(ttl)).run(command);
         }
     }
 

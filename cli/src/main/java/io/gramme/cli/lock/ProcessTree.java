@@ -1,6 +1,7 @@
 package io.gramme.cli.lock;
 
 import io.gramme.cli.api.Await;
+import io.gramme.cli.command.ProcessStatus;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -9,39 +10,79 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
- * A process and its descendants. The tree retains those that it has listed, because a process is no longer a
- * descendant after its parent has exited. One whose parent exited before any listing is not found. Not thread-safe.
+ * A command's process and its descendants. The tree retains those that it has listed, because a process is no longer a
+ * descendant after its parent has exited. An orphan that was never listed is found only by its {@link Marker}. Not
+ * thread-safe.
  */
 final class ProcessTree {
     static final Duration POLL_INTERVAL = Duration.ofMillis(25);
 
+    /** The cluster keeps a lock for 3 s after its TTL, of which 2 s allow for differences between clocks. */
+    private static final Duration KILL_GRACE_PERIOD = Duration.ofSeconds(1);
+
+    /**
+     * An environment variable that the processes of one command inherit. Only Linux shows it to other processes.
+     *
+     * @param variable its name, which is unique so that nested commands carry the markers of all their locks
+     * @param sinceTicks a {@linkplain ProcessStatus#startTicks time} before the command started
+     */
+    record Marker(String variable, long sinceTicks) {
+        static Marker create() {
+            ProcessHandle self = ProcessHandle.current();
+            return new Marker(
+                    "_GRAMME_RUN_" + self.pid() + "_" + Long.toHexString(System.nanoTime()),
+                    ProcessStatus.startTicks(self));
+        }
+
+        boolean isCarriedBy(ProcessHandle process) {
+            // Reading the environment of a process that hangs on a disk can block, so skip all older processes.
+            if (ProcessStatus.startTicks(process) < sinceTicks) {
+                return false;
+            }
+            try {
+                Path file = Path.of("/proc", Long.toString(process.pid()), "environ");
+                return Files.readString(file, StandardCharsets.ISO_8859_1).contains(variable + "=");
+            } catch (IOException unreadable) {
+                return false;
+            }
+        }
+    }
+
     /** Parents come before their children, so that a script cannot start its next step when a child is killed. */
     private final Set<ProcessHandle> processes = new LinkedHashSet<>();
 
-    ProcessTree(ProcessHandle root) {
-        processes.add(root);
+    private final Marker marker;
+    private final Consumer<List<ProcessHandle>> onChange;
+    private List<ProcessHandle> reported;
+
+    /** @param onChange receives the running processes, at once and whenever a listing finds them changed */
+    ProcessTree(List<ProcessHandle> known, Marker marker, Consumer<List<ProcessHandle>> onChange) {
+        this.marker = marker;
+        this.onChange = onChange;
+        processes.addAll(known);
+        reported = known;
+        onChange.accept(known);
     }
 
     /** Sends SIGTERM to all processes. */
     void terminate() {
-        running().forEach(ProcessHandle::destroy);
+        runningWithOrphans().forEach(ProcessHandle::destroy);
     }
 
-    /** Sends SIGKILL to all processes. */
-    void kill() {
-        running().forEach(ProcessHandle::destroyForcibly);
+    /** Sends SIGTERM to all processes, and SIGKILL after a grace period. Returns whether all have exited. */
+    boolean stop() {
+        terminate();
+        // SIGKILL is repeated, because a process may start another one between the listing and the signal.
+        return awaitExit(process -> {}) || awaitExit(ProcessHandle::destroyForcibly);
     }
 
-    boolean isRunning() {
-        return !running().isEmpty();
-    }
-
-    /** Returns whether all processes exited in time. */
-    boolean awaitExit(Duration timeout) {
-        long deadlineNanos = System.nanoTime() + timeout.toNanos();
-        while (isRunning()) {
+    private boolean awaitExit(Consumer<ProcessHandle> whileRunning) {
+        long deadlineNanos = System.nanoTime() + KILL_GRACE_PERIOD.toNanos();
+        for (List<ProcessHandle> left = runningWithOrphans(); !left.isEmpty(); left = runningWithOrphans()) {
+            left.forEach(whileRunning);
             if (System.nanoTime() - deadlineNanos > 0) {
                 return false;
             }
@@ -50,30 +91,34 @@ final class ProcessTree {
         return true;
     }
 
-    private List<ProcessHandle> running() {
+    boolean isRunning() {
         refresh();
-        return List.copyOf(processes);
+        return !processes.isEmpty();
+    }
+
+    /** Returns the running processes, after a search for orphans. */
+    List<ProcessHandle> runningWithOrphans() {
+        refresh();
+        if (processes.addAll(
+                ProcessHandle.allProcesses().filter(marker::isCarriedBy).toList())) {
+            refresh();
+        }
+        return reported;
     }
 
     /** Adds new descendants and removes the processes that have exited. */
     void refresh() {
-        processes.removeIf(process -> !process.isAlive() || isZombie(process));
+        processes.removeIf(process -> !ProcessStatus.isRunning(process));
         for (ProcessHandle process : List.copyOf(processes)) {
             // Listing descendants reads the whole process table, so do it only for the roots.
             if (process.parent().filter(processes::contains).isEmpty()) {
-                process.descendants().filter(child -> !isZombie(child)).forEach(processes::add);
+                process.descendants().filter(ProcessStatus::isRunning).forEach(processes::add);
             }
         }
-    }
-
-    /** Java considers a zombie alive. In a container without an init process, an orphan remains one forever. */
-    private static boolean isZombie(ProcessHandle process) {
-        try {
-            Path file = Path.of("/proc", Long.toString(process.pid()), "stat");
-            String stat = Files.readString(file, StandardCharsets.ISO_8859_1);
-            return stat.startsWith(") Z", stat.lastIndexOf(')'));
-        } catch (IOException unreadable) {
-            return false;
+        List<ProcessHandle> running = List.copyOf(processes);
+        if (!running.equals(reported)) {
+            reported = running;
+            onChange.accept(running);
         }
     }
 }
