@@ -16,8 +16,9 @@ import java.util.concurrent.Executor;
  * Asynchronous access to the locks of one bucket. Immutable and thread-safe.
  *
  * <p>A lock is held under a {@link Lease}, which the client renews until it is closed. If the holder dies, the lock
- * becomes free 3 seconds after its TTL. Locks are neither fair nor reentrant. They share their names with the bucket's
- * strong keys, and need a majority of their owners like them.
+ * becomes free 3 seconds after its TTL. Waiters are served in about the order of their arrival, but a call
+ * that does not wait can overtake them. Locks are not reentrant. They share their names with the bucket's strong keys,
+ * and need a majority of their owners like them.
  *
  * <p>A holder that is paused, for example by garbage collection, can outlive its lease without noticing. Only the
  * {@linkplain Lease#token() fencing token} protects data from such a holder.

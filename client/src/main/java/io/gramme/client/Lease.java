@@ -23,6 +23,10 @@ import org.slf4j.LoggerFactory;
 public final class Lease implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Lease.class);
     private static final int RENEWALS_PER_TTL = 3;
+    /** How long the cluster keeps a lease beyond its TTL. */
+    private static final Duration GRACE = Duration.ofSeconds(3);
+
+    private static final Backoff RELEASE_BACKOFF = new Backoff(Duration.ofMillis(500), Duration.ofSeconds(5));
 
     private enum State {
         HELD,
@@ -38,7 +42,12 @@ public final class Lease implements AutoCloseable {
     private long validUntilNanos;
     private int failures;
     private @Nullable Throwable lastFailure;
+    /** The release that is in flight or has succeeded. */
     private @Nullable CompletableFuture<Boolean> releaseResult;
+
+    private int failedReleases;
+    private long retryReleaseUntilNanos;
+    private Runnable cancelReleaseRetry = () -> {};
     private Runnable cancelRenewal = () -> {};
     private Runnable cancelExpiry = () -> {};
     private Runnable unregister = () -> {};
@@ -105,17 +114,19 @@ public final class Lease implements AutoCloseable {
     }
 
     /**
-     * Ends the lease at once and releases the lock without blocking. Idempotent.
+     * Ends the lease at once and releases the lock without blocking. Idempotent. After a failure, another call sends a
+     * new request. If the failure is {@linkplain GrammeException#retryable() retryable}, the client also keeps trying in
+     * the background, until the lock expires by itself or the client is closed.
      *
-     * @return whether the lock was still held under this lease; if the future fails, the lock expires by itself
+     * @return whether the lock was still held under this lease; false if a failed call has released it after all
      */
     public CompletableFuture<Boolean> release() {
         return lock.calls().onUserExecutor(release(lock.background(), new CompletableFuture<>()));
     }
 
     /**
-     * Ends the lease and waits until the lock is released. A failure is only logged, because the lock then expires by
-     * itself. Idempotent.
+     * Ends the lease and waits until the lock is released. A failure is only logged, and is retried as by {@link
+     * #release}. Idempotent.
      */
     @Override
     public void close() {
@@ -129,11 +140,11 @@ public final class Lease implements AutoCloseable {
         try {
             caller.await(thisRelease);
         } catch (GrammeException | IllegalStateException failure) {
-            LOG.warn("a lock in bucket {} was not released and will expire: {}", bucketName(), failure.getMessage());
+            LOG.warn("a lock in bucket {} was not released yet: {}", bucketName(), failure.getMessage());
         }
     }
 
-    /** Returns the future of the first release, which is {@code thisRelease} if this is the first. */
+    /** Returns the future of a release that is in flight or has succeeded, or else starts {@code thisRelease}. */
     private CompletableFuture<Boolean> release(Executor executor, CompletableFuture<Boolean> thisRelease) {
         markLostIfExpired();
         synchronized (this) {
@@ -141,6 +152,11 @@ public final class Lease implements AutoCloseable {
                 return releaseResult;
             }
             releaseResult = thisRelease;
+            cancelReleaseRetry.run();
+            if (failedReleases == 0) {
+                retryReleaseUntilNanos =
+                        requests.wire().nanos() + lock.ttl().plus(GRACE).toNanos();
+            }
             if (state == State.HELD) {
                 end(State.CLOSED);
             }
@@ -150,10 +166,24 @@ public final class Lease implements AutoCloseable {
             if (failure == null) {
                 thisRelease.complete(wasHeld);
             } else {
+                onReleaseFailed(Bucket.cause(failure));
                 thisRelease.completeExceptionally(failure);
             }
         });
         return thisRelease;
+    }
+
+    private synchronized void onReleaseFailed(Throwable failure) {
+        releaseResult = null;
+        Duration pause =
+                RELEASE_BACKOFF.delayBefore(++failedReleases, requests.wire().random());
+        long retryNanos = requests.wire().nanos() + pause.toNanos();
+        if (failure instanceof GrammeException cause
+                && (cause.retryable() || cause.failure().type().equals(StrongChange.TOO_LATE))
+                && retryNanos - retryReleaseUntilNanos < 0
+                && !requests.isClosed()) {
+            cancelReleaseRetry = scheduleAt(retryNanos, () -> release(lock.background(), new CompletableFuture<>()));
+        }
     }
 
     private synchronized void extendFrom(long startNanos) {

@@ -8,8 +8,9 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Acquires one lock. It alternates between a request and a wait, which ends when a watch finds the lock free. Its steps
- * run one at a time on the caller's executor; any thread may call {@link #stop}.
+ * Acquires one lock. It alternates between a request and a wait in the lock's queue, which ends at its turn. If it may
+ * wait, it joins the queue before the first request, or a client that loops would overtake all waiters. Its steps run
+ * one at a time on the caller's executor; any thread may call {@link #stop}.
  *
  * <p>After an unknown outcome it repeats the same change, because a new one would wait for its own lease. The TTL then
  * still counts from before the first attempt. If the key no longer recognises the repeat ({@code too-late}), it
@@ -22,6 +23,8 @@ final class LockAcquisition {
     private final Executor callerExecutor;
     private final String owner;
     private final long deadlineNanos;
+    private final boolean mayWait;
+    private final LockTicket ticket = new LockTicket();
 
     private StrongChange change;
     private long startNanos;
@@ -38,13 +41,30 @@ final class LockAcquisition {
         this.owner = owner;
         this.startNanos = requests.wire().nanos();
         this.deadlineNanos = startNanos + wait.toNanos();
+        this.mayWait = !wait.isZero();
         this.change = lock.newChange();
     }
 
     CompletableFuture<Lease> start() {
         result.whenComplete((lease, failure) -> stop());
-        send();
+        if (mayWait) {
+            lock.isTurn(callerExecutor, ticket).whenComplete(this::onFirstPlace);
+        } else {
+            send();
+        }
         return result;
+    }
+
+    /** A rejection does not end the acquisition, because a free lock can be acquired without read permission. */
+    private void onFirstPlace(@Nullable Boolean isTurn, @Nullable Throwable failure) {
+        if (failure != null && Bucket.cause(failure) instanceof GrammeException cause && cause.retryable()) {
+            retryOrFail(cause);
+        } else if (Boolean.FALSE.equals(isTurn)) {
+            pause(Math.max(0, deadlineNanos - requests.wire().nanos()), true);
+        } else {
+            startNanos = requests.wire().nanos();
+            send();
+        }
     }
 
     /** Ends the wait. A request in flight is still evaluated. Idempotent. */
@@ -107,12 +127,16 @@ final class LockAcquisition {
         long pauseNanos = isHeld
                 ? remainingNanos
                 : Math.min(remainingNanos, pauseAfter(failure).toNanos());
+        pause(pauseNanos, isHeld);
+    }
+
+    private void pause(long pauseNanos, boolean endsAtTurn) {
         CompletableFuture<@Nullable Void> wait = requests.completeAfter(Duration.ofNanos(pauseNanos));
         currentWait = wait;
         if (stopped) {
             wait.complete(null);
-        } else if (isHeld) {
-            completeWhenFree(wait);
+        } else if (endsAtTurn) {
+            completeAtTurn(wait);
         }
         lock.calls()
                 .on(callerExecutor)
@@ -133,7 +157,7 @@ final class LockAcquisition {
                 .plus(retryAfter == null ? Duration.ZERO : retryAfter);
     }
 
-    private void completeWhenFree(CompletableFuture<@Nullable Void> wait) {
+    private void completeAtTurn(CompletableFuture<@Nullable Void> wait) {
         Watch watch = new Watch(
                         lock.calls().on(lock.background()),
                         lock.key(),
@@ -148,7 +172,7 @@ final class LockAcquisition {
                                 wait.completeExceptionally(failure);
                             }
                         })
-                .start();
+                .startInQueue(ticket);
         wait.whenComplete((ignored, failure) -> watch.close());
     }
 

@@ -21,6 +21,19 @@ record LockCalls(CallExecutor calls, Executor background, Key key, Duration ttl)
         return new StrongChange(requests(), key, null);
     }
 
+    /** Takes a ticket without waiting. Completes with whether the lock is free and no waiter is ahead. */
+    CompletableFuture<Boolean> isTurn(Executor executor, LockTicket ticket) {
+        Call call = calls.jsonCall("GET", Paths.of(Paths.LOCKS, key), "", key);
+        call.headers().put("Prefer", ticket.preference());
+        return calls.on(executor).send("lock-get", key.bucket(), call, response -> {
+            ticket.onResponse(response);
+            if (!response.isNotFound() && !LockTicket.isOtherWaitersTurn(response)) {
+                response.requireSuccess();
+            }
+            return response.isNotFound();
+        });
+    }
+
     /** Completes with the fencing token, on the given executor. */
     CompletableFuture<Long> acquire(Executor executor, String owner, StrongChange change) {
         KvCall call = call().ttl(ttl).parameter("owner", owner.isEmpty() ? null : Paths.encodeText(owner));

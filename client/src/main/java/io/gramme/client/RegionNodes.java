@@ -116,6 +116,17 @@ final class RegionNodes {
         return NodeSelector.choose(snapshot.owners(key), snapshot.all, tried, settings.maxInFlightPerNode(), inputs);
     }
 
+    /** Like {@link #choose}, but prefers the proposer of a lock, which also has its queue. */
+    @Nullable
+    Node chooseProposer(Key key, Set<Node> tried) {
+        Routes snapshot = routes;
+        List<Node> owners = snapshot.owners(key);
+        Node proposer = snapshot.ring == null || owners.isEmpty()
+                ? null
+                : owners.get(snapshot.ring.partitions().of(key) % owners.size());
+        return proposer != null && proposer.isUp() && !tried.contains(proposer) ? proposer : choose(key, tried);
+    }
+
     /** Chooses a node for a change feed, which has its own connection and so ignores the in-flight limit. */
     Node chooseForFeed(Set<Node> tried) {
         NodeSelector.Inputs inputs = new NodeSelector.Inputs(wire.random(), wire.random(), wire.nanos());

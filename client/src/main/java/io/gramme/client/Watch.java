@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
 public final class Watch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
     private static final int WAIT_SECONDS = 20;
-    private static final Duration WAIT = Duration.ofSeconds(WAIT_SECONDS);
+    /** Shorter, because all waiters of a lock use the same node, which may stop responding. */
+    private static final int QUEUE_WAIT_SECONDS = 5;
     /** The pause after a rejection, such as an expired access token, which a quick retry would not resolve. */
     private static final Duration REJECTION_PAUSE = Duration.ofSeconds(2);
     /**
@@ -44,6 +45,7 @@ public final class Watch implements AutoCloseable {
     private final Consumer<FinalResponse> onChange;
     private final Consumer<? super RuntimeException> onFailure;
     private final Set<Node> failedNodes = new HashSet<>();
+    private @Nullable LockTicket ticket;
     private String etag = "";
     private int failures;
     private long failingSinceNanos;
@@ -71,6 +73,14 @@ public final class Watch implements AutoCloseable {
         return this;
     }
 
+    /** Starts the watch of a lock that is reported as free only at the ticket's turn. */
+    Watch startInQueue(LockTicket place) {
+        synchronized (this) {
+            ticket = place;
+        }
+        return start();
+    }
+
     /** Returns the reason why the listener may be missing changes, or empty while the watch is working. */
     public synchronized Optional<GrammeException> failure() {
         return Optional.ofNullable(reportedFailure);
@@ -95,21 +105,28 @@ public final class Watch implements AutoCloseable {
         GrammeException refusal;
         Node node;
         Map<String, String> headers;
+        boolean waits;
+        int waitSeconds;
         synchronized (this) {
             if (closed || requests.isClosed()) {
                 return;
             }
             nodes.refresh();
             refusal = nodes.refusal();
-            node = nodes.choose(key, failedNodes);
+            node = ticket == null ? nodes.choose(key, failedNodes) : nodes.chooseProposer(key, failedNodes);
             headers = new HashMap<>(requests.settings().commonHeaders());
             headers.put("Accept", "*/*");
             if (!etag.isEmpty()) {
                 headers.put("If-None-Match", etag);
             }
             // After a failure, an immediate response shows that the watch has recovered.
-            if (!etag.isEmpty() && failures == 0) {
-                headers.put("Prefer", "wait=" + WAIT_SECONDS);
+            waits = failures == 0 && !cannotWait();
+            waitSeconds = ticket == null ? WAIT_SECONDS : QUEUE_WAIT_SECONDS;
+            if (waits) {
+                headers.put("Prefer", "wait=" + waitSeconds);
+            }
+            if (ticket != null) {
+                headers.merge("Prefer", ticket.preference(), (wait, queue) -> wait + ", " + queue);
             }
         }
         if (refusal != null) {
@@ -121,8 +138,8 @@ public final class Watch implements AutoCloseable {
             return;
         }
         // Not counted against the node's in-flight limit, because a waiting poll causes no load.
-        Duration timeout = WAIT.plus(requests.settings().attemptTimeout());
-        long nextPollNanos = requests.wire().nanos() + (headers.containsKey("Prefer") ? MIN_INTERVAL.toNanos() : 0);
+        Duration timeout = requests.settings().attemptTimeout().plusSeconds(waitSeconds);
+        long nextPollNanos = requests.wire().nanos() + (waits ? MIN_INTERVAL.toNanos() : 0);
         CompletableFuture<RawAnswer> poll =
                 requests.wire().send(node.address(), RawRequest.of("GET", path, headers), timeout);
         boolean closedMeanwhile;
@@ -144,7 +161,7 @@ public final class Watch implements AutoCloseable {
         FinalResponse response = raw == null || ErrorMapper.detectForeignResponse(raw) != null
                 ? null
                 : new FinalResponse(raw, Outcome.NONE, node.address(), path);
-        boolean unchanged = response != null && response.raw().status() == 304;
+        boolean unchanged = response != null && isUnchanged(response);
         if (response == null || !(unchanged || response.raw().status() < 304 || response.isNotFound())) {
             Throwable cause = raw == null ? failure : ErrorMapper.detectForeignResponse(raw);
             onFailed(node, response == null ? ErrorMapper.noResponse(node.address(), cause) : response.exception());
@@ -158,6 +175,9 @@ public final class Watch implements AutoCloseable {
             }
             failures = 0;
             failedNodes.clear();
+            if (ticket != null) {
+                ticket.onResponse(response);
+            }
             String responseEtag = response.raw().header("etag");
             String newEtag = unchanged || responseEtag == null ? etag : responseEtag;
             changed = !unchanged && !closed && !newEtag.equals(etag);
@@ -169,11 +189,15 @@ public final class Watch implements AutoCloseable {
                 notifyListener(response);
                 pollAgain();
             });
-        } else if (unchanged && pauseNanos > 0) {
+        } else if (pauseNanos > 0) {
             requests.wire().after(Duration.ofNanos(pauseNanos), this::poll);
         } else {
             pollAgain();
         }
+    }
+
+    private synchronized boolean isUnchanged(FinalResponse response) {
+        return response.raw().status() == 304 || (ticket != null && LockTicket.isOtherWaitersTurn(response));
     }
 
     private void onFailed(@Nullable Node node, GrammeException failure) {
@@ -220,7 +244,7 @@ public final class Watch implements AutoCloseable {
     }
 
     private void pollAgain() {
-        if (lacksEtag()) {
+        if (cannotWait()) {
             schedulePoll(Duration.ZERO);
         } else {
             poll();
@@ -246,8 +270,8 @@ public final class Watch implements AutoCloseable {
         return closed;
     }
 
-    private synchronized boolean lacksEtag() {
-        return etag.isEmpty();
+    private synchronized boolean cannotWait() {
+        return etag.isEmpty() && ticket == null;
     }
 
     private void schedulePoll(Duration minPause) {

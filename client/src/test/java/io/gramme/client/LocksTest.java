@@ -5,6 +5,7 @@ import static io.gramme.client.StrongResponses.advance;
 import static io.gramme.client.StrongResponses.delayed;
 import static io.gramme.client.StrongResponses.failed;
 import static io.gramme.client.StrongResponses.failure;
+import static io.gramme.client.StrongResponses.problem;
 import static io.gramme.client.StrongResponses.result;
 import static io.gramme.client.StrongResponses.sentIdentities;
 import static io.gramme.client.StrongResponses.tooLate;
@@ -19,6 +20,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -168,17 +170,32 @@ class LocksTest {
     }
 
     @Test
-    void waitsWithAWatchAndThenRestartsTheTtl() {
-        respond(LOCK_HELD, granted(5), delayed(4000, granted(6)), delayed(4000, absent()), granted(7));
+    void waitsWithAWatchInAClusterWithoutQueuesAndThenRestartsTheTtl() {
+        respond(granted(5), granted(5), delayed(4000, granted(6)), delayed(4000, absent()), granted(7));
         assertThat(acquire(MINUTE).isValid()).isTrue();
-        assertThat(cluster.requests()).containsExactly(ACQUIRE, READ, READ, READ, ACQUIRE);
+        assertThat(cluster.requests()).containsExactly(READ, READ, READ, READ, ACQUIRE);
         assertThat(cluster.request(2).headers()).containsKey("Prefer").containsEntry("If-None-Match", "\"e5\"");
-        assertThat(sentIdentities(cluster)).containsExactly("id-1 1", "id-2 1");
+    }
+
+    @Test
+    void joinsTheQueueBeforeItsFirstAttemptAndKeepsItsTicket() {
+        respond(otherWaitersTurn(), delayed(5000, otherWaitersTurn()), absent(), LOCK_HELD, absent(), granted(7));
+        assertThat(acquire(MINUTE).isValid()).isTrue();
+        assertThat(cluster.requests()).containsExactly(READ, READ, READ, ACQUIRE, READ, ACQUIRE);
+        assertThat(cluster.wire.dataRequests())
+                .extracting(sent -> sent.request().headers().get("Prefer"))
+                .containsExactly("queue", "wait=5, queue=42", "wait=5, queue=42", null, "wait=5, queue=42", null);
+        assertThat(sentIdentities(cluster)).doesNotHaveDuplicates();
+    }
+
+    private static ScriptedResult otherWaitersTurn() {
+        return ScriptedResult.response(
+                1, 409, Map.of("preference-applied", "queue=42, wait=5"), problem("lock-held", "none"));
     }
 
     @Test
     void triesOnceMoreWhenTheWaitIsOver() {
-        respond(LOCK_HELD, granted(5), ScriptedResult.silence(), LOCK_HELD, LOCK_HELD);
+        respond(granted(5), granted(5), ScriptedResult.silence(), LOCK_HELD, LOCK_HELD);
         assertThat(failure(cluster, locks.acquire("a", TTL, Duration.ofSeconds(5))))
                 .isInstanceOf(LockHeldException.class);
         assertThat(sendOffsetsMillis()).endsWith(5000L);
@@ -187,7 +204,7 @@ class LocksTest {
 
     @Test
     void repeatsAnAcquireWithAnUnknownOutcomeAndKeepsItsStart() {
-        respond(ScriptedResult.reset(2000), granted(7), ScriptedResult.silence());
+        respond(absent(), ScriptedResult.reset(2000), granted(7), ScriptedResult.silence());
         Lease lease = acquire(MINUTE);
         assertThat(sentIdentities(cluster)).containsExactly("id-1 1", "id-1 1 repeat");
         advance(cluster, 1000);
@@ -196,36 +213,90 @@ class LocksTest {
 
     @Test
     void continuesWithANewChangeIfARepeatIsTooLate() {
-        respond(ScriptedResult.reset(1), tooLate(40, "unknown"), granted(47));
+        respond(absent(), ScriptedResult.reset(1), tooLate(40, "unknown"), granted(47));
         assertThat(acquire(MINUTE).token()).isEqualTo(47);
         assertThat(sentIdentities(cluster)).containsExactly("id-1 1", "id-1 1 repeat", "id-2 40");
     }
 
     @Test
     void reportsAnUnknownOutcomeIfTheHolderMayBeItsOwnAbandonedChange() {
-        respond(ScriptedResult.reset(1), tooLate(40, "unknown"), LOCK_HELD, ScriptedResult.silence(), LOCK_HELD);
+        respond(
+                absent(),
+                ScriptedResult.reset(1),
+                tooLate(40, "unknown"),
+                LOCK_HELD,
+                ScriptedResult.silence(),
+                LOCK_HELD);
         assertThat(failure(cluster, locks.acquire("a", TTL, Duration.ofSeconds(5))))
                 .isInstanceOfSatisfying(
                         LockHeldException.class, e -> assertThat(e.outcome()).isEqualTo(Outcome.UNKNOWN));
     }
 
     @Test
-    void failsIfItMayNotWatchTheLock() {
-        respond(LOCK_HELD, failed(403, "forbidden", "none"));
+    void needsReadPermissionOnlyIfTheLockIsHeld() {
+        ScriptedResult forbidden = failed(403, "forbidden", "none");
+        respond(forbidden, LOCK_HELD, forbidden);
         assertThat(failure(cluster, locks.acquire("a", TTL, MINUTE))).isInstanceOf(AuthException.class);
+        respond(forbidden, granted(7));
+        assertThat(acquire(MINUTE).isValid()).isTrue();
+    }
+
+    @Test
+    void keepsTryingIfItsFirstReadFindsNoMajority() {
+        respond(failed(503, "no-majority", "none"), granted(7));
+        assertThat(acquire(MINUTE).isValid()).isTrue();
     }
 
     @Test
     void releasesALockThatIsGrantedAfterTheCallWasCancelled() {
-        respond(granted(7), written(9));
+        respond(absent(), granted(7), written(9));
         locks.acquire("a", TTL, MINUTE).cancel(false);
         advance(cluster, 5000);
+        assertThat(cluster.requests()).containsExactly(READ, ACQUIRE, RELEASE);
+    }
+
+    @Test
+    void sendsANewRequestAfterAFailedRelease() {
+        respond(granted(7), ScriptedResult.refused(), written(9));
+        Lease lease = acquire(Duration.ZERO);
+        assertThat(failure(cluster, lease.release())).isInstanceOf(TransportException.class);
+
+        assertThat(result(cluster, lease.release())).isTrue();
+        advance(cluster, 10_000);
+        lease.close();
+        assertThat(cluster.requests()).containsExactly(ACQUIRE, RELEASE, RELEASE);
+    }
+
+    @Test
+    void retriesAFailedReleaseInTheBackground() {
+        respond(granted(7), ScriptedResult.refused(), failed(503, "no-majority", "unknown"), written(9));
+        Lease lease = acquire(Duration.ZERO);
+        failure(cluster, lease.release());
+        advance(cluster, 10_000);
+
+        assertThat(cluster.requests()).containsExactly(ACQUIRE, RELEASE, RELEASE, RELEASE);
+        assertThat(result(cluster, lease.release())).isTrue();
+    }
+
+    @Test
+    void stopsRetryingAReleaseThatIsRejectedOrWhoseLockHasExpired() {
+        respond(granted(7), failed(401, "unauthorized", "none"));
+        failure(cluster, acquire(Duration.ZERO).release());
+        advance(cluster, 10_000);
         assertThat(cluster.requests()).containsExactly(ACQUIRE, RELEASE);
+
+        respond(granted(7));
+        cluster.responses.addAll(Collections.nCopies(100, failed(503, "no-majority", "none")));
+        failure(cluster, acquire(Duration.ZERO).release());
+        advance(cluster, 6_100);
+        int sent = cluster.requests().size();
+        advance(cluster, 60_000);
+        assertThat(cluster.requests()).hasSize(sent).hasSizeGreaterThan(5);
     }
 
     @Test
     void closingTheClientLosesLeasesAndEndsWaits() {
-        respond(granted(7), LOCK_HELD, ScriptedResult.silence());
+        respond(granted(7), granted(7), ScriptedResult.silence());
         Lease lease = acquire(Duration.ZERO);
         CompletableFuture<Lease> waiting = locks.acquire("a", TTL, MINUTE);
         advance(cluster, 10);

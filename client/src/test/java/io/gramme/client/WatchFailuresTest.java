@@ -32,7 +32,7 @@ class WatchFailuresTest {
             .endpoint("127.0.0.1:7070")
             .build(wire)
             .bucket("flags", Codec.utf8(), Codec.json(Integer.class))
-            .watch("k", siblings -> values.add(siblings.all().get(0).value()), failures::add);
+            .watch("k", siblings -> siblings.all().forEach(sibling -> values.add(sibling.value())), failures::add);
 
     private static ScriptedResult value(String text) {
         return ScriptedResult.response(100, 200, Map.of("etag", text), text);
@@ -76,6 +76,15 @@ class WatchFailuresTest {
         respondFor(value("3"), 1);
         assertThat(failures).singleElement().isInstanceOf(UncheckedIOException.class);
         assertThat(values).containsExactly(1, 3);
+    }
+
+    @Test
+    void pollsAnAbsentKeyOnceASecondIfTheNodeDoesNotWait() {
+        String notFound = StrongResponses.problem("key-not-found", "none");
+        respondFor(ScriptedResult.response(1, 404, Map.of("etag", "absent"), notFound), 10);
+        assertThat(wire.dataRequests()).hasSizeBetween(10, 13);
+        assertThat(values).containsExactly(1);
+        assertThat(failures).isEmpty();
     }
 
     @Test
