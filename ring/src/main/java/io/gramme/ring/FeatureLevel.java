@@ -47,6 +47,8 @@ public record FeatureLevel(int number, String release, long strongSince) {
     public static final int FORWARDED_REPEATS = 5;
     /** A proposer reports whether it may have missed an unmarked copy of a forwarded change. */
     public static final int UNMARKED_COPIES = 5;
+    /** Owners wake watches, and locks have queues. */
+    public static final int WAKE_UPS = 5;
     /** A document's receipts and removals record which versions their patch had seen. */
     public static final int PATCH_CONTEXTS = 5;
 

@@ -28,5 +28,6 @@ public sealed interface Message
                 TraceMessage,
                 StrongMessage,
                 FeedMessage,
+                WatchMessage,
                 RoundMessage,
                 AntiEntropyMessage {}

@@ -12,6 +12,15 @@ public interface Coordinator {
     /** Executes a request for one key, such as a {@link ReadRequest} or a {@link WriteRequest}. */
     <R> void execute(KeyRequest<R> request, Consumer<R> onResult);
 
+    /**
+     * Opens a wait for a key, which the caller must close. Returns {@code null} if the caller has to poll instead.
+     *
+     * @param onWake runs on the caller's loop, possibly even after the wait is closed
+     */
+    default @Nullable KeyWait openWait(Key key, Runnable onWake) {
+        return null;
+    }
+
     /** Lists one page of a bucket's keys or of a collection's items. */
     void list(ListRequest request, Consumer<ListResult> onResult);
 

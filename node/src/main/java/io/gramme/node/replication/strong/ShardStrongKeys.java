@@ -23,6 +23,7 @@ public final class ShardStrongKeys {
     private final StrongDependencies dependencies;
     private final RejoinScheduler rejoins;
     private final StrongTombstones tombstones;
+    private final LockQueueService lockQueues;
     private final int[] shardPartitions;
 
     /**
@@ -79,6 +80,8 @@ public final class ShardStrongKeys {
         StrongHandler handler = new StrongHandler(dependencies, coordinator.replicas());
         this.tombstones = new StrongTombstones(shard, handler);
         handler.registerHandlers();
+        this.lockQueues = new LockQueueService(dependencies, coordinator.watches()::wake);
+        coordinator.watches().setQueues(lockQueues);
         coordinator.forwardStrongLists(new HomeRegionLists(shard)::forward);
         coordinator.setAcceptorSource(
                 partition -> new KeyReplicaState.Acceptor(promise(partition), canVote(partition)));
@@ -104,6 +107,7 @@ public final class ShardStrongKeys {
     /** Sets the generation of the disk, once the store is open and whenever it rises. */
     public void open(int generation) {
         dependencies.acceptor().open();
+        lockQueues.open(dependencies.acceptor().records());
         dependencies.promises().onGeneration(generation);
         rejoins.check();
     }

@@ -65,6 +65,7 @@ public final class RecordStore {
     private final LedgerLookup ledger;
     private Runnable onMarkerInvalidated = () -> {};
     private BiConsumer<Key, Entry> onRecordWithTtl = (key, entry) -> {};
+    private BiConsumer<Key, Entry> beforeStore = (key, entry) -> {};
     private Predicate<Key> liveKeyFilter = key -> true;
     private BiPredicate<Key, ReplicaUse> trustCheck = (key, use) -> true;
     private Consumer<Key> onPurgedCopy = key -> {};
@@ -147,6 +148,11 @@ public final class RecordStore {
     /** Adds a listener for live records with a TTL, called when they are applied. Call it before use. */
     public void onRecordWithTtl(BiConsumer<Key, Entry> listener) {
         onRecordWithTtl = onRecordWithTtl.andThen(listener);
+    }
+
+    /** Adds a listener for every live record, called while a lookup still returns the record that it replaces. */
+    public void beforeStore(BiConsumer<Key, Entry> listener) {
+        beforeStore = beforeStore.andThen(listener);
     }
 
     /** Sets the listener for versions that LWW discards in merges of live records. Call it once, before use. */
@@ -283,6 +289,7 @@ public final class RecordStore {
 
     /** Overwrites a live record with an entry from {@link #entryOf}, and consumes the reservation. */
     public void store(Reservation reservation, ChangeCause cause, Key key, Entry entry, OnDurable onDurable) {
+        beforeStore.accept(key, entry);
         storage.write(
                 reservation, KeySpace.LIVE, key, entry, withChangeListener(key, entry.header(), cause, onDurable));
         if (entry.header().expiryMillis() != 0) {

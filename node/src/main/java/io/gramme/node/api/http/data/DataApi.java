@@ -65,7 +65,7 @@ public final class DataApi {
         this.metrics = metrics;
         this.requestIds = new RequestIds(services.randomness());
         ListCursorCodec cursors = new ListCursorCodec(services.contextKeys());
-        Watches watches = new Watches(services.timers(), services.clock());
+        Watches watches = new Watches(services);
         this.values = new KvRoutes(services, cursors, watches);
         this.strong = new StrongRoutes(services, cursors, watches);
         this.locks = new LockRoutes(services, cursors, watches);

@@ -17,6 +17,7 @@ import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.SiblingTag;
 import io.gramme.ring.Key;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -146,6 +147,7 @@ public final class KvRoutes {
             exchange.problem(readAfter.problem());
             return;
         }
+        Watches.Watch watch = sibling == null ? watches.register(exchange, key) : null;
         ReadRequest request = new ReadRequest(
                 key,
                 r,
@@ -154,18 +156,17 @@ public final class KvRoutes {
                 consistent,
                 readAfter.context(),
                 exchange.requestId(),
-                phases(exchange, key),
+                watch == null ? phases(exchange, key) : new RequestTimeline(),
                 regions);
-        Watches.Watch watch = sibling == null ? watches.register(exchange) : null;
         if (watch == null) {
             services.coordinator()
                     .execute(request, exchange.withErrorResponse(result -> respond(exchange, key, sibling, result)));
         } else {
-            watch(exchange, request, watch);
+            watch.startReading(() -> read(exchange, request.withTimeline(phases(exchange, key)), watch));
         }
     }
 
-    /** A watch polls its key, so it reads only the local region, whatever the bucket's default is. */
+    /** A watch reads its key repeatedly, so it reads only the local region, whatever the bucket's default is. */
     private static @Nullable RegionQuorum regionsOf(HttpExchange exchange, Query query) {
         RegionQuorum regions = query.regions();
         if (query.has("sibling") || Watches.waitSeconds(exchange) == 0) {
@@ -183,16 +184,17 @@ public final class KvRoutes {
         return exchange.timing().markDispatched(key.bucket(), key);
     }
 
-    /** Repeats the read until the client's ETag is no longer current or the wait expires. */
-    private void watch(HttpExchange exchange, ReadRequest request, Watches.Watch watch) {
+    /** Executes one read of a watch, and responds if the client's ETag is no longer current or the wait is over. */
+    private void read(HttpExchange exchange, ReadRequest request, Watches.Watch watch) {
         services.coordinator().execute(request, exchange.withErrorResponse(result -> {
-            boolean unchanged =
-                    (result instanceof ReadResult.Found found && ReadResponses.isUnchanged(exchange, found.view()))
-                            || (result instanceof ReadResult.NotFound && ReadResponses.hasAbsentEtag(exchange));
-            if (!unchanged
-                    || !watch.scheduleNext(nextWatch ->
-                            watch(exchange, request.withTimeline(phases(exchange, request.key())), nextWatch))) {
-                watch.unregister();
+            boolean keepsWaiting = result instanceof ReadResult.Found found
+                    ? ReadResponses.isUnchanged(exchange, found.view())
+                            && watch.awaitChange(found.view().siblings())
+                    : result instanceof ReadResult.NotFound
+                            && ReadResponses.hasAbsentEtag(exchange)
+                            && watch.awaitChange(List.of());
+            if (!keepsWaiting) {
+                watch.close();
                 respond(exchange, request.key(), null, result);
             }
         }));

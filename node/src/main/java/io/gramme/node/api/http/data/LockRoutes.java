@@ -1,6 +1,7 @@
 package io.gramme.node.api.http.data;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.node.api.http.exchange.AccessControl;
 import io.gramme.node.api.http.exchange.Durations;
 import io.gramme.node.api.http.exchange.Etags;
 import io.gramme.node.api.http.exchange.Headers;
@@ -9,6 +10,7 @@ import io.gramme.node.api.http.exchange.Json;
 import io.gramme.node.api.http.exchange.KvPath;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.Query;
+import io.gramme.node.base.config.GrammeConfig.Permission;
 import io.gramme.node.replication.coordinator.Leases;
 import io.gramme.node.replication.coordinator.StrongCommand;
 import io.gramme.node.replication.coordinator.StrongResult;
@@ -24,7 +26,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /v1/locks/{bucket}/{name}}: acquires, renews, releases, reads, watches and lists locks. */
+/** {@code /v1/locks/{bucket}/{name}}: acquires, renews, releases, reads, watches, awaits and lists locks. */
 final class LockRoutes {
     private static final String ROUTE = "/v1/locks";
     private static final long MIN_TTL_MILLIS = 1_000;
@@ -79,14 +81,25 @@ final class LockRoutes {
         exchange.setRoute(ROUTE, "get");
         Query query = new Query(exchange.query(), READ_PARAMETERS);
         int budgetMillis = services.budgetMillis(query);
-        if (!StrongCalls.rejectIfInvalid(exchange, query.problem(), StrongOptions.checkNoContext(exchange))) {
-            StrongCalls.Reader reader =
-                    new StrongCalls.Reader(read -> isUnchanged(exchange, read), read -> respond(exchange, key, read));
+        String queue = Watches.preference(exchange.header("Prefer"), "queue");
+        Long ticket = queue == null || queue.isEmpty() ? Long.valueOf(0) : StrongOptions.parseNumber(queue, 1);
+        if (ticket == null) {
+            query.recordError("Prefer: queue=" + queue + " is not a ticket; send the one from Preference-Applied, or"
+                    + " queue without a value to join at the end");
+        }
+        if (StrongCalls.rejectIfInvalid(exchange, query.problem(), StrongOptions.checkNoContext(exchange))) {
+            return;
+        }
+        StrongCalls.Reader reader =
+                new StrongCalls.Reader(read -> isUnchanged(exchange, read), read -> respond(exchange, key, read));
+        if (queue == null) {
             calls.read(exchange, key, StrongCommand.GET, budgetMillis, reader);
+        } else if (AccessControl.permits(exchange, Permission.WRITE, key.bucket())) {
+            calls.readInQueue(exchange, key, Objects.requireNonNull(ticket), budgetMillis, reader);
         }
     }
 
-    private static @Nullable Sibling leaseOf(StrongResult.Read read) {
+    static @Nullable Sibling leaseOf(StrongResult.Read read) {
         Sibling value = read.value();
         return value != null && Leases.isLease(value.content()) ? value : null;
     }

@@ -7,6 +7,7 @@ import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.RepeatHeader;
 import io.gramme.node.base.config.GrammeConfig.Permission;
 import io.gramme.node.base.requests.RequestTimeline;
+import io.gramme.node.replication.coordinator.KeyWait;
 import io.gramme.node.replication.coordinator.StrongCommand;
 import io.gramme.node.replication.coordinator.StrongRequest;
 import io.gramme.node.replication.coordinator.StrongRequest.Attempt;
@@ -47,30 +48,54 @@ final class StrongCalls {
 
     /** Reads a key, repeatedly if the request is a watch. A read that settles the key never waits. */
     void read(HttpExchange exchange, Key key, StrongCommand command, int budgetMillis, Reader reader) {
-        Watches.Watch watch = command.kind() == StrongCommand.Kind.GET ? watches.register(exchange) : null;
-        poll(exchange, request(exchange, key, command, Attempt.NO_RETRY, budgetMillis), reader, watch);
+        Consumer<Consumer<StrongResult>> read = readOnce(exchange, key, command, budgetMillis);
+        Watches.Watch watch = command.kind() == StrongCommand.Kind.GET ? watches.register(exchange, key) : null;
+        if (watch == null) {
+            read.accept(result -> respond(exchange, reader, result));
+        } else {
+            watch(exchange, watch, read, reader);
+        }
     }
 
-    private void poll(HttpExchange exchange, StrongRequest request, Reader reader, Watches.@Nullable Watch watch) {
-        services.coordinator().execute(request, exchange.withErrorResponse(result -> {
-            if (watch != null) {
-                boolean unchanged = result instanceof StrongResult.Read read && reader.isUnchanged.test(read);
-                if (unchanged
-                        && watch.scheduleNext(next -> poll(exchange, repeatRequest(exchange, request), reader, next))) {
-                    return;
-                }
-                watch.unregister();
-            }
-            if (result instanceof StrongResult.Read read) {
-                reader.respond.accept(read);
-            } else {
-                StrongFailure.of(request.command(), result).send(exchange);
+    /** Reads a lock as one of its waiters. In a cluster without queues, this is an ordinary read or watch. */
+    void readInQueue(HttpExchange exchange, Key key, long ticket, int budgetMillis, Reader reader) {
+        Consumer<Consumer<StrongResult>> read = readOnce(exchange, key, StrongCommand.GET, budgetMillis);
+        Watches.Watch watch = watches.registerWaiter(exchange, key);
+        KeyWait wait = watch.keyWait();
+        if (wait == null) {
+            watch(exchange, watch, read, reader);
+        } else {
+            new LockWaiter(exchange, watch, wait, read, result -> respond(exchange, reader, result)).start(ticket);
+        }
+    }
+
+    private Consumer<Consumer<StrongResult>> readOnce(
+            HttpExchange exchange, Key key, StrongCommand command, int budgetMillis) {
+        return onResult -> services.coordinator()
+                .execute(
+                        request(exchange, key, command, Attempt.NO_RETRY, budgetMillis),
+                        exchange.withErrorResponse(onResult));
+    }
+
+    private static void watch(
+            HttpExchange exchange, Watches.Watch watch, Consumer<Consumer<StrongResult>> read, Reader reader) {
+        watch.startReading(() -> read.accept(result -> {
+            boolean keepsWaiting = result instanceof StrongResult.Read current
+                    && reader.isUnchanged.test(current)
+                    && watch.awaitChange(current.view().siblings());
+            if (!keepsWaiting) {
+                watch.close();
+                respond(exchange, reader, result);
             }
         }));
     }
 
-    private static StrongRequest repeatRequest(HttpExchange exchange, StrongRequest request) {
-        return request(exchange, request.key(), request.command(), request.attempt(), request.budgetMillis());
+    private static void respond(HttpExchange exchange, Reader reader, StrongResult result) {
+        if (result instanceof StrongResult.Read read) {
+            reader.respond.accept(read);
+        } else {
+            StrongFailure.of(StrongCommand.GET, result).send(exchange);
+        }
     }
 
     /** Executes a change. If it is applied, sets the version header and leaves the rest to the callback. */

@@ -3,20 +3,23 @@ package io.gramme.node.api.http.data;
 import io.gramme.common.time.Backoff;
 import io.gramme.node.api.http.exchange.AccessControl;
 import io.gramme.node.api.http.exchange.HttpExchange;
-import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Timers;
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.replication.coordinator.KeyWait;
+import io.gramme.node.store.causality.Sibling;
+import io.gramme.ring.Key;
 import io.vertx.core.http.HttpHeaders;
+import java.util.List;
 import java.util.Locale;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks requests that wait for a key to change ({@code Prefer: wait=n}, RFC 7240). Confined to one event loop.
  *
- * <p>A watch polls its key with an ordinary read, at intervals that grow to one second. It therefore sees the same data
- * as any read, regardless of which nodes stored the write, and reports a change within one second plus one read. Faster
- * notification would require every replica to track the watchers; one read per second per watch is cheaper and is
- * bounded.
+ * <p>A watch responds only with the result of an ordinary read, so it sees the same data as any read. It reads again
+ * when an owner of the key reports a change, when the value expires, and when the cluster view changes. A slow poll
+ * covers lost reports, and writes that only fallbacks have stored. Below feature level 5 there are no reports, and a
+ * watch polls at intervals that grow to one second.
  */
 public final class Watches {
     /** The maximum number of concurrent watches per event loop. Further requests are served as plain reads. */
@@ -24,30 +27,46 @@ public final class Watches {
     /** The longest wait; shorter than the idle timeout of connections. */
     public static final int MAX_WAIT_SECONDS = 60;
 
-    private static final Backoff POLL_BACKOFF = new Backoff(50, 1_000);
+    static final String PREFERENCE_APPLIED = "Preference-Applied";
+    /** How often a waiting request checks its access token and the cluster view. */
+    static final int TICK_MILLIS = 1_000;
 
-    private final Timers timers;
-    private final Clock clock;
+    private static final int SLOW_POLL_MILLIS = 5_000;
+    private static final Backoff POLL_BACKOFF = new Backoff(50, TICK_MILLIS);
+    /** Spreads the reads of many watches of one key, so that they do not overload its shard. */
+    private static final long WAKE_SPACING_NANOS = 50_000;
+    /** The wake-ups per tick that are served at once. Each owner reports a write, so a few are normal. */
+    private static final int PROMPT_WAKES = 8;
+
+    private static final int LATE_WAKE_MILLIS = 50;
+
+    private final DataServices services;
     private int activeWatches;
+    private long nextWakeNanos;
 
-    Watches(Timers timers, Clock clock) {
-        this.timers = timers;
-        this.clock = clock;
+    Watches(DataServices services) {
+        this.services = services;
+        this.nextWakeNanos = services.clock().monotonicNanos();
+    }
+
+    /** Returns the value of a preference, which is empty if it has none, or {@code null} if it is absent. */
+    static @Nullable String preference(@Nullable String prefer, String name) {
+        if (prefer == null) {
+            return null;
+        }
+        for (String preference : prefer.toLowerCase(Locale.ROOT).split(",", -1)) {
+            String[] parts = preference.split(";", 2)[0].split("=", 2);
+            if (parts[0].strip().equals(name)) {
+                return parts.length == 2 ? parts[1].strip().replace("\"", "") : "";
+            }
+        }
+        return null;
     }
 
     /** Returns the wait that a {@code Prefer} header requests, capped at the maximum; 0 for none. */
     public static int parseWaitSeconds(@Nullable String prefer) {
-        if (prefer == null) {
-            return 0;
-        }
-        for (String preference : prefer.toLowerCase(Locale.ROOT).split(",", -1)) {
-            String[] parts = preference.split(";", 2)[0].split("=", 2);
-            if (parts.length == 2 && parts[0].strip().equals("wait")) {
-                String number = parts[1].strip().replace("\"", "");
-                return number.matches("\\d{1,9}") ? Math.min(MAX_WAIT_SECONDS, Integer.parseInt(number)) : 0;
-            }
-        }
-        return 0;
+        String number = preference(prefer, "wait");
+        return number != null && number.matches("\\d{1,9}") ? Math.min(MAX_WAIT_SECONDS, Integer.parseInt(number)) : 0;
     }
 
     /** Returns the time for which a request asks to watch its key; 0 if it is a plain read. */
@@ -57,49 +76,154 @@ public final class Watches {
 
     /** Registers a watch. Returns {@code null} if the request does not ask to wait, or the limit has been reached. */
     @Nullable
-    Watch register(HttpExchange exchange) {
+    Watch register(HttpExchange exchange, Key key) {
         int seconds = waitSeconds(exchange);
-        if (seconds == 0 || activeWatches >= MAX_WATCHES) {
-            return null;
-        }
-        activeWatches++;
-        exchange.setHeader("Preference-Applied", "wait=" + seconds);
-        return new Watch(exchange, clock.monotonicNanos() + seconds * 1_000_000_000L);
+        return seconds == 0 || activeWatches >= MAX_WATCHES ? null : new Watch(exchange, key, seconds);
     }
 
-    /** One waiting request. */
+    /** Registers a request for the queue of a lock. At the limit, its wait is over at once. */
+    Watch registerWaiter(HttpExchange exchange, Key key) {
+        return new Watch(exchange, key, activeWatches >= MAX_WATCHES ? 0 : parseWaitSeconds(exchange.header("Prefer")));
+    }
+
+    /** One waiting request. It alternates between a step, such as a read, and a sleep. */
     final class Watch {
         private final HttpExchange exchange;
-        private final long deadlineNanos;
-        private int polls;
-        private boolean released;
+        private final int seconds;
+        private final long deadlineMillis;
+        private final @Nullable KeyWait wait;
+        private Runnable step = () -> {};
+        private @Nullable ClusterView viewAtStep;
+        /** Present during a sleep. */
+        private Timers.@Nullable Timer timer;
 
-        Watch(HttpExchange exchange, long deadlineNanos) {
+        private long nextStepMillis;
+        private boolean isWoken;
+        private int wakes;
+        private int polls;
+        private boolean closed;
+
+        private Watch(HttpExchange exchange, Key key, int seconds) {
             this.exchange = exchange;
-            this.deadlineNanos = deadlineNanos;
+            this.seconds = seconds;
+            this.deadlineMillis = services.clock().monotonicMillis() + seconds * 1_000L;
+            this.wait = services.coordinator().openWait(key, this::onWake);
+            if (seconds > 0) {
+                activeWatches++;
+                exchange.setHeader(PREFERENCE_APPLIED, "wait=" + seconds);
+            }
+            exchange.onDisconnect(this::close);
         }
 
-        /** Schedules the next poll. Returns {@code false} if the wait has expired and the caller must respond. */
-        boolean scheduleNext(Consumer<Watch> task) {
-            long remainingMillis = (deadlineNanos - clock.monotonicNanos()) / 1_000_000;
-            if (remainingMillis <= 0) {
+        /** Returns the source of wake-ups, or {@code null} if the cluster offers none. */
+        @Nullable
+        KeyWait keyWait() {
+            return wait;
+        }
+
+        /** The granted wait, which may be 0. */
+        int seconds() {
+            return seconds;
+        }
+
+        /** Runs a read now, and again after each {@link #awaitChange}. */
+        void startReading(Runnable read) {
+            start(() -> {
+                if (wait != null) {
+                    wait.subscribe();
+                }
+                read.run();
+            });
+        }
+
+        /** Runs a step now, and again after each {@link #sleep}. */
+        void start(Runnable repeatedStep) {
+            step = repeatedStep;
+            runStep();
+        }
+
+        private void runStep() {
+            isWoken = false;
+            viewAtStep = services.views().current();
+            step.run();
+        }
+
+        /** Sleeps until these values may have changed. Returns {@code false} if the caller must respond instead. */
+        boolean awaitChange(List<Sibling> values) {
+            long millis = wait == null ? POLL_BACKOFF.delay(polls++) : SLOW_POLL_MILLIS;
+            for (Sibling value : values) {
+                if (value.content().expiryMillis() != 0) {
+                    long remainingMillis =
+                            value.content().expiryMillis() - services.clock().wallMillis();
+                    // A lease can outlast its expiry time.
+                    millis = Math.min(millis, remainingMillis > 0 ? remainingMillis : POLL_BACKOFF.delay(polls++));
+                }
+            }
+            return sleep(millis);
+        }
+
+        /** Sleeps until a wake-up, but at most this long. Returns {@code false} if the caller must respond instead. */
+        boolean sleep(long millis) {
+            long nowMillis = services.clock().monotonicMillis();
+            if (closed || nowMillis >= deadlineMillis) {
                 return false;
             }
-            timers.schedule(Math.min(remainingMillis, POLL_BACKOFF.delay(polls++)), () -> {
-                if (exchange.isFinished() || !AccessControl.revalidate(exchange)) {
-                    unregister();
-                } else {
-                    task.accept(this);
-                }
-            });
+            nextStepMillis = Math.min(deadlineMillis, nowMillis + millis);
+            schedule(isWoken ? wakeDelayMillis() : Math.min(TICK_MILLIS, nextStepMillis - nowMillis));
             return true;
         }
 
+        private void onWake() {
+            if (timer != null && !isWoken) {
+                timer.cancel();
+                schedule(wakeDelayMillis());
+            }
+            isWoken = true;
+        }
+
+        private long wakeDelayMillis() {
+            long nowNanos = services.clock().monotonicNanos();
+            long backlogNanos = Math.max(0, nextWakeNanos - nowNanos);
+            nextWakeNanos = nowNanos + backlogNanos + WAKE_SPACING_NANOS;
+            return backlogNanos / 1_000_000 + (wakes++ < PROMPT_WAKES ? 0 : LATE_WAKE_MILLIS);
+        }
+
+        private void schedule(long millis) {
+            timer = services.timers().schedule(millis, this::onTimer);
+        }
+
+        @SuppressWarnings("ReferenceEquality") // views are shared snapshots
+        private void onTimer() {
+            timer = null;
+            wakes = isWoken ? wakes : 0;
+            long remainingMillis = nextStepMillis - services.clock().monotonicMillis();
+            if (exchange.isFinished() || !AccessControl.revalidate(exchange)) {
+                close();
+            } else if (isWoken || remainingMillis <= 0 || services.views().current() != viewAtStep) {
+                runStep();
+            } else {
+                schedule(Math.min(TICK_MILLIS, remainingMillis));
+            }
+        }
+
         /** Unregisters the watch. Idempotent. */
-        void unregister() {
-            if (!released) {
-                released = true;
-                activeWatches--;
+        void close() {
+            close(false);
+        }
+
+        /** @param hasTurn see {@link KeyWait#close} */
+        void close(boolean hasTurn) {
+            if (closed) {
+                return;
+            }
+            closed = true;
+            activeWatches -= seconds > 0 ? 1 : 0;
+            if (timer != null) {
+                timer.cancel();
+                timer = null;
+            }
+            if (wait != null) {
+                wait.close(hasTurn);
             }
         }
     }

@@ -6,6 +6,7 @@ import static io.gramme.ring.FeatureLevel.PURGE_NOTICES;
 import static io.gramme.ring.FeatureLevel.REGIONS;
 import static io.gramme.ring.FeatureLevel.STRONG_KEYS;
 import static io.gramme.ring.FeatureLevel.TRACING;
+import static io.gramme.ring.FeatureLevel.WAKE_UPS;
 
 import com.esotericsoftware.kryo.Kryo;
 import io.gramme.node.base.runtime.Invariants;
@@ -94,6 +95,7 @@ import io.gramme.node.cluster.transport.TransferMessage.SealRequest;
 import io.gramme.node.cluster.transport.TransferMessage.TransferPageRequest;
 import io.gramme.node.cluster.transport.TransferMessage.TreeSums;
 import io.gramme.node.cluster.transport.TransferMessage.TreeSumsRequest;
+import io.gramme.node.cluster.transport.WatchMessage;
 import io.gramme.ring.FeatureLevel;
 import java.util.List;
 import java.util.Map;
@@ -227,6 +229,17 @@ public final class MessageRegistry {
                     .fromLevel(STRONG_KEYS),
             new Entry<>(322, TakeoverReply.class, StrongWire::writeTakeoverReply, StrongWire::readTakeoverReply)
                     .fromLevel(STRONG_KEYS),
+            new Entry<>(336, WatchMessage.Subscribe.class, WatchWire::writeSubscribe, WatchWire::readSubscribe)
+                    .fromLevel(WAKE_UPS),
+            new Entry<>(337, WatchMessage.Wake.class, WatchWire::writeWake, WatchWire::readWake).fromLevel(WAKE_UPS),
+            new Entry<>(338, WatchMessage.JoinQueue.class, WatchWire::writeJoin, WatchWire::readJoin)
+                    .fromLevel(WAKE_UPS),
+            new Entry<>(339, WatchMessage.QueuePlace.class, WatchWire::writePlace, WatchWire::readPlace)
+                    .fromLevel(WAKE_UPS),
+            new Entry<>(340, WatchMessage.LeaveQueue.class, WatchWire::writeLeave, WatchWire::readLeave)
+                    .fromLevel(WAKE_UPS),
+            new Entry<>(341, WatchMessage.WatchAck.class, (output, ack) -> {}, input -> new WatchMessage.WatchAck())
+                    .fromLevel(WAKE_UPS),
             new Entry<>(288, NoticeRequest.class, FeedWire::writeRequest, FeedWire::readRequest)
                     .fromLevel(CHANGE_FEEDS),
             new Entry<>(289, Notices.class, FeedWire::writeNotices, FeedWire::readNotices).fromLevel(CHANGE_FEEDS),

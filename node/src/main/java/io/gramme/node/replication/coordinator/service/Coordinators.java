@@ -4,15 +4,18 @@ import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.cluster.transport.AdminMessage.Scan;
 import io.gramme.node.cluster.transport.Shards;
+import io.gramme.node.cluster.transport.WatchMessage.QueuePlace;
 import io.gramme.node.replication.coordinator.Coordinator;
 import io.gramme.node.replication.coordinator.Explanation;
 import io.gramme.node.replication.coordinator.KeyRequest;
+import io.gramme.node.replication.coordinator.KeyWait;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.ListResult;
 import io.gramme.node.replication.coordinator.list.OtherShards;
 import io.gramme.node.replication.coordinator.list.ScanPage;
 import io.gramme.node.replication.coordinator.range.RangeQuery;
 import io.gramme.node.replication.coordinator.range.RangeResult;
+import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.util.List;
@@ -53,6 +56,43 @@ public final class Coordinators implements Coordinator {
     @Override
     public <R> void execute(KeyRequest<R> request, Consumer<R> onResult) {
         onShard(shardOf(request.key()), ShardCoordinator::execute, request, onResult);
+    }
+
+    @Override
+    public @Nullable KeyWait openWait(Key key, Runnable onWake) {
+        Ring ring = views.current().ring();
+        if (ring == null || !ring.level().allows(FeatureLevel.WAKE_UPS)) {
+            return null;
+        }
+        int shard = shardOf(key);
+        Runnable wakeOnHomeLoop = () -> loops.get(homeShard).execute(onWake);
+        return new ShardWait(shard, shards.get(shard).watches().newWait(key, wakeOnHomeLoop));
+    }
+
+    /** Takes the calls of a wait to the key's shard, in order with the caller's reads. */
+    private final class ShardWait implements KeyWait {
+        private final int shard;
+        private final KeyWait wait;
+
+        ShardWait(int shard, KeyWait wait) {
+            this.shard = shard;
+            this.wait = wait;
+        }
+
+        @Override
+        public void subscribe() {
+            onShard(shard, (coordinator, target, unused) -> target.subscribe(), wait, unused -> {});
+        }
+
+        @Override
+        public void joinQueue(long ticket, Consumer<QueuePlace> onPlace) {
+            onShard(shard, (coordinator, target, onDone) -> target.joinQueue(ticket, onDone), wait, onPlace);
+        }
+
+        @Override
+        public void close(boolean hasTurn) {
+            onShard(shard, (coordinator, target, unused) -> target.close(hasTurn), wait, unused -> {});
+        }
     }
 
     @Override

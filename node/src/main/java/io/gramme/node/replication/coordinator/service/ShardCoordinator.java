@@ -70,6 +70,7 @@ public final class ShardCoordinator {
     private final RangeOperation.Parts rangeParts;
     private final Gateway gateway;
     private final Relays relays;
+    private final ShardWatches watches;
     private @Nullable BiConsumer<ListRequest, Consumer<ListResult>> strongListHandler;
     private int activeListings;
 
@@ -79,6 +80,7 @@ public final class ShardCoordinator {
         this.admission = new Admission(shard);
         this.gateway = new Gateway(shard);
         this.relays = new Relays(shard);
+        this.watches = new ShardWatches(shard);
         this.writes = new WriteHandler(shard, admission, relays);
         register(ReadRequest.class, new ReadHandler(shard, relays));
         register(WriteRequest.class, writes);
@@ -99,6 +101,7 @@ public final class ShardCoordinator {
     /** Starts serving as a replica and coordinator, once this node is a ring member and its store is open. */
     public void open(ShardStore store) {
         shard.open(store);
+        watches.open(store.records());
     }
 
     /**
@@ -275,6 +278,10 @@ public final class ShardCoordinator {
     /** Sets the recipient of reports on this shard's relays. Call before serving. */
     public void setRelayLog(RelayLog log) {
         relays.reportTo(log);
+    }
+
+    public ShardWatches watches() {
+        return watches;
     }
 
     public ReplicaService replicas() {

@@ -82,6 +82,7 @@ import io.gramme.node.cluster.transport.TransferMessage.TransferPageRequest;
 import io.gramme.node.cluster.transport.TransferMessage.TreeSums;
 import io.gramme.node.cluster.transport.TransferMessage.TreeSumsRequest;
 import io.gramme.node.cluster.transport.TransferMessage.VerifiedCopy;
+import io.gramme.node.cluster.transport.WatchMessage;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.causality.StrongBallot;
@@ -204,6 +205,12 @@ final class MessageSamples {
             new StrongMessage.ListAtHome(bytes("list")),
             new StrongMessage.TakeoverRequest(new Epoch(2, 9)),
             new StrongMessage.TakeoverReply(new byte[] {5}),
+            new WatchMessage.Subscribe(7, Key.of("b", "k")),
+            new WatchMessage.Wake(7, Key.of("b", "k"), 9),
+            new WatchMessage.WatchAck(),
+            new WatchMessage.JoinQueue(7, Key.of("b", "k"), 9),
+            new WatchMessage.QueuePlace(9, true),
+            new WatchMessage.LeaveQueue(7, Key.of("b", "k"), 9, true),
             new FeedMessage.NoticeRequest(
                     bytes("b"), bytes("k"), 4, 8, new FeedMessage.FeedPosition(1, 300, 200), 2_500),
             new FeedMessage.Notices(
