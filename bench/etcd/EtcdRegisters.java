@@ -14,8 +14,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
- * Registers in etcd, with linearizable reads and transactions that compare a key's revision. All locks share one lease,
- * as those of one session do, so a lock costs no grant. The client sends its requests to the members in turn.
+ * Registers in etcd, with linearizable reads and transactions that compare a key's revision. Uncontended locks share one
+ * lease, as those of one session do, so a lock costs no grant. The client sends its requests to the members in
+ * turn.
  */
 public final class EtcdRegisters implements Registers<Long> {
     private static final int TIMEOUT_SECONDS = 30;
@@ -72,6 +73,16 @@ public final class EtcdRegisters implements Registers<Long> {
     @Override
     public CompletableFuture<?> lockAndRelease(String name) {
         return limit(locks.lock(bytes(name), lease).thenCompose(held -> locks.unlock(held.getKey())));
+    }
+
+    /** Each worker has its own lease, because etcd regards all requests of one lease as the same holder. */
+    @Override
+    public ContendedLock lock(String name) {
+        long ownLease = limit(client.getLeaseClient().grant(LEASE_SECONDS)).join().getID();
+        return () -> {
+            ByteSequence held = limit(locks.lock(bytes(name), ownLease)).join().getKey();
+            return () -> limit(locks.unlock(held)).join();
+        };
     }
 
     private static ByteSequence bytes(String text) {

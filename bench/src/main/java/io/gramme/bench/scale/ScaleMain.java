@@ -39,6 +39,7 @@ public final class ScaleMain {
                     "keys=1000 items=200 value-bytes=100 warm=100 rounds=6 seconds=8",
                     LatestItemsScenario::run),
             new Scenario("strong", StrongScenario.DEFAULTS, StrongScenario::run),
+            new Scenario("locks", LocksScenario.DEFAULTS, LocksScenario::run),
             new Scenario("documents", DocumentsScenario.DEFAULTS, DocumentsScenario::run),
             new Scenario("feed", FeedScenario.DEFAULTS, FeedScenario::run),
             new Scenario("regions", RegionsScenario.DEFAULTS, RegionsScenario::run));
