@@ -35,6 +35,7 @@ public final class StreamClientTransport implements ClientTransport {
     private static final int CUT_ONE_IN = 150;
     private static final int CANCEL_ONE_IN = 100;
     private static final int WATCH_ONE_IN = 4;
+    private static final int OLD_TICKET_ONE_IN = 4;
     private static final int CUT_WITHIN_NANOS = 20_000_000;
 
     private final Cluster cluster;
@@ -43,6 +44,7 @@ public final class StreamClientTransport implements ClientTransport {
     private final Map<Integer, StreamConnection> connections = new HashMap<>();
     private final Map<RequestId, String> idHeaders = new HashMap<>();
     private final Map<Key, String> strongEtags = new HashMap<>();
+    private final Map<Key, String> tickets = new HashMap<>();
     private final ClientTransport direct;
     private final Runnable responseListener;
     private final Runnable onLost;
@@ -130,19 +132,34 @@ public final class StreamClientTransport implements ClientTransport {
 
     /** Sends a request on a strong key or lock. Some reads become watches of the version that was read last. */
     public Call<StrongResult> executeStrong(int machine, StrongRequest request, Consumer<StrongResult> onResult) {
+        RequestId id = request.attempt().id();
+        boolean isWatch = request.command().kind() == StrongCommand.Kind.GET && random.nextInt(WATCH_ONE_IN) == 0;
+        String etag = isWatch ? strongEtags.get(request.key()) : null;
+        return executeStrong(
+                machine, new StrongStreamRequest(request, id == null ? null : idHeaders.get(id), etag, null), onResult);
+    }
+
+    /** Reads a lock as one of its waiters. Some waiters send the ticket that was issued last, which may be in use. */
+    public Call<StrongResult> readInQueue(int machine, StrongRequest request, Consumer<StrongResult> onResult) {
+        String queue = random.nextInt(OLD_TICKET_ONE_IN) == 0 ? tickets.getOrDefault(request.key(), "queue") : "queue";
+        return executeStrong(machine, new StrongStreamRequest(request, null, null, queue), onResult);
+    }
+
+    private Call<StrongResult> executeStrong(int machine, StrongStreamRequest sent, Consumer<StrongResult> onResult) {
         RunningNode node = cluster.node(machine);
+        StrongRequest request = sent.request();
         if (node.ring() == null) {
             return node.executeStrong(request, onResult);
         }
-        RequestId id = request.attempt().id();
-        boolean isWatch = request.command().kind() == StrongCommand.Kind.GET && random.nextInt(WATCH_ONE_IN) == 0;
-        StrongStreamRequest sent = new StrongStreamRequest(
-                request, id == null ? null : idHeaders.get(id), isWatch ? strongEtags.get(request.key()) : null);
         Call<StrongResult> call = new Call<>(cluster.machine(machine).name(), loop, sent.budgetMillis());
         send(machine, sent::frame, call, (response, observed) -> {
             StrongResult result = sent.verifiedResult(response, observed);
             if (result instanceof StrongResult.Read read && read.value() != null) {
                 strongEtags.put(request.key(), read.view().etag());
+            }
+            String applied = response.fields().get("preference-applied");
+            if (applied != null && applied.startsWith("queue=")) {
+                tickets.put(request.key(), applied.split(",", 2)[0]);
             }
             call.complete(result);
             onResult.accept(result);

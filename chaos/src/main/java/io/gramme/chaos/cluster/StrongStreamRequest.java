@@ -27,15 +27,20 @@ import org.jspecify.annotations.Nullable;
  *
  * @param idempotencyKey the idempotency key from which the request id was derived, or {@code null}
  * @param watchedEtag makes a read a watch, which waits while the key has this ETag
+ * @param queue makes a read wait in the queue of a lock: {@code queue}, or {@code queue=} with a ticket
  */
 record StrongStreamRequest(
         StrongRequest request,
         @Nullable String idempotencyKey,
-        @Nullable String watchedEtag) {
+        @Nullable String watchedEtag,
+        @Nullable String queue) {
     private static final int WATCH_SECONDS = 1;
 
     int budgetMillis() {
-        return request.budgetMillis() + (watchedEtag == null ? 0 : 1_000 * WATCH_SECONDS);
+        // A waiter's last read may follow a timeout of the queue's owner.
+        return request.budgetMillis()
+                + (watchedEtag == null && queue == null ? 0 : 1_000 * WATCH_SECONDS)
+                + (queue == null ? 0 : Cluster.BUDGET_MILLIS);
     }
 
     Frame.Request frame(int id) {
@@ -58,7 +63,7 @@ record StrongStreamRequest(
             case ACQUIRE -> "&owner=" + Leases.owner(command.content());
             case RENEW, RELEASE -> "&token=" + command.amountOrToken();
         };
-        return (command.kind().operation() == Operation.LOCK ? "/v1/locks/" : "/v1/strong/")
+        return (command.kind().operation() == Operation.LOCK || queue != null ? "/v1/locks/" : "/v1/strong/")
                 + PercentEncoding.segment(request.key().bucket()) + "/"
                 + PercentEncoding.segment(request.key().name()) + "?timeout=" + request.budgetMillis() + "ms" + argument
                 + (command.ttlMillis() == 0 ? "" : "&ttl=" + command.ttlMillis() + "ms");
@@ -84,6 +89,9 @@ record StrongStreamRequest(
         if (watchedEtag != null) {
             fields.add("prefer", "wait=" + WATCH_SECONDS);
             fields.add("if-none-match", '"' + watchedEtag + '"');
+        }
+        if (queue != null) {
+            fields.add("prefer", queue + ", wait=" + WATCH_SECONDS);
         }
         return fields;
     }
@@ -141,7 +149,7 @@ record StrongStreamRequest(
                         default -> true;
                     };
         } else if (result instanceof StrongResult.Read read) {
-            return matchesValue(response, read.value());
+            return queue == null ? matchesValue(response, read.value()) : matchesLock(response, read.value());
         } else if (result instanceof StrongResult.Refused refused) {
             return isProblem(response, refused.reason().text(), Outcome.NONE);
         } else if (result instanceof StrongResult.OutsideReceiptWindow late) {
@@ -149,6 +157,14 @@ record StrongStreamRequest(
         }
         RequestFailure failure = (RequestFailure) result;
         return isProblem(response, failure.reason().text(), failure.outcome());
+    }
+
+    private boolean matchesLock(Frame.Response response, @Nullable Sibling value) {
+        if (value == null || !Leases.isLease(value.content())) {
+            return response.status() == 404 || isProblem(response, "lock-held", Outcome.NONE);
+        }
+        return response.status() == 200
+                && jsonField(response, "token").equals(Long.toString(Leases.token(value.content())));
     }
 
     private boolean matchesValue(Frame.Response response, @Nullable Sibling value) {

@@ -174,6 +174,27 @@ public final class StrongClients {
             RetriedCall.Behavior behavior,
             Randomness random,
             Consumer<@Nullable StrongResult> onEnd) {
+        Path path = conditions.streams && random.nextInt(2) == 0 ? Path.STREAM : Path.DIRECT;
+        call(new Network(key, path), request, behavior, random, onEnd);
+    }
+
+    /** Waits for a while in the queue of a lock. The history contains it as a read. */
+    void awaitTurn(Key key, Randomness random, Runnable onEnd) {
+        call(
+                new Network(key, Path.LOCK_QUEUE),
+                ModeledRequest.GET,
+                randomBehavior(random),
+                random,
+                read -> onEnd.run());
+    }
+
+    private void call(
+            Network network,
+            ModeledRequest request,
+            RetriedCall.Behavior behavior,
+            Randomness random,
+            Consumer<@Nullable StrongResult> onEnd) {
+        Key key = network.key;
         keys.add(key);
         long startNanos = loop.nowNanos();
         StrongCall call = request.call().expiringFrom(earliestExpiryNanos(request, startNanos));
@@ -185,7 +206,7 @@ public final class StrongClients {
         }
         Consumer<RetriedCall.CallResult> listObserver =
                 isHistoryCut(key) ? unused -> {} : listCheck.onCall(key, request);
-        newCall(key, request.command(), behavior, random).start(sinceVersion(random), callResult -> {
+        newCall(network, request.command(), behavior, random).start(sinceVersion(random), callResult -> {
             inFlight--;
             StrongResult result = callResult.result();
             listObserver.accept(callResult);
@@ -202,11 +223,12 @@ public final class StrongClients {
         });
     }
 
-    private RetriedCall newCall(Key key, StrongCommand command, RetriedCall.Behavior behavior, Randomness random) {
-        Network network = new Network(key, conditions.streams && random.nextInt(2) == 0);
+    private RetriedCall newCall(
+            Network network, StrongCommand command, RetriedCall.Behavior behavior, Randomness random) {
+        Key key = network.key;
         boolean mayBeResent = command.isChange()
                 && behavior.maxAttempts() > 1
-                && !network.overStreams
+                && network.path == Path.DIRECT
                 && !behavior.equals(RetriedCall.Behavior.RELIABLE);
         if (!mayBeResent || random.fork("proxy").nextInt(4) > 0) {
             return new RetriedCall(network, key, command, behavior, random);
@@ -307,18 +329,25 @@ public final class StrongClients {
         }
     }
 
+    private enum Path {
+        DIRECT,
+        STREAM,
+        /** A client stream, in any seed, because only the routes have queues. */
+        LOCK_QUEUE
+    }
+
     private final class Network implements RetriedCall.Port {
         private final Key key;
-        private final boolean overStreams;
+        private final Path path;
 
-        Network(Key key, boolean overStreams) {
+        Network(Key key, Path path) {
             this.key = key;
-            this.overStreams = overStreams;
+            this.path = path;
         }
 
         @Override
         public RequestId idempotencyId(RequestId generated) {
-            return overStreams ? streams.idempotencyId(generated) : generated;
+            return path == Path.STREAM ? streams.idempotencyId(generated) : generated;
         }
 
         /** Most clients choose only among the running machines. */
@@ -333,9 +362,11 @@ public final class StrongClients {
                 return false;
             }
             observers.onSent.accept(
-                    overStreams
-                            ? streams.executeStrong(machine, request, onResult)
-                            : cluster.node(machine).executeStrong(request, onResult),
+                    switch (path) {
+                        case DIRECT -> cluster.node(machine).executeStrong(request, onResult);
+                        case STREAM -> streams.executeStrong(machine, request, onResult);
+                        case LOCK_QUEUE -> streams.readInQueue(machine, request, onResult);
+                    },
                     machine);
             return true;
         }

@@ -118,16 +118,20 @@ public final class StrongWorkload {
             case 0 -> call(key, ModeledRequest.DELETE, random);
             case 1, 2 -> call(key, ModeledRequest.release(pickRecent(granted, random)), random);
             case 3 -> call(key, ModeledRequest.renew(pickRecent(granted, random), leaseMillis(random)), random);
-            default ->
-                call(key, ModeledRequest.acquire("o" + ++values, leaseMillis(random)), random, result -> {
-                    if (result instanceof StrongResult.Applied grant) {
-                        clients.count(CoverageEvent.LOCK_GRANTED);
-                        granted.add(grant.sumOrToken());
-                        tokens.add(grant.sumOrToken());
-                        holdLease(key, grant.sumOrToken(), random);
-                    }
-                });
+            case 4, 5, 6, 7, 8, 9, 10, 11 -> clients.awaitTurn(key, random, () -> acquire(key, granted, random));
+            default -> acquire(key, granted, random);
         }
+    }
+
+    private void acquire(Key key, List<Long> granted, Randomness random) {
+        call(key, ModeledRequest.acquire("o" + ++values, leaseMillis(random)), random, result -> {
+            if (result instanceof StrongResult.Applied grant) {
+                clients.count(CoverageEvent.LOCK_GRANTED);
+                granted.add(grant.sumOrToken());
+                tokens.add(grant.sumOrToken());
+                holdLease(key, grant.sumOrToken(), random);
+            }
+        });
     }
 
     /** Holds a lease for a while, and then renews, releases or abandons it. */
