@@ -19,6 +19,7 @@ import io.gramme.node.base.traces.Tracer;
 import io.gramme.node.replication.coordinator.Coordinator;
 import io.gramme.node.replication.coordinator.Explanation;
 import io.gramme.node.replication.coordinator.KeyRequest;
+import io.gramme.node.replication.coordinator.KeyWait;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.ListResult;
 import io.gramme.node.store.causality.EncodedContexts;
@@ -108,6 +109,11 @@ final class StreamService {
         @Override
         public void list(ListRequest request, Consumer<ListResult> onResult) {
             delegate.list(request, onResult);
+        }
+
+        @Override
+        public @Nullable KeyWait openWait(Key key, Runnable onWake) {
+            return delegate.openWait(key, onWake);
         }
 
         @Override
