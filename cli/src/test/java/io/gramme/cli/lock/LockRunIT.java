@@ -259,6 +259,17 @@ class LockRunIT {
         assertThat(orphan.info().command()).as("the orphan's program").isPresent();
     }
 
+    /** The node applied the first release, so the second finds no lock. That is not a lost lease. */
+    @Test
+    void retriesAFailedRelease() throws Exception {
+        node.on("DELETE" + LOCK_PATH, 400, HEADERS, FAILURE_PROBLEM)
+                .enqueue("DELETE" + LOCK_PATH, 409, HEADERS, LOCK_LOST_PROBLEM);
+        start("1h", "true");
+        assertThat(exitCode()).isZero();
+        assertThat(requestCount("DELETE")).isEqualTo(2);
+        assertThat(dir.resolve("err")).content().doesNotContain("could not release", "lost");
+    }
+
     @Test
     void reportsALockThatItCouldNotRelease() throws Exception {
         node.on("DELETE" + LOCK_PATH, 400, HEADERS, FAILURE_PROBLEM);
