@@ -93,7 +93,9 @@ async function followEvents() {
   const controller = new AbortController();
   const onVisibilityChange = () => document.hidden && controller.abort();
   document.addEventListener("visibilitychange", onVisibilityChange);
-  const headers = {Accept: "text/event-stream", "Last-Event-ID": String(appState.events.at(-1)?.sequence ?? 0)};
+  // With only the first type, a browser whose cache is disabled would look like an EventSource and get no statuses.
+  const accept = "text/event-stream, application/problem+json";
+  const headers = {Accept: accept, "Last-Event-ID": String(appState.events.at(-1)?.sequence ?? 0)};
   try {
     await readStream("v1/admin/events", {headers, signal: controller.signal}, "\n\n", onEventMessages);
   } finally {

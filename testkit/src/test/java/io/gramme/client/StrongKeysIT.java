@@ -121,6 +121,15 @@ class StrongKeysIT {
         }
     }
 
+    private static String failureOfRead(StrongBucket<String, Long> bucket) {
+        try {
+            bucket.get("k");
+            return "";
+        } catch (GrammeException e) {
+            return e.toString();
+        }
+    }
+
     @Test
     void aRequestIdIsNotAppliedTwiceAfterItsReceiptIsDropped(RealCluster cluster) {
         StrongBucket<String, Long> bucket = numberBucket(client, "strong-ids");
@@ -132,10 +141,17 @@ class StrongKeysIT {
         }
         concurrently(300, i -> bucket.async().add("k", 1));
 
+        // A proposer would still remember the receipt.
+        cluster.killAll();
+        cluster.startAll();
+        cluster.awaitReady();
+        Await.until("a read", Duration.ofSeconds(60), () -> failureOfRead(bucket));
+
         assertThatThrownBy(() -> bucket.add("k", 1000, paymentOptions))
-                .isInstanceOfSatisfying(
-                        UnavailableException.class,
-                        failure -> assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN));
+                .isInstanceOfSatisfying(UnavailableException.class, failure -> {
+                    assertThat(failure.failure().type()).isEqualTo("too-late");
+                    assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN);
+                });
         try (GrammeClient fresh = withLongTimeouts(cluster).build()) {
             assertThat(numberBucket(fresh, "strong-ids").add("k", 1, DEFAULTS.withRequestId("payment-2")))
                     .isEqualTo(1301);

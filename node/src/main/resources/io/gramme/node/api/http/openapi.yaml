@@ -40,7 +40,8 @@ info:
     `docs/reference/problems/README.md`, and its `outcome` states whether a write may have been applied.
 
     Reads on the data port return `Cache-Control: no-cache`, so a cache may store them but must revalidate with
-    `If-None-Match` each time. Change feeds and reads on the admin port return `no-store`. `OPTIONS` returns `Allow`, and for
+    `If-None-Match` each time. Values that expire, change feeds and reads on the admin port return `no-store`. Conditions
+    ignore the `W/` or the suffix such as `-gzip` that a compressing proxy adds to an ETag. `OPTIONS` returns `Allow`, and for
     a key or item `Accept-Patch`. An unsupported header that would change the meaning of a write is rejected with
     `unsupported-header`, which names the header.
 
@@ -249,7 +250,7 @@ paths:
         - $ref: "#/components/parameters/readAfter"
       responses:
         "200": {$ref: "#/components/responses/Value"}
-        "304": {description: Unchanged., headers: {ETag: {$ref: "#/components/headers/ETag"}, Gramme-Context: {$ref: "#/components/headers/Context"}}}
+        "304": {description: Unchanged., headers: {ETag: {$ref: "#/components/headers/ETag"}, Gramme-Context: {$ref: "#/components/headers/Context"}, Gramme-Expires: {$ref: "#/components/headers/Expires"}, Gramme-Ttl: {$ref: "#/components/headers/Ttl"}}}
         "400": {$ref: "#/components/responses/Problem"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "429": {$ref: "#/components/responses/RateLimited"}
@@ -445,7 +446,7 @@ paths:
         - $ref: "#/components/parameters/readAfter"
       responses:
         "200": {$ref: "#/components/responses/Value"}
-        "304": {description: Unchanged., headers: {ETag: {$ref: "#/components/headers/ETag"}, Gramme-Context: {$ref: "#/components/headers/Context"}}}
+        "304": {description: Unchanged., headers: {ETag: {$ref: "#/components/headers/ETag"}, Gramme-Context: {$ref: "#/components/headers/Context"}, Gramme-Expires: {$ref: "#/components/headers/Expires"}, Gramme-Ttl: {$ref: "#/components/headers/Ttl"}}}
         "400": {$ref: "#/components/responses/Problem"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "429": {$ref: "#/components/responses/RateLimited"}
@@ -853,7 +854,9 @@ paths:
         | `silent` | The ring members that do not respond. |
 
         With `Accept: text/event-stream`, the same documents are server-sent events. Each event is named after its `type`, and
-        only cursors have an `id`, so a browser's `EventSource` resumes by itself.
+        only cursors have an `id`, so a browser's `EventSource` resumes by itself. It would give up after an error status, so it
+        receives 410, 429, 503 and 504 as 200 with one `error` event. The node recognises it by exactly this `Accept` together
+        with `Pragma: no-cache`.
 
         If the connection ends or the problem has the status 503, reconnect with the last cursor, preferably to another node.
         After 410 `cursor-too-old`, start again with `from=start`. A node serves at most `limits.feeds` feeds.
@@ -1014,7 +1017,7 @@ paths:
           headers: {ETag: {$ref: "#/components/headers/ETag"}, Gramme-Version: {$ref: "#/components/headers/Version"}, Gramme-Expires: {$ref: "#/components/headers/Expires"}, Gramme-Ttl: {$ref: "#/components/headers/Ttl"}, Last-Modified: {schema: {type: string}}}
           content:
             "*/*": {schema: {$ref: "#/components/schemas/Bytes"}}
-        "304": {$ref: "#/components/responses/StrongUnchanged"}
+        "304": {description: Unchanged., headers: {ETag: {$ref: "#/components/headers/ETag"}, Gramme-Version: {$ref: "#/components/headers/Version"}, Gramme-Expires: {$ref: "#/components/headers/Expires"}, Gramme-Ttl: {$ref: "#/components/headers/Ttl"}}}
         "400": {$ref: "#/components/responses/Problem"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "429": {$ref: "#/components/responses/RateLimited"}
@@ -1133,8 +1136,8 @@ paths:
         monotonic clock from before the first attempt; the server keeps the lease 3 s longer. A paused holder can outlive its
         lease, so send the token as `Gramme-Fence` with the writes that the lock protects.
 
-        If the lock is held, the response is 409 `lock-held` with the holder's `ETag`. To wait, watch the lock with that ETag
-        and try again. Waiters are not served in order, and a lock is not reentrant. If the strong key of this name holds an
+        If the lock is held, the response is 409 `lock-held` with the holder's `ETag`. To wait, first read the lock with
+        `Prefer: queue`. An acquire itself ignores the queue, and a lock is not reentrant. If the strong key of this name holds an
         ordinary value, the response is 409 `conflict`. Retries work as for [a put](#put-v1strongbucketkey).
       parameters:
         - $ref: "#/components/parameters/leaseTtl"
@@ -1193,6 +1196,10 @@ paths:
       description: |
         The read is linearizable. With `If-None-Match` and `Prefer: wait=n`, the node responds when the lease is renewed, is
         released or expires, or after n seconds.
+
+        With `Prefer: queue, wait=n`, which needs read and write permission, the request waits in the lock's queue. A 404 is the
+        client's turn to acquire the lock. After any other response, or a refused acquire, send the `queue=TICKET` from
+        `Preference-Applied` to keep the place. A 409 `lock-held` means that the lock is free, but an earlier waiter has its turn.
       parameters:
         - $ref: "#/components/parameters/timeout"
         - {name: If-None-Match, in: header, schema: {type: string}, description: "The response is 304 if the ETag is unchanged."}

@@ -2,6 +2,8 @@ package io.gramme.node.api.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.api.http.exchange.HttpExchange;
+import io.gramme.node.api.http.exchange.Problem;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -83,6 +85,14 @@ class EventSourceTest {
                 admin.send(
                         "GET /v1/admin/events", "Accept", EVENT_STREAM, "Pragma", "no-cache", "Authorization", bearer),
                 "rate-limited");
+    }
+
+    @Test
+    void reconnectsAfterARejectedConnection() {
+        Map<String, String> headers = Map.of("Accept", EVENT_STREAM, "Pragma", "no-cache");
+        SimRequest request = new SimRequest("GET", "/v1/changes/shop", headers, new byte[0]);
+        request.deliverTo(http -> HttpExchange.reject(http, Problem.of(503, "overloaded", "no connection"), "1"));
+        assertErrorEvent(request.response(), "overloaded");
     }
 
     @Test

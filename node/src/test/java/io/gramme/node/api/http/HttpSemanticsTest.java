@@ -39,6 +39,15 @@ class HttpSemanticsTest {
     }
 
     @Test
+    void aValueOfTheSiblingsTypeIsWrappedIfTheClientAsksForThatType() {
+        String path = "/v1/kv/semantics/wrapped";
+        put(path, "{\"siblings\":[]}", "Content-Type: " + SIBLINGS_TYPE);
+
+        assertThat(send("GET", path, "", "Accept: " + SIBLINGS_TYPE).json().path("siblings")).hasSize(1);
+        assertThat(send("GET", path, "").text()).isEqualTo("{\"siblings\":[]}");
+    }
+
+    @Test
     void aDeleteWithAnUnsupportedHeaderDeletesNothing() {
         String path = "/v1/kv/semantics/kept";
         put(path, "v");

@@ -40,7 +40,10 @@ final class Negotiation {
         if (best == null) {
             return ValueResponses.Representation.NONE;
         }
-        return best.equals(type) ? ValueResponses.Representation.ANY : ValueResponses.Representation.DOCUMENT;
+        // A stored value of the document's type must not pass for the document that the client has asked for.
+        boolean isRaw = best.equals(type)
+                && !(type.equals(Headers.SIBLINGS_JSON) && accept.toLowerCase(Locale.ROOT).contains(type));
+        return isRaw ? ValueResponses.Representation.ANY : ValueResponses.Representation.DOCUMENT;
     }
 
     /** Returns the first type with the highest weight, or {@code null} if the client accepts none. */

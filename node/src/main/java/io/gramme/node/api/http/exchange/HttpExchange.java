@@ -75,8 +75,10 @@ public final class HttpExchange {
                 .setStatusCode(problem.status())
                 .putHeader(Headers.REQUEST_ID, requestId)
                 .putHeader(HttpHeaders.CONTENT_TYPE, Headers.PROBLEM_JSON)
-                .putHeader(HttpHeaders.CONNECTION, "close")
-                .end(Buffer.buffer(Json.bytes(reported.document("request", "", requestId))))
+                .putHeader(HttpHeaders.CONNECTION, "close");
+        byte[] body = EventSourceErrors.convert(request, Json.bytes(reported.document("request", "", requestId)));
+        request.response()
+                .end(Buffer.buffer(body))
                 .onComplete(done -> request.connection().close());
     }
 
