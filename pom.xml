@@ -80,6 +80,7 @@
     <spring.boot4.version>4.2.1</spring.boot4.version>
     <!-- The connector compiles against this version, and ./chaos/run kafka runs its broker and Connect worker. -->
     <kafka.version>4.4.0</kafka.version>
+    <shedlock.version>6.6.1</shedlock.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>4.6.0</jline.version>

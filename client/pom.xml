@@ -15,7 +15,6 @@
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <gramme.published>ossrh</gramme.published>
     <gramme.released>sdk.jar</gramme.released>
-    <shedlock.version>6.6.1</shedlock.version>
   </properties>
 
   <dependencies>

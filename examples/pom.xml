@@ -13,7 +13,6 @@
   <properties>
     <!-- Lucene 10 needs Java 21. -->
     <lucene.version>9.12.3</lucene.version>
-    <shedlock.version>6.6.1</shedlock.version>
   </properties>
 
   <dependencies>
