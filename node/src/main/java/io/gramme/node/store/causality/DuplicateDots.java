@@ -4,7 +4,10 @@ import java.util.Comparator;
 
 /** Keeps the merge deterministic if one dot identifies two writes, which can happen only if an actor was reused. */
 final class DuplicateDots {
-    /** The order depends on the names in these records, so renaming one makes releases choose differently. */
+    /**
+     * All releases must choose alike. The order depends on the names in these records, so {@code DuplicateDotsTest}
+     * pins it.
+     */
     private static final Comparator<Sibling> ORDER = Comparator.comparingLong(Sibling::hlc)
             .thenComparing(sibling -> sibling.content().tombstone())
             .thenComparing(sibling -> sibling.content().value(), ValueBytes::compare)
