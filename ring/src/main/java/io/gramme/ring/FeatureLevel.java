@@ -51,6 +51,8 @@ public record FeatureLevel(int number, String release, long strongSince) {
     public static final int WAKE_UPS = 5;
     /** A document's receipts and removals record which versions their patch had seen. */
     public static final int PATCH_CONTEXTS = 5;
+    /** Patches can set, replace and unset fields by path, and renew a TTL. */
+    public static final int PATH_OPERATIONS = 5;
 
     static final int MAX = 64;
     public static final int MAX_RELEASE_LENGTH = 64;

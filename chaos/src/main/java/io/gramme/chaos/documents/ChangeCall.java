@@ -2,7 +2,9 @@ package io.gramme.chaos.documents;
 
 import io.gramme.chaos.cluster.ClientTransport;
 import io.gramme.chaos.cluster.Cluster;
+import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.WriteRequest;
@@ -155,9 +157,14 @@ final class ChangeCall {
 
     /** Each attempt has its own timings, in which its coordinator also records how it was admitted. */
     private WriteRequest attemptRequest(int budgetMillis, RetryStatus mark) {
+        Mutation mutation = request.mutation();
+        if (change.reserialized != null && change.attempts % 2 == 0) {
+            mutation = change.reserialized;
+            clients.count(CoverageEvent.PATCH_RESERIALIZED);
+        }
         return new WriteRequest(
                 request.key(),
-                request.mutation(),
+                mutation,
                 request.context(),
                 request.id(),
                 request.options().withRetryStatus(mark),

@@ -1,6 +1,7 @@
 package io.gramme.chaos.documents;
 
 import io.gramme.chaos.oracle.Responders;
+import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.ring.Key;
 import java.util.ArrayList;
@@ -32,6 +33,19 @@ final class DocumentChange {
 
     /** The latest expiry that it can have inherited. */
     long latestExpiryMillis = Long.MAX_VALUE;
+
+    /** The expiry that it gives the whole document, or 0 if it is no renewal. */
+    long renewedExpiryMillis;
+
+    /** A time that no clock had exceeded when its last attempt ended. */
+    long endedWallMillis = Long.MAX_VALUE;
+
+    /** Whether it names its fields by path instead of in a merge patch. */
+    boolean usesPaths;
+
+    /** The same patch in another serialization, which every second attempt sends. */
+    @Nullable
+    Mutation reserialized;
 
     /** Whether it contains an operation that must be refused. */
     boolean invalid;
@@ -108,6 +122,11 @@ final class DocumentChange {
                 && !wasDuplicated()
                 && !acks.isEmpty()
                 && other.acks.stream().anyMatch(ack -> acks.get(0).context().covers(ack.dot()));
+    }
+
+    /** Whether it began after another change had ended, and its coordinator held the only copy of that. */
+    boolean strictlyFollows(DocumentChange other) {
+        return follows(other) && !other.wasDuplicated() && other.endedNanos < startNanos;
     }
 
     /** Whether one of its attempts may have been applied after another change began. */

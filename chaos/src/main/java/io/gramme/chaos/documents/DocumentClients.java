@@ -213,6 +213,9 @@ public final class DocumentClients {
                         RegionQuorums.choose(cluster, random)),
                 Cluster.BUDGET_MILLIS,
                 change.requestId());
+        if (isAtLevel5() && random.nextInt(6) == 0) {
+            change.reserialized = patch.reserializedMutation(expiryMillis, sender != null);
+        }
         change.belowLevel5 = cluster.running().stream()
                 .map(RunningNode::ring)
                 .anyMatch(ring -> ring != null && ring.level().number() < RETRIES_LEVEL);

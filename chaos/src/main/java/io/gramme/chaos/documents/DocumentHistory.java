@@ -31,6 +31,7 @@ final class DocumentHistory {
     private final Consumer<String> problems;
     private final List<DocumentChange> changes = new ArrayList<>();
     private final List<DocumentChange> removers = new ArrayList<>();
+    private final List<DocumentChange> renewals = new ArrayList<>();
     private final Map<String, Fact> facts = new HashMap<>();
     private long latestExpiryMillis;
     private long lastFoldNanos = Long.MIN_VALUE;
@@ -60,6 +61,9 @@ final class DocumentHistory {
                 recordSeen(change, base::contains);
             }
         }
+        if (change.renewedExpiryMillis != 0) {
+            renewals.add(change);
+        }
         changes.add(change);
         change.facts.forEach(fact -> facts.put(fact.name(), fact));
     }
@@ -77,9 +81,10 @@ final class DocumentHistory {
     void onProgress(DocumentChange change) {
         if (!change.mayBeInFlight()) {
             change.latestExpiryMillis = latestExpiryMillis;
+            change.endedWallMillis = clocks.latestMillis() + CLOCK_DRIFT_MILLIS;
         }
         if (change.invalid && !change.acks.isEmpty()) {
-            problems.accept(key + ": " + change + " increments a string, but was acknowledged");
+            problems.accept(key + ": " + change + " uses a string as a counter or an object, but was acknowledged");
         }
         for (Fact fact : change.facts) {
             if (change.isRefused() && fact.wasVisible && fact.kind != Fact.Kind.COMMON_ELEMENT) {
@@ -133,10 +138,21 @@ final class DocumentHistory {
             report(conditions, fact + ", which was refused");
         }
         if (latestExpiryMillis != 0
-                && conditions.expiredMillis >= Math.min(latestExpiryMillis, change.latestExpiryMillis)) {
+                && conditions.expiredMillis
+                        >= Math.min(
+                                latestExpiryMillis, renewals.isEmpty() ? change.latestExpiryMillis : Long.MAX_VALUE)) {
             report(conditions, fact + ", which has expired");
         }
-        if (change.mayApplyTwice() || (change.wrotePlainValue && mayBeConvertedConcurrently())) {
+        // Copies in different serializations share only their increments.
+        boolean hasSeparateCopies =
+                change.reserialized != null && change.attempts > 1 && fact.kind != Fact.Kind.INCREMENT;
+        // A remover leaves no reset for a share that has expired, and another owner may have renewed and continued it.
+        boolean mayLackReset =
+                fact.kind == Fact.Kind.INCREMENT && !renewals.isEmpty() && hasPassed(earliestExpiryMillis(fact));
+        if (hasSeparateCopies
+                || mayLackReset
+                || change.mayApplyTwice()
+                || (change.wrotePlainValue && mayBeConvertedConcurrently())) {
             return;
         }
         for (DocumentChange remover : fact.removers) {
@@ -170,7 +186,7 @@ final class DocumentHistory {
     }
 
     private void checkMissing(Fact fact, DocumentView view, ViewConditions conditions, boolean covered) {
-        if (mayHaveExpired(fact) || mayBeLostInACycle(fact)) {
+        if (mayHaveExpired(fact, view) || mayBeLostInACycle(fact)) {
             return;
         }
         // Overwriting a field leaves a value in it, so it cannot explain a missing field.
@@ -203,10 +219,49 @@ final class DocumentHistory {
                                         && (first.mayFollow(fact.change) || other.mayFollow(fact.change))));
     }
 
-    private boolean mayHaveExpired(Fact fact) {
-        return latestExpiryMillis != 0
-                && clocks.latestMillis() + CLOCK_DRIFT_MILLIS
-                        >= nextExpiryMillis(clocks.earliestMillis(fact.change.startNanos) - CLOCK_DRIFT_MILLIS);
+    private boolean mayHaveExpired(Fact fact, DocumentView view) {
+        if (latestExpiryMillis == 0) {
+            return false;
+        }
+        long expiryMillis = earliestExpiryMillis(fact);
+        return hasPassed(expiryMillis)
+                && renewals.stream()
+                        .filter(renewal -> view.covers(renewal) && renewal.strictlyFollows(fact.change))
+                        .allMatch(renewal -> hasPassed(renewedUntilMillis(fact, expiryMillis, renewal)));
+    }
+
+    private boolean hasPassed(long expiryMillis) {
+        return clocks.latestMillis() + CLOCK_DRIFT_MILLIS >= expiryMillis;
+    }
+
+    /** Returns the earliest expiry that a fact can have inherited, or received from a delayed renewal. */
+    private long earliestExpiryMillis(Fact fact) {
+        return renewals.stream()
+                .filter(renewal -> renewal.mayFollow(fact.change))
+                .mapToLong(renewal -> renewal.renewedExpiryMillis)
+                .reduce(
+                        nextExpiryMillis(clocks.earliestMillis(fact.change.startNanos) - CLOCK_DRIFT_MILLIS),
+                        Math::min);
+    }
+
+    /**
+     * Returns the time until which a renewal keeps a fact, or 0 if a change that missed the renewal may have dropped
+     * the fact as expired or continued its share.
+     */
+    private long renewedUntilMillis(Fact fact, long oldExpiryMillis, DocumentChange renewal) {
+        long untilMillis = renewal.endedWallMillis < oldExpiryMillis ? renewal.renewedExpiryMillis : 0;
+        for (DocumentChange other : changes) {
+            if (other.number == renewal.number || other.isRefused() || renewal.strictlyFollows(other)) {
+                continue;
+            }
+            if (!other.follows(renewal)
+                    && (fact.kind == Fact.Kind.INCREMENT || other.endedWallMillis >= oldExpiryMillis)) {
+                return 0;
+            }
+            untilMillis =
+                    other.renewedExpiryMillis == 0 ? untilMillis : Math.min(untilMillis, other.renewedExpiryMillis);
+        }
+        return untilMillis;
     }
 
     static long nextExpiryMillis(long wallMillis) {

@@ -40,6 +40,7 @@ public final class DocumentWorkload {
     private final int counterCount;
     private final int removalPercent;
     private final boolean replacesHotKey;
+    private final boolean renews;
     private final List<RetryMode> retryModes = new ArrayList<>(List.of(RetryMode.values()));
 
     /** The number of increments so far, by key and counter. */
@@ -58,6 +59,7 @@ public final class DocumentWorkload {
         this.counterCount = 1 + random.nextInt(12);
         this.removalPercent = 4 + random.nextInt(30);
         this.replacesHotKey = random.nextInt(3) == 0;
+        this.renews = clients.isAtLevel5() && random.nextInt(2) == 0;
         this.patterns = new RetryPatterns(clients);
         this.clearsEnabled = random.nextInt(4) != 0;
         this.stepsToFlood = random.nextInt(8) == 0 ? random.nextInt(60) : -1;
@@ -229,6 +231,10 @@ public final class DocumentWorkload {
         } else if (!OBJECTS.contains(key)) {
             incrementRootCounter(patch);
         } else {
+            patch.change.usesPaths = clients.isAtLevel5() && random.nextInt(2) == 0;
+            if (renews && key.equals(EXPIRING) && random.nextInt(3) == 0) {
+                patch.renew(expiryMillis(patch) + DocumentHistory.EXPIRY_STEP_MILLIS * random.nextInt(4));
+            }
             int operationMask = random.nextInt(2) == 0 ? 1 : 1 + random.nextInt(7);
             if ((operationMask & 1) != 0) {
                 increment(patch, random.nextInt(counterCount));
@@ -266,15 +272,24 @@ public final class DocumentWorkload {
     private void removeFromObject(PatchBuilder patch, int choice, Randomness random) {
         String path = counterPath(patch.change.key, random.nextInt(counterCount), random.nextInt(4) / 3);
         String parent = pick(PARENTS, random);
+        patch.change.usesPaths = clients.isAtLevel5() && random.nextInt(2) == 0;
         switch (choice) {
             case 0, 1 -> patch.unset(path);
             case 2 -> patch.setToZero(path);
             case 3 -> patch.unset(pick(List.of(parent + "/field", parent + "/tags", "/a/b"), random));
-            case 4 -> patch.set(parent + "/field");
+            case 4 -> setOrReplace(patch, parent, random);
             default -> remove(patch, parent + "/tags", random);
         }
         if (random.nextInt(4) == 0) {
             increment(patch, random.nextInt(counterCount));
+        }
+    }
+
+    private static void setOrReplace(PatchBuilder patch, String parent, Randomness random) {
+        if (patch.change.usesPaths && !parent.isEmpty() && random.nextInt(2) == 0) {
+            patch.replaceObject(parent);
+        } else {
+            patch.set(parent + "/field");
         }
     }
 
@@ -340,6 +355,9 @@ public final class DocumentWorkload {
     }
 
     private static long expiryMillis(PatchBuilder patch) {
+        if (patch.change.renewedExpiryMillis != 0) {
+            return patch.change.renewedExpiryMillis;
+        }
         return patch.change.key.equals(EXPIRING)
                 ? DocumentHistory.nextExpiryMillis(patch.change.wallMillis + 1_000)
                 : 0;

@@ -9,7 +9,10 @@ import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.node.store.document.InvalidPatchException;
 import io.gramme.node.store.document.Patch;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 
 /** Builds the body of a change, and records its facts and removals. Paths need no escaping. */
 final class PatchBuilder {
@@ -51,16 +54,39 @@ final class PatchBuilder {
         merge(path, body.nullNode());
     }
 
+    /** Replaces an object by one with a single field. */
+    void replaceObject(String path) {
+        String value = "v" + change.number;
+        body.withObjectProperty("replace").putObject(path).put("field", value);
+        change.removals.add(new DocumentChange.Removal(path, null));
+        change.facts.add(new Fact(change, Fact.Kind.FIELD, path + "/field", quoted(value)));
+    }
+
+    void renew(long expiryMillis) {
+        body.put("renew", true);
+        change.renewedExpiryMillis = expiryMillis;
+    }
+
     private void merge(String path, JsonNode value) {
         int slash = path.lastIndexOf('/');
-        body.withObject("/merge" + path.substring(0, slash)).set(path.substring(slash + 1), value);
+        if (!change.usesPaths) {
+            body.withObject("/merge" + path.substring(0, slash)).set(path.substring(slash + 1), value);
+        } else if (value.isNull()) {
+            body.withArrayProperty("unset").add(path);
+        } else {
+            body.withObjectProperty("set").set(path, value);
+        }
         change.removals.add(new DocumentChange.Removal(path, null));
     }
 
     /** Adds operations for which the whole patch must be refused. */
     void makeInvalid() {
         body.withObjectProperty("merge").put("text", "x");
-        body.withObjectProperty("inc").put("/text", 1);
+        if (change.usesPaths) {
+            body.withObjectProperty("set").put("/text/field", 1);
+        } else {
+            body.withObjectProperty("inc").put("/text", 1);
+        }
         change.invalid = true;
     }
 
@@ -89,6 +115,26 @@ final class PatchBuilder {
     }
 
     Mutation mutation(long expiryMillis, boolean sequenced) {
+        return mutation(body, expiryMillis, sequenced);
+    }
+
+    /** Returns the same change, with the members of all objects in reverse order. */
+    Mutation reserializedMutation(long expiryMillis, boolean sequenced) {
+        return mutation(reversed(body), expiryMillis, sequenced);
+    }
+
+    private static JsonNode reversed(JsonNode json) {
+        if (!json.isObject()) {
+            return json;
+        }
+        ObjectNode result = JsonNodeFactory.instance.objectNode();
+        List<Map.Entry<String, JsonNode>> members = new ArrayList<>(json.properties());
+        Collections.reverse(members);
+        members.forEach(member -> result.set(member.getKey(), reversed(member.getValue())));
+        return result;
+    }
+
+    private Mutation mutation(JsonNode body, long expiryMillis, boolean sequenced) {
         JsonNode merge = body.get("merge");
         if (isPutOrDelete && merge == null) {
             return new Mutation.Delete(change.wallMillis, change.contextView == null);

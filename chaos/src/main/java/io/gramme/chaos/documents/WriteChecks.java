@@ -45,6 +45,12 @@ final class WriteChecks {
                         responderTracker.ofPrecedingRead(
                                 region, change.key, written.achievedQuorum(), change.startNanos));
             }
+            if (change.usesPaths && !change.removals.isEmpty()) {
+                clients.count(CoverageEvent.PATCHED_BY_PATH);
+            }
+            if (change.renewedExpiryMillis != 0) {
+                clients.count(CoverageEvent.DOCUMENT_RENEWED);
+            }
             LiveView body = written.view();
             if (body != null) {
                 clients.check(change.key, body, new ViewConditions("the response to " + change, other -> false, 0));

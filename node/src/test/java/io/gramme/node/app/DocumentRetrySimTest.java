@@ -223,4 +223,18 @@ class DocumentRetrySimTest {
         fixture.put("[1]").succeedsAt(A);
         assertThat(fixture.awaitConverged()).isEqualTo("[1]");
     }
+
+    @Test
+    void anOwnerThatMissedARenewalDoesNotDropTheDocumentAsExpired() {
+        DocumentFixture fixture = new DocumentFixture(3);
+        fixture.increment(5).ttl(Duration.ofSeconds(2)).w(3).succeedsAt(A);
+        fixture.isolate(B);
+        fixture.patch("{'renew':true}").ttl(Duration.ofHours(1)).succeedsAt(A);
+        fixture.run(Duration.ofSeconds(2));
+        fixture.heal();
+
+        fixture.increment(1).succeedsAt(B);
+
+        assertThat(fixture.awaitConverged()).isEqualTo("6");
+    }
 }

@@ -61,7 +61,7 @@ public sealed interface Mutation {
     /**
      * Changes a document.
      *
-     * @param content the body as the client sent it; its expiry applies if the patch creates the document
+     * @param content the body as the client sent it; its expiry applies if the patch creates or renews the document
      * @param sequenced whether the request's id comes from {@link #sequenceId}
      */
     record Patch(io.gramme.node.store.document.Patch parsed, Content content, boolean sequenced) implements Mutation {

@@ -17,6 +17,10 @@ public final class UnavailableFeature {
         return needsUpgrade("documents", FeatureLevel.DOCUMENTS, "", ring);
     }
 
+    public static RequestFailure pathOperations(Ring ring) {
+        return needsUpgrade("the operations set, replace, unset and renew", FeatureLevel.PATH_OPERATIONS, "", ring);
+    }
+
     public static RequestFailure changeFeeds(Ring ring) {
         return needsUpgrade("change feeds", FeatureLevel.CHANGE_FEEDS, "", ring);
     }

@@ -50,14 +50,16 @@ public sealed interface DocumentEntry {
      * @param writes the number of dots after the receipt's own that the patch gave to its registers and elements
      * @param seen for each actor, the newest receipt with writes that the coordinator held; {@code null} if the patch
      *     has no writes or was applied below feature level 5
+     * @param digest a hash of the patch that does not depend on its serialization; 0 below feature level 5
      */
     record PatchReceipt(
             @Nullable PatchTag tag,
             int writes,
             List<Increment> increments,
-            @Nullable List<Dot> seen) implements DocumentEntry {
+            @Nullable List<Dot> seen,
+            long digest) implements DocumentEntry {
         public PatchReceipt(@Nullable PatchTag tag, int writes, List<Increment> increments) {
-            this(tag, writes, increments, null);
+            this(tag, writes, increments, null, 0);
         }
     }
 
@@ -76,7 +78,7 @@ public sealed interface DocumentEntry {
      *
      * @param sender a hash of the sender's name, or of the request id
      * @param number the sender's number for the patch, or 0 for a request id
-     * @param fingerprint a hash of the patch
+     * @param fingerprint a hash of the request's bytes
      */
     record PatchTag(long sender, long number, long fingerprint) {}
 

@@ -23,6 +23,7 @@ import java.util.List;
  *       | 7 sender(8) number fingerprint(8) writes n (path amount)*
  *       | 8 (as 7) n dot*                               receipt with the receipts seen, from feature level 5 on
  *       | 9 n subject(8)* n dot* replaced               removal, from feature level 5 on
+ *       | 10 digest(8) (7 or 8)                         receipt with a digest, from feature level 5 on
  * path  = n name*
  * </pre>
  */
@@ -36,6 +37,7 @@ final class DocumentEntryCodec {
     private static final int RECEIPT = 7;
     private static final int RECEIPT_WITH_SEEN = 8;
     private static final int REMOVAL = 9;
+    private static final int RECEIPT_WITH_DIGEST = 10;
 
     /** Above the depth that a patch may have. It bounds the recursion of the readers. */
     private static final int MAX_PATH_DEPTH = 64;
@@ -75,6 +77,9 @@ final class DocumentEntryCodec {
             return;
         }
         List<Dot> seen = receipt.seen();
+        if (receipt.digest() != 0) {
+            sink.fixed8(RECEIPT_WITH_DIGEST).fixed64(receipt.digest());
+        }
         sink.fixed8(seen == null ? RECEIPT : RECEIPT_WITH_SEEN);
         sink.fixed64(tag.sender()).varint(tag.number()).fixed64(tag.fingerprint());
         sink.varint(receipt.writes()).varint(receipt.increments().size());
@@ -117,7 +122,8 @@ final class DocumentEntryCodec {
             case SHARE -> new Share(path(source), readCounter(source), signed(source), source.varint(Long.MAX_VALUE));
             case RESET -> new Reset(ContextCodec.readDot(0, source), readCounter(source), signed(source));
             case UNTAGGED_RECEIPT -> new PatchReceipt(null, 0, List.of());
-            case RECEIPT, RECEIPT_WITH_SEEN -> readReceipt(kind == RECEIPT_WITH_SEEN, source);
+            case RECEIPT, RECEIPT_WITH_SEEN -> readReceipt(0, kind, source);
+            case RECEIPT_WITH_DIGEST -> readReceipt(source.fixed64(), source.fixed8(), source);
             case REMOVAL -> readRemoval(source);
             default -> throw new MalformedRecordException("document entry of kind " + kind);
         };
@@ -131,14 +137,18 @@ final class DocumentEntryCodec {
         return new Removal(List.of(subjects), dots(source), source.varint(1) == 1);
     }
 
-    private static PatchReceipt readReceipt(boolean withSeen, ByteSource source) throws MalformedRecordException {
+    private static PatchReceipt readReceipt(long digest, int kind, ByteSource source) throws MalformedRecordException {
+        if (kind != RECEIPT && kind != RECEIPT_WITH_SEEN) {
+            throw new MalformedRecordException("a digest before a document entry of kind " + kind);
+        }
         PatchTag tag = new PatchTag(source.fixed64(), source.varint(Long.MAX_VALUE), source.fixed64());
         int writes = (int) source.varint(MAX_WRITES);
         Increment[] increments = new Increment[source.readCount(2)];
         for (int i = 0; i < increments.length; i++) {
             increments[i] = new Increment(path(source), signed(source));
         }
-        return new PatchReceipt(tag, writes, List.of(increments), withSeen ? dots(source) : null);
+        return new PatchReceipt(
+                tag, writes, List.of(increments), kind == RECEIPT_WITH_SEEN ? dots(source) : null, digest);
     }
 
     private static List<String> path(ByteSource source) throws MalformedRecordException {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>A version survives if both sides hold it, or if the other side's context covers neither its dot nor an alias. A
  *       version that a side covers but does not hold was overwritten there. If one side has emptied a version, it
- *       stays emptied. Of a document's entry, the higher revision stays.
+ *       stays emptied. Of a document's entry, the higher revision and the later renewal stay.
  *   <li>In keep mode, versions with equal request tags collapse into the one with the smallest dot. A tagged write that
  *       was superseded on either side is dropped under all of its dots.
  *   <li>In LWW mode, only the survivor with the highest (timestamp, dot) remains. Tags are ignored, so that the
@@ -130,7 +130,7 @@ final class RecordMerge {
         if (chosen.entry() == null && (isSuperseded(firstSibling, second) || isSuperseded(secondSibling, first))) {
             retire(chosen);
         } else {
-            survivors.add(chosen);
+            survivors.add(chosen.withRenewalOf(firstSibling).withRenewalOf(secondSibling));
         }
     }
 

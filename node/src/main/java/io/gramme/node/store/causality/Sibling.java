@@ -43,6 +43,26 @@ public record Sibling(
         return new Sibling(dot, hlc, content, null, List.of(), entry);
     }
 
+    /** Returns this entry with another expiry, which wins a merge against the current one. */
+    public Sibling renewed(long nowMillis, long expiryMillis) {
+        return entry == null || !entry.isValue()
+                ? this
+                : of(dot, hlc, entry, Math.max(nowMillis, content.lastModifiedMillis() + 1), expiryMillis);
+    }
+
+    /** Returns this entry with the times of another copy of it, if that copy was {@link #renewed} later. */
+    Sibling withRenewalOf(Sibling copy) {
+        int order = Long.compare(copy.content.lastModifiedMillis(), content.lastModifiedMillis());
+        boolean isLater = order > 0 || (order == 0 && copy.content.expiryMillis() > content.expiryMillis());
+        return isLater
+                        && entry != null
+                        && copy.entry != null
+                        && hlc == copy.hlc
+                        && entry.isValue() == copy.entry.isValue()
+                ? new Sibling(dot, hlc, copy.content, request, aliases, entry)
+                : this;
+    }
+
     long revision() {
         return entry == null ? 0 : entry.revision();
     }
@@ -93,7 +113,7 @@ public record Sibling(
     boolean isSameWrite(Sibling other) {
         return hlc == other.hlc
                 && java.util.Objects.equals(request, other.request)
-                && content.isSameOrEmptied(other.content)
+                && (entry != null || content.isSameOrEmptied(other.content))
                 && java.util.Objects.equals(entry, other.entry);
     }
 }

@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A record's entries, arranged for reading and changing them. It leaves out the entries that no longer count: expired
@@ -96,13 +95,15 @@ final class Document {
                     plain,
                     List.of(),
                     Patch.parse(Patch.Format.REPLACEMENT, plain.content().value())
+                            .fields()
+                            .get(0)
                             .merge());
         } catch (InvalidPatchException e) {
             nonDocuments.add(plain);
         }
     }
 
-    private void convert(Sibling plain, List<String> path, Patch.@Nullable Merge value) {
+    private void convert(Sibling plain, List<String> path, Patch.Merge value) {
         if (value instanceof Patch.Members object && !object.byName().isEmpty()) {
             object.byName().forEach((name, member) -> convert(plain, Field.childPath(path, name), member));
             return;

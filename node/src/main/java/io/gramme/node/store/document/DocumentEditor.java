@@ -48,7 +48,7 @@ public final class DocumentEditor {
      *
      * @param context limits what the patch removes, or {@code null} if it may remove whatever the record holds
      * @param tag identifies the patch across retries, or {@code null} if it is never retried
-     * @param expiryMillis the expiry if the patch creates or replaces the document, or 0 for never
+     * @param expiryMillis the expiry if the patch creates, replaces or renews the document, or 0 for never
      * @param maxBytes the size to which the patch may grow the document's JSON
      */
     public record Edit(
@@ -79,7 +79,8 @@ public final class DocumentEditor {
 
     /**
      * @param actor an actor whose dots, if it has issued any, the record covers completely
-     * @param tracksSeen whether the cluster's feature level lets receipts and removals record what a patch had seen
+     * @param tracksSeen whether the cluster's feature level lets receipts and removals record what a patch had seen,
+     *     and its digest
      */
     public DocumentEditor(KeyRecord base, long actor, long nowMillis, boolean tracksSeen) {
         this.base = base;
@@ -98,11 +99,16 @@ public final class DocumentEditor {
     }
 
     /** Whether the record contains this patch. */
-    public boolean containsPatch(@Nullable PatchTag tag) {
-        Sibling receipt = tag == null ? null : PatchReceipts.find(document, tag);
-        return tag != null
-                && receipt != null
-                && tag.equals(PatchReceipts.of(receipt).tag());
+    public boolean containsPatch(@Nullable PatchTag tag, Patch patch) {
+        if (tag == null) {
+            return false;
+        }
+        long digest = digestOf(patch);
+        return document.receipts.stream().anyMatch(receipt -> PatchReceipts.isFor(receipt, tag, digest));
+    }
+
+    private long digestOf(Patch patch) {
+        return tracksSeen ? PatchDigest.of(patch) : 0;
     }
 
     /** Whether the record may contain a patch that can still be retried, but has evicted its receipt. */
@@ -116,9 +122,10 @@ public final class DocumentEditor {
             throw new IllegalArgumentException("timestamp " + timestamp + " not above " + hlc);
         }
         PatchTag tag = edit.tag();
-        Sibling existing = tag == null ? null : PatchReceipts.find(document, tag);
+        long digest = tag == null ? 0 : digestOf(edit.patch());
+        Sibling existing = tag == null ? null : PatchReceipts.find(document, tag, digest);
         if (tag != null && existing != null) {
-            return tag.equals(PatchReceipts.of(existing).tag())
+            return PatchReceipts.isFor(existing, tag, digest)
                     ? new Duplicate(existing.dot())
                     : new Refused(
                             Reason.CONFLICT,
@@ -142,17 +149,17 @@ public final class DocumentEditor {
         if (removal != null) {
             document.removals.add(issueDot(removal));
         }
-        PatchReceipts.add(document, Sibling.of(dot, timestamp, newReceipt(tag, edit.patch()), nowMillis, 0));
+        PatchReceipts.add(document, Sibling.of(dot, timestamp, newReceipt(tag, edit.patch(), digest), nowMillis, 0));
         return new Applied(dot);
     }
 
-    private PatchReceipt newReceipt(@Nullable PatchTag tag, Patch patch) {
+    private PatchReceipt newReceipt(@Nullable PatchTag tag, Patch patch, long digest) {
         if (tag == null) {
             return new PatchReceipt(null, 0, List.of());
         }
         int writes = patch.writeCount();
         List<Dot> seen = tracksSeen && writes > 0 ? Removals.newestWrites(document.receipts, null) : null;
-        return new PatchReceipt(tag, writes, patch.increments(), seen);
+        return new PatchReceipt(tag, writes, patch.increments(), seen, digest);
     }
 
     /** Gives an entry the next dot, and the timestamp of the last patch. */
@@ -201,16 +208,20 @@ public final class DocumentEditor {
 
     /**
      * Gives the remaining registers of a plain value their own dots, and returns the last dot's counter. A value that
-     * has lost no register is kept instead, because new dots would restore the fields that another owner has removed.
+     * was not renewed and has lost no register is kept instead, because new dots would restore the fields that another
+     * owner has removed.
      */
     private long storePlainValues(List<Sibling> entries) {
         document.convertedRegisterCounts.forEach((dot, registerCount) -> {
+            Sibling plain = Objects.requireNonNull(base.sibling(dot));
             if (entries.stream()
                             .filter(candidate -> candidate.dot().equals(dot))
+                            .filter(candidate -> candidate.content().expiryMillis()
+                                    == plain.content().expiryMillis())
                             .count()
                     == registerCount) {
                 entries.removeIf(register -> register.dot().equals(dot));
-                entries.add(Objects.requireNonNull(base.sibling(dot)));
+                entries.add(plain);
             }
         });
         long lastCounter = dotCounter;

@@ -1,6 +1,7 @@
 package io.gramme.node.store.document;
 
 import io.gramme.node.store.causality.DocumentEntry.Increment;
+import io.gramme.node.store.causality.DocumentEntry.PatchReceipt;
 import io.gramme.node.store.causality.DocumentEntry.PatchTag;
 import io.gramme.node.store.causality.DocumentEntry.Share;
 import io.gramme.node.store.causality.Dot;
@@ -13,10 +14,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /**
  * The patches that several coordinators applied, because a retry reached one that had not seen the first attempt. Their
  * receipts have equal tags. Such a patch counts once, and whatever was removed from one copy is removed from all.
+ *
+ * <p>Copies whose bodies were serialized differently have only equal digests. Their increments count once too, but they
+ * may have numbered their registers and elements differently, so those remain separate writes.
  */
 final class DoubledPatches {
     private static final DoubledPatches NONE = new DoubledPatches();
@@ -42,22 +47,38 @@ final class DoubledPatches {
                         == receipts.get(receipts.size() - 1).dot().actor()) {
             return NONE;
         }
-        Map<PatchTag, List<Sibling>> byTag = new HashMap<>();
-        DoubledPatches doubled = new DoubledPatches();
+        Map<PatchTag, Long> digests = new HashMap<>();
         for (Sibling receipt : receipts) {
-            PatchTag tag = PatchReceipts.of(receipt).tag();
-            if (tag != null) {
-                List<Sibling> copies = byTag.computeIfAbsent(tag, unused -> new ArrayList<>(1));
-                copies.add(receipt);
-                if (copies.size() == 2) {
-                    doubled.groups.add(copies);
-                }
+            PatchReceipt entry = PatchReceipts.of(receipt);
+            if (entry.tag() != null && entry.digest() != 0) {
+                digests.put(entry.tag(), entry.digest());
             }
         }
+        DoubledPatches doubled = new DoubledPatches();
+        doubled.groups.addAll(groupCopies(
+                receipts,
+                tag -> new PatchTag(tag.sender(), tag.number(), digests.getOrDefault(tag, tag.fingerprint()))));
         if (!doubled.groups.isEmpty()) {
             doubled.analyze(record, resets);
         }
         return doubled;
+    }
+
+    /** Returns the groups of two or more receipts with the same identity. */
+    private static List<List<Sibling>> groupCopies(List<Sibling> receipts, UnaryOperator<PatchTag> identity) {
+        Map<PatchTag, List<Sibling>> byIdentity = new HashMap<>();
+        List<List<Sibling>> groups = new ArrayList<>();
+        for (Sibling receipt : receipts) {
+            PatchTag tag = PatchReceipts.of(receipt).tag();
+            if (tag != null) {
+                List<Sibling> copies = byIdentity.computeIfAbsent(identity.apply(tag), unused -> new ArrayList<>(1));
+                copies.add(receipt);
+                if (copies.size() == 2) {
+                    groups.add(copies);
+                }
+            }
+        }
+        return groups;
     }
 
     private void analyze(KeyRecord record, Map<Dot, Sibling> resets) {
@@ -70,18 +91,17 @@ final class DoubledPatches {
                         .add(sibling);
             }
         }
+        List<List<Sibling>> identicalGroups = new ArrayList<>();
         for (List<Sibling> copies : groups) {
             copies.forEach(copy -> receipts.add(copy.dot()));
-            findRemoved(copies, storedDots);
-            List<Increment> increments = PatchReceipts.of(copies.get(0)).increments();
-            for (int i = 0; i < increments.size(); i++) {
-                List<Dot> positions = counterparts(copies, i);
-                Increment increment = increments.get(i);
-                deductSurplus(increment.amount(), positions, shares.getOrDefault(increment.path(), List.of()), resets);
-            }
+            identicalGroups.addAll(groupCopies(copies, tag -> tag));
+            positionsOfIncrements(copies)
+                    .forEach((increment, positions) -> deductSurplus(
+                            increment.amount(), positions, shares.getOrDefault(increment.path(), List.of()), resets));
         }
+        identicalGroups.forEach(copies -> findRemoved(copies, storedDots));
         if (removed.keySet().stream().anyMatch(storedDots::contains)) {
-            OverwriteCycles cycles = new OverwriteCycles(record, groups, removed);
+            OverwriteCycles cycles = new OverwriteCycles(record, identicalGroups, removed);
             cycles.retained.forEach(removed::remove);
             decisiveRemovals = cycles.decisiveRemovals;
             hasCycle = !cycles.retained.isEmpty();
@@ -114,6 +134,20 @@ final class DoubledPatches {
             counterparts.add(new Dot(copy.dot().actor(), copy.dot().counter() + offset));
         }
         return counterparts;
+    }
+
+    /** Returns the dot that stands for each increment in each copy. */
+    private static Map<Increment, List<Dot>> positionsOfIncrements(List<Sibling> copies) {
+        Map<Increment, List<Dot>> positions = new HashMap<>();
+        for (Sibling copy : copies) {
+            long counter = copy.dot().counter();
+            for (Increment increment : PatchReceipts.of(copy).increments()) {
+                positions
+                        .computeIfAbsent(increment, unused -> new ArrayList<>())
+                        .add(new Dot(copy.dot().actor(), counter++));
+            }
+        }
+        return positions;
     }
 
     /** A share that contains a copy of an increment. */

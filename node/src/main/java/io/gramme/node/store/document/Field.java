@@ -30,7 +30,7 @@ final class Field {
         OBJECT("an object"),
         SET("an array"),
         COUNTER("an integer"),
-        OTHER("a string, boolean, null or other number");
+        OTHER("a string, a boolean, null or a number that is no counter");
 
         final String description;
 
@@ -123,6 +123,21 @@ final class Field {
         Kind kind = Kind.of(own.entry());
         Sibling below = kind == Kind.OBJECT ? null : newestBelow();
         return below != null && Sibling.byTimestamp(below, own) > 0 ? Kind.OBJECT : kind;
+    }
+
+    boolean isNull() {
+        return "null".equals(baseJson(Kind.OTHER)) && kind() == Kind.OTHER;
+    }
+
+    /** Names the kind of the field's value, such as "a string", without revealing the value. */
+    String describeKind() {
+        String json = kind() == Kind.OTHER ? baseJson(Kind.OTHER) : null;
+        if (json == null) {
+            return kind().description;
+        } else if (JsonText.isNumber(json)) {
+            return JsonText.isInteger(json) ? Kind.COUNTER.description : "a decimal number";
+        }
+        return json.charAt(0) == '"' ? "a string" : json.equals("null") ? json : "a boolean";
     }
 
     /** The JSON of the newest register if it has this kind, otherwise {@code null}. */

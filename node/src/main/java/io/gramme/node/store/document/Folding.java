@@ -77,10 +77,12 @@ public final class Folding {
 
     private long digest(long nowMillis) {
         ByteSink sink = new ByteSink(1024).fixed8(isSurplusOnlyInClosedShares() ? 1 : 0);
+        Map<List<String>, List<Long>> expiriesByCounter = new HashMap<>();
         for (Sibling sibling : record.siblings()) {
             DocumentEntry entry = sibling.entry();
             if (entry instanceof Share share && document.isClosed(sibling, share)) {
                 sink.varint(share.revision()).fixed64(document.netTotal(sibling, share));
+                addGroup(sibling, expiriesByCounter.computeIfAbsent(share.path(), unused -> new ArrayList<>()), sink);
             } else if (document.doubledPatches.isDoubled(sibling) || document.doubledPatches.isRemoved(sibling)) {
                 sink.fixed8(0);
             } else if (!(entry instanceof Reset
@@ -91,6 +93,17 @@ public final class Folding {
         }
         byte[] bytes = sink.toByteArray();
         return DIGEST_HASH.of(bytes, 0, bytes.length);
+    }
+
+    /** A renewal changes which shares expire together, and an owner that has missed it would combine other shares. */
+    private static void addGroup(Sibling share, List<Long> expiriesMillis, ByteSink sink) {
+        if (!expiriesMillis.contains(share.content().expiryMillis())) {
+            expiriesMillis.add(share.content().expiryMillis());
+        }
+        int group = expiriesMillis.indexOf(share.content().expiryMillis());
+        if (group > 0) {
+            sink.varint(group);
+        }
     }
 
     /** Tests use a lower threshold, so that short histories fold. */

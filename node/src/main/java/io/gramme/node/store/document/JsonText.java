@@ -111,7 +111,10 @@ final class JsonText {
 
     /** Quotes a client's text for a message, shortened if necessary. */
     static String excerpt(String text) {
-        String start = text.length() > MAX_EXCERPT_LENGTH ? text.substring(0, MAX_EXCERPT_LENGTH) + "..." : text;
-        return quote(start, new StringBuilder()).toString();
+        return quote(shorten(text), new StringBuilder()).toString();
+    }
+
+    static String shorten(String text) {
+        return text.length() > MAX_EXCERPT_LENGTH ? text.substring(0, MAX_EXCERPT_LENGTH) + "..." : text;
     }
 }

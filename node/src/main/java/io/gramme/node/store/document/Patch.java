@@ -10,26 +10,29 @@ import org.jspecify.annotations.Nullable;
  * A valid change of a document. Its parts apply in the order of the components. Immutable.
  *
  * @param replaces whether the whole document is removed first
- * @param merge the fields to set and remove, or {@code null} for none
+ * @param renews whether the whole document gets the expiry of the request
+ * @param usesPathOperations whether the body has a member that only feature level 5 knows, even an empty one
  */
 public record Patch(
         boolean replaces,
-        @Nullable Merge merge,
+        List<FieldChange> fields,
         List<SetElement> removals,
         List<SetElement> additions,
-        List<Increment> increments) {
+        List<Increment> increments,
+        boolean renews,
+        boolean usesPathOperations) {
     public static final int MAX_DEPTH = 16;
     public static final int MAX_PATH_BYTES = 512;
     public static final int MAX_OPERATIONS = 1_000;
 
     /** Removes the whole document. */
-    public static final Patch DELETE = new Patch(true, null, List.of(), List.of(), List.of());
+    public static final Patch DELETE = new Patch(true, List.of(), List.of(), List.of(), List.of(), false, false);
 
     /** The syntax of a request's body. */
     public enum Format {
         /** JSON Merge Patch, RFC 7396. */
         MERGE("application/merge-patch+json"),
-        /** An object with any of the members {@code merge}, {@code remove}, {@code add} and {@code inc}. */
+        /** An object with one member for each kind of operation, such as {@code inc}. */
         OPERATIONS("application/vnd.gramme.patch+json"),
         /** The whole new document, in which {@code null} is a value. */
         REPLACEMENT("application/json");
@@ -51,6 +54,13 @@ public record Patch(
             return mediaType;
         }
     }
+
+    /**
+     * A merge patch of the field at a path, which must lead through objects.
+     *
+     * @param replaces whether the field is removed first
+     */
+    public record FieldChange(List<String> path, boolean replaces, Merge merge) {}
 
     /** The change of one field in a merge patch. */
     public sealed interface Merge {}
@@ -75,12 +85,12 @@ public record Patch(
      * Whether the patch can remove or overwrite anything, so that its effect depends on what its coordinator has seen.
      */
     public boolean canRemove() {
-        return replaces || merge != null || !removals.isEmpty();
+        return replaces || renews || !fields.isEmpty() || !removals.isEmpty();
     }
 
     /** Whether the patch sets values, and names nothing to remove. */
     boolean setsValuesOnly() {
-        return merge != null && removals.isEmpty() && !hasUnset(merge);
+        return !fields.isEmpty() && removals.isEmpty() && fields.stream().noneMatch(field -> hasUnset(field.merge));
     }
 
     private static boolean hasUnset(Merge merge) {
@@ -91,7 +101,11 @@ public record Patch(
 
     /** The number of registers and elements that the patch writes. */
     int writeCount() {
-        return (merge == null ? 0 : countAssignments(merge)) + additions.size();
+        int count = additions.size();
+        for (FieldChange field : fields) {
+            count += countAssignments(field.merge);
+        }
+        return count;
     }
 
     private static int countAssignments(Merge merge) {

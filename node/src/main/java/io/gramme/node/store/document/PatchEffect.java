@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The patch's registers and elements get the dots that follow its receipt, in the patch's order, so that two copies
  * of a patch number them alike. Entries that depend on the document's state get the dots after those.
+ *
+ * <p>A refusal may reach a client that cannot read the document, so it quotes only the request, never a stored name,
+ * value or size.
  */
 final class PatchEffect {
     private final Document document;
@@ -54,6 +57,22 @@ final class PatchEffect {
     /** @param storedContext the context of the record before any patch */
     record Origin(CausalContext storedContext, Dot receipt, long hlc, long nowMillis) {}
 
+    /** The purpose for which an operation follows a path. */
+    private enum Access {
+        UNSET("unset"),
+        REPLACE("replace"),
+        SET("set"),
+        REMOVE("remove from"),
+        ADD("add to"),
+        INCREMENT("increment");
+
+        final String verb;
+
+        Access(String verb) {
+            this.verb = verb;
+        }
+    }
+
     PatchEffect(Document document, DocumentEditor.Edit edit, Origin origin) {
         this.document = document;
         this.edit = edit;
@@ -77,14 +96,15 @@ final class PatchEffect {
                     Reason.WRONG_TYPE, "the key holds a value that is no JSON document; replace or delete it");
         }
         boolean creates = patch.replaces() || document.root.isAbsent();
-        expiryMillis = creates ? edit.expiryMillis() : Document.expiryOf(document.fieldEntries());
+        expiryMillis = creates || patch.renews() ? edit.expiryMillis() : Document.expiryOf(document.fieldEntries());
         if (patch.replaces()) {
             clear(document.root);
         }
-        if (patch.merge() != null) {
-            merge(document.root, List.of(), patch.merge());
+        if (patch.renews()) {
+            renew(document.root);
         }
-        forEachSet(patch.removals(), this::remove);
+        patch.fields().forEach(this::change);
+        forEachSet(patch.removals(), (path, elements) -> removeAt(path, () -> remove(path, elements)));
         forEachSet(patch.additions(), this::add);
         for (int i = 0; i < patch.increments().size(); i++) {
             increment(patch.increments().get(i), origin.receipt.counter() + i);
@@ -100,11 +120,50 @@ final class PatchEffect {
             Set<Dot> dots = new HashSet<>(droppedHidden);
             document.hiddenEntries.values().forEach(hidden -> hidden.removeIf(sibling -> dots.contains(sibling.dot())));
         }
+        if (patch.renews()) {
+            document.hiddenEntries.values().forEach(hidden -> hidden.replaceAll(this::renewed));
+        }
         resets.forEach(reset -> document.resets.put(Document.resetOf(reset).series(), reset));
         if (patch.replaces()) {
             document.nonDocuments.removeIf(this::isSeen);
         }
         return null;
+    }
+
+    /** Entries keep their dots, because new ones would undo concurrent removals and count shares twice. */
+    private void renew(Field field) {
+        mutableEntries(field).replaceAll(this::renewed);
+        field.members().forEach(member -> renew(member.getValue()));
+    }
+
+    private Sibling renewed(Sibling entry) {
+        return entry.renewed(origin.nowMillis, expiryMillis);
+    }
+
+    private void change(Patch.FieldChange change) {
+        List<String> path = change.path();
+        if (change.merge() instanceof Patch.Unset) {
+            removeAt(path, () -> clear(open(path, null, Access.UNSET)));
+            return;
+        }
+        Field field = open(path, null, change.replaces() ? Access.REPLACE : Access.SET);
+        if (change.replaces()) {
+            clear(field);
+        }
+        merge(field, path, change.merge());
+    }
+
+    /** Runs a removal, and keeps the object that has thereby lost its last field. */
+    private void removeAt(List<String> path, Runnable removal) {
+        List<String> parentPath = path.subList(0, Math.max(0, path.size() - 1));
+        Field parent = document.root.at(parentPath);
+        boolean hadParent = !path.isEmpty()
+                && parent.kind() == Kind.OBJECT
+                && !document.root.at(path).isAbsent();
+        removal.run();
+        if (hadParent && parent.isAbsent()) {
+            put(parent, ++lastCounter, new Register(List.copyOf(parentPath), "{}"));
+        }
     }
 
     private void merge(Field field, List<String> path, Patch.Merge change) {
@@ -140,7 +199,7 @@ final class PatchEffect {
     }
 
     private void remove(List<String> path, List<String> elements) {
-        Field set = open(path, Kind.SET, "remove from");
+        Field set = open(path, Kind.SET, Access.REMOVE);
         Set<String> removed = new HashSet<>(elements);
         drop(set, sibling -> isElement(sibling, removed));
         Set<String> inArray = new LinkedHashSet<>();
@@ -161,7 +220,7 @@ final class PatchEffect {
     }
 
     private void add(List<String> path, List<String> elements) {
-        Field set = open(path, Kind.SET, "add to");
+        Field set = open(path, Kind.SET, Access.ADD);
         Set<String> added = new HashSet<>(elements);
         mutableEntries(set).removeIf(sibling -> isElement(sibling, added));
         grownPath = path;
@@ -180,7 +239,7 @@ final class PatchEffect {
 
     /** @param position a dot counter of this patch that none of its other increments has; it names a new series */
     private void increment(Increment increment, long position) {
-        Field counter = open(increment.path(), Kind.COUNTER, "increment");
+        Field counter = open(increment.path(), Kind.COUNTER, Access.INCREMENT);
         long amount = increment.amount();
         long oldValue = document.counterValue(counter);
         // Concurrent increments may have left the range; a step back towards it is allowed.
@@ -191,54 +250,80 @@ final class PatchEffect {
         if (overflows) {
             refuse(
                     Reason.COUNTER_OVERFLOW,
-                    "cannot add " + amount + " to " + JsonText.describe(increment.path()) + ", which is " + oldValue
+                    "cannot add " + amount + " to " + JsonText.describe(increment.path())
                             + "; counters and amounts must be between -2^59 and 2^59");
         }
         grownPath = counter.isAbsent() ? increment.path() : grownPath;
         Share share = new Share(increment.path(), position, amount, 0);
         List<Sibling> entries = mutableEntries(counter);
-        for (int i = 0; i < entries.size(); i++) {
-            if (entries.get(i).entry() instanceof Share own && mayContinue(entries.get(i), own)) {
-                share = new Share(own.path(), own.first(), own.total() + amount, 0);
-                entries.remove(i);
-                break;
-            }
+        Sibling last = lastOwnShare(entries);
+        if (last != null && last.entry() instanceof Share own && mayContinue(last, own)) {
+            share = new Share(own.path(), own.first(), own.total() + amount, 0);
+            entries.remove(last);
         }
         put(counter, ++lastCounter, share);
     }
 
-    private boolean mayContinue(Sibling sibling, Share share) {
-        return sibling.dot().actor() == origin.receipt.actor()
-                && sibling.content().expiryMillis() == expiryMillis
-                && !document.isClosed(sibling, share);
+    /** Only this share may grow, or the ranges of dots of two series would overlap. */
+    private @Nullable Sibling lastOwnShare(List<Sibling> entries) {
+        Sibling last = null;
+        for (Sibling entry : entries) {
+            boolean isOwn = entry.entry() instanceof Share && entry.dot().actor() == origin.receipt.actor();
+            last = isOwn && (last == null || entry.dot().compareTo(last.dot()) > 0) ? entry : last;
+        }
+        return last;
     }
 
-    /** Returns the field at a path, and refuses the patch unless it is absent or of this kind and lies in objects. */
-    private Field open(List<String> path, Kind kind, String verb) {
+    private boolean mayContinue(Sibling sibling, Share share) {
+        return sibling.content().expiryMillis() == expiryMillis && !document.isClosed(sibling, share);
+    }
+
+    /**
+     * Returns the field at a path, and refuses the patch unless it is absent or of this kind and lies in objects. A
+     * {@code null} on the way counts as absent, because many serializers write it for a missing value.
+     *
+     * @param kind {@code null} for any
+     */
+    private Field open(List<String> path, @Nullable Kind kind, Access access) {
         Field field = document.root;
         for (int depth = 0; ; depth++) {
             Kind required = depth == path.size() ? kind : Kind.OBJECT;
+            if (required == null) {
+                return field;
+            }
             Kind found = field.kind();
             if (found != required && found != Kind.ABSENT) {
-                String otherJson = field.baseJson(Kind.OTHER);
-                boolean outOfRange = required == Kind.COUNTER
-                        && found == Kind.OTHER
-                        && otherJson != null
-                        && JsonText.isInteger(otherJson);
-                refuse(
-                        outOfRange ? Reason.COUNTER_OVERFLOW : Reason.WRONG_TYPE,
-                        "cannot " + verb + " " + JsonText.describe(path) + ", because "
-                                + (depth == path.size() ? "it" : JsonText.describe(path.subList(0, depth))) + " is "
-                                + (outOfRange
-                                        ? "outside the range from -2^59 to 2^59"
-                                        : found.description + ", not " + required.description));
-                return new Field();
+                if (!field.isNull()) {
+                    refuseKind(
+                            field,
+                            required,
+                            access.verb + " " + JsonText.describe(path) + ", because "
+                                    + (depth == path.size() ? "it" : JsonText.describe(path.subList(0, depth))));
+                    return new Field();
+                } else if (access == Access.UNSET || access == Access.REMOVE) {
+                    return new Field();
+                }
+                clear(field);
             }
             dropOtherKinds(field, required);
             if (depth == path.size()) {
                 return field;
             }
             field = field.member(path.get(depth));
+        }
+    }
+
+    private void refuseKind(Field field, Kind required, String operationAndSubject) {
+        String found = field.describeKind();
+        String otherJson = field.kind() == Kind.OTHER ? field.baseJson(Kind.OTHER) : null;
+        if (required == Kind.COUNTER && otherJson != null && JsonText.isInteger(otherJson)) {
+            refuse(
+                    Reason.COUNTER_OVERFLOW,
+                    "cannot " + operationAndSubject + " is outside the range from -2^59 to 2^59");
+        } else {
+            refuse(
+                    Reason.WRONG_TYPE,
+                    "cannot " + operationAndSubject + " is " + found + ", not " + required.description);
         }
     }
 
@@ -276,6 +361,9 @@ final class PatchEffect {
             }
             if (isSeen(sibling)) {
                 mutableEntries(field).remove(i);
+                if (sibling.hlc() == origin.hlc) {
+                    written.remove(sibling.entry());
+                }
                 dropped.add(sibling);
             }
         }
@@ -288,9 +376,8 @@ final class PatchEffect {
         if (!isSeen(sibling) || (combined && context != null && !context.covers(origin.storedContext))) {
             refuse(
                     Reason.CONFLICT,
-                    "the counter in " + JsonText.describe(share.path())
-                            + " has changed since the context was read; read it again, or send no context"
-                            + " (a delete then needs force=true)");
+                    "a counter that the write would remove or replace has changed since the context was read; read the document"
+                            + " again, or send no context (a delete then needs force=true)");
         } else if (sibling.dot().actor() != origin.receipt.actor()) {
             Reset reset =
                     new Reset(Document.seriesOf(sibling, share), sibling.dot().counter(), share.total());
@@ -351,14 +438,14 @@ final class PatchEffect {
         }
         swapEntries();
         String excess = fields > Math.max(DocumentEditor.MAX_FIELDS, countFields())
-                ? fields + " fields and elements; at most " + DocumentEditor.MAX_FIELDS
-                : bytes > Math.max(edit.maxBytes(), bytes()) ? bytes + " bytes; at most " + edit.maxBytes() : null;
+                ? DocumentEditor.MAX_FIELDS + " fields and elements"
+                : bytes > Math.max(edit.maxBytes(), bytes()) ? edit.maxBytes() + " bytes" : null;
         swapEntries();
         if (excess != null) {
             refuse(
                     Reason.TOO_LARGE,
-                    "with " + JsonText.describe(path) + ", the document would have " + excess
-                            + " are allowed. Remove some, or keep them as items of a collection");
+                    "with " + JsonText.describe(path) + ", the document would have more than " + excess
+                            + "; remove some fields, or keep them as items of a collection");
         }
     }
 

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.JsonToken;
 import io.gramme.node.store.causality.DocumentEntry.Increment;
 import io.gramme.node.store.causality.ValueBytes;
+import io.gramme.node.store.document.Patch.FieldChange;
 import io.gramme.node.store.document.Patch.Format;
 import io.gramme.node.store.document.Patch.Merge;
 import io.gramme.node.store.document.Patch.SetElement;
@@ -15,11 +16,11 @@ import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /** Parses and validates one request's body. It stops at the first fault or exceeded limit. */
 final class PatchParser {
@@ -30,12 +31,22 @@ final class PatchParser {
             "(?: \\((?:start marker at|for \\w+ starting at|not recognized as) |: enable ).*|, from `[^`]*`",
             Pattern.DOTALL);
 
+    private static final String OPERATIONS = "merge, unset, replace, set, remove, add, inc and renew";
+
+    /** Outer fields change before inner ones, so that the order of the body's members does not matter. */
+    private static final Comparator<FieldChange> ORDER = Comparator.<FieldChange>comparingInt(
+                    field -> field.path().size())
+            .thenComparing(field -> !(field.merge() instanceof Patch.Unset))
+            .thenComparing(field -> !field.replaces());
+
     private final JsonParser in;
     private final Format format;
+    private final List<FieldChange> fields = new ArrayList<>();
     private final List<SetElement> removals = new ArrayList<>();
     private final List<SetElement> additions = new ArrayList<>();
     private final List<Increment> increments = new ArrayList<>();
-    private @Nullable Merge merge;
+    private boolean renews;
+    private boolean usesPathOperations;
     private int operationCount;
 
     private PatchParser(JsonParser in, Format format) {
@@ -85,48 +96,100 @@ final class PatchParser {
         if (format == Format.OPERATIONS) {
             parseOperations();
         } else {
-            merge = parseMerge(List.of());
+            fields.add(new FieldChange(List.of(), false, parseMerge(List.of(), format == Format.REPLACEMENT)));
         }
         if (in.nextToken() != null) {
             throw new InvalidPatchException("the body has trailing content after the JSON value");
         }
+        fields.sort(ORDER);
         return new Patch(
                 format == Format.REPLACEMENT,
-                merge,
+                List.copyOf(fields),
                 List.copyOf(removals),
                 List.copyOf(additions),
-                List.copyOf(increments));
+                List.copyOf(increments),
+                renews,
+                usesPathOperations);
     }
 
     private void parseOperations() throws IOException, InvalidPatchException {
-        expect(JsonToken.START_OBJECT, "a patch must be an object with any of the members merge, remove, add and inc");
+        expect(JsonToken.START_OBJECT, "a patch must be an object with any of the members " + OPERATIONS);
         while (in.nextToken() != JsonToken.END_OBJECT) {
             String operation = in.currentName();
             in.nextToken();
             switch (operation) {
-                case "merge" -> merge = parseMerge(List.of());
+                case "merge" -> parseMergeOperation();
+                case "unset" -> parseUnset();
+                case "replace", "set" -> parseFields(operation);
                 case "remove" -> parseMembers(operation, removals);
                 case "add" -> parseMembers(operation, additions);
                 case "inc" -> parseIncrements();
+                case "renew" -> parseRenew();
                 default ->
                     throw new InvalidPatchException("unknown operation " + JsonText.excerpt(operation)
-                            + "; use merge, remove, add or inc, or send a merge patch as "
+                            + "; the operations are " + OPERATIONS + ", and a merge patch needs the type "
                             + Format.MERGE.mediaType());
             }
         }
     }
 
-    private Merge parseMerge(List<String> path) throws IOException, InvalidPatchException {
+    private void parseMergeOperation() throws IOException, InvalidPatchException {
+        if (in.currentToken() == JsonToken.VALUE_NULL) {
+            throw new InvalidPatchException("merge is null; omit it, or give an object such as {\"title\":\"Hi\"}");
+        }
+        fields.add(new FieldChange(List.of(), false, parseMerge(List.of(), false)));
+    }
+
+    private void parseUnset() throws IOException, InvalidPatchException {
+        String expected = "unset must be an array of paths such as [\"/draft\"]";
+        usesPathOperations = true;
+        expect(JsonToken.START_ARRAY, expected);
+        while (in.nextToken() != JsonToken.END_ARRAY) {
+            expect(JsonToken.VALUE_STRING, expected);
+            List<String> path = parsePointer(in.getText());
+            if (path.isEmpty()) {
+                throw invalid("unset", path, "is not possible; delete it");
+            }
+            countOperation(path);
+            fields.add(new FieldChange(path, false, new Patch.Unset()));
+        }
+    }
+
+    private void parseFields(String operation) throws IOException, InvalidPatchException {
+        boolean replaces = operation.equals("replace");
+        usesPathOperations = true;
+        expect(JsonToken.START_OBJECT, operation + " must be an object such as {\"/title\":\"Hi\"}");
+        while (in.nextToken() != JsonToken.END_OBJECT) {
+            List<String> path = parsePointer(in.currentName());
+            if (in.nextToken() == JsonToken.VALUE_NULL && !replaces) {
+                throw invalid(operation, path, "is null; use unset to remove the field, or replace to store null");
+            }
+            if (path.isEmpty() && !replaces) {
+                throw invalid(operation, path, "needs a field; use merge or replace for the whole document");
+            }
+            fields.add(new FieldChange(path, replaces, parseMerge(path, replaces)));
+        }
+    }
+
+    private void parseRenew() throws InvalidPatchException {
+        if (!in.currentToken().isBoolean()) {
+            throw new InvalidPatchException("renew must be true or false; give the time in the parameter ttl");
+        }
+        usesPathOperations = true;
+        renews = in.currentToken() == JsonToken.VALUE_TRUE;
+    }
+
+    private Merge parseMerge(List<String> path, boolean nullIsValue) throws IOException, InvalidPatchException {
         if (in.currentToken() != JsonToken.START_OBJECT) {
             countOperation(path);
-            boolean isUnset = in.currentToken() == JsonToken.VALUE_NULL && format != Format.REPLACEMENT;
+            boolean isUnset = in.currentToken() == JsonToken.VALUE_NULL && !nullIsValue;
             return isUnset && !path.isEmpty() ? new Patch.Unset() : new Patch.Assign(JsonText.read(in));
         }
         Map<String, Merge> members = new LinkedHashMap<>();
         while (in.nextToken() != JsonToken.END_OBJECT) {
             String name = in.currentName();
             in.nextToken();
-            members.put(name, parseMerge(validatePath(Field.childPath(path, name))));
+            members.put(name, parseMerge(validatePath(Field.childPath(path, name)), nullIsValue));
         }
         if (members.isEmpty()) {
             countOperation(path);
@@ -157,11 +220,20 @@ final class PatchParser {
             List<String> path = parsePointer(in.currentName());
             if (in.nextToken() != JsonToken.VALUE_NUMBER_INT
                     || in.getNumberType() == JsonParser.NumberType.BIG_INTEGER) {
-                throw invalid("inc", path, "needs a 64-bit integer, not " + JsonText.excerpt(in.getText()));
+                throw invalid("inc", path, "needs a 64-bit integer, not " + describeToken());
             }
             countOperation(path);
             increments.add(new Increment(path, in.getLongValue()));
         }
+    }
+
+    private String describeToken() throws IOException {
+        return switch (in.currentToken()) {
+            case VALUE_STRING -> "the string " + JsonText.excerpt(in.getText());
+            case START_OBJECT -> "an object";
+            case START_ARRAY -> "an array";
+            default -> JsonText.shorten(in.getText());
+        };
     }
 
     private static InvalidPatchException invalid(String operation, List<String> path, String problem) {
@@ -178,9 +250,12 @@ final class PatchParser {
         boolean isDocument = format == Format.REPLACEMENT;
         int max = isDocument ? DocumentEditor.MAX_FIELDS : Patch.MAX_OPERATIONS;
         if (++operationCount > max) {
-            throw new InvalidPatchException((isDocument ? "the document has more than " : "the patch has more than ")
-                    + max + (isDocument ? " fields" : " operations") + ", from " + JsonText.describe(path)
-                    + " on; split it");
+            String place = path.isEmpty() ? "" : " (exceeded at " + JsonText.describe(path) + ")";
+            throw new InvalidPatchException(
+                    isDocument
+                            ? "the document has more than " + max + " fields" + place + "; split it"
+                            : "the patch has more than " + max + " operations" + place
+                                    + "; each field, element and increment is one, so send several patches");
         }
     }
 

@@ -82,17 +82,29 @@ public final class PatchReceipts {
         throw new IllegalArgumentException(sibling.dot() + " is not a receipt");
     }
 
-    /** Returns the receipt of this patch, or else one with a higher number of its sender, or {@code null}. */
-    static @Nullable Sibling find(Document document, PatchTag tag) {
+    /**
+     * Returns the receipt of this patch, or else one with a higher number of its sender, or {@code null}.
+     *
+     * @param digest recognizes another serialization of the patch; 0 if only the same bytes count
+     */
+    static @Nullable Sibling find(Document document, PatchTag tag, long digest) {
         Sibling later = null;
         for (Sibling receipt : document.receipts) {
-            PatchTag storedTag = of(receipt).tag();
-            if (tag.equals(storedTag)) {
+            if (isFor(receipt, tag, digest)) {
                 return receipt;
             }
-            later = precedes(tag, storedTag) ? receipt : later;
+            later = precedes(tag, of(receipt).tag()) ? receipt : later;
         }
         return later;
+    }
+
+    static boolean isFor(Sibling receipt, PatchTag tag, long digest) {
+        PatchTag storedTag = of(receipt).tag();
+        return storedTag != null
+                && storedTag.sender() == tag.sender()
+                && storedTag.number() == tag.number()
+                && (storedTag.fingerprint() == tag.fingerprint()
+                        || (digest != 0 && of(receipt).digest() == digest));
     }
 
     /** Adds a patch's receipt, in place of those without a tag and of its sender's earlier ones. */

@@ -115,16 +115,21 @@ final class Removals {
 
     /** Returns the subtrees and elements that a patch replaces or removes, whether or not the document has them. */
     private static List<Long> namedSubjects(Patch patch) {
+        if (patch.replaces()) {
+            return List.of(hash(SUBTREE, List.of()));
+        }
         List<Long> subjects = new ArrayList<>();
-        addSubtrees(patch.replaces() ? new Patch.Unset() : patch.merge(), List.of(), subjects);
+        for (Patch.FieldChange field : patch.fields()) {
+            addSubtrees(field.replaces() ? new Patch.Unset() : field.merge(), field.path(), subjects);
+        }
         patch.removals().forEach(member -> subjects.add(hash(member.json(), member.path())));
         return subjects;
     }
 
-    private static void addSubtrees(Patch.@Nullable Merge change, List<String> path, List<Long> subjects) {
+    private static void addSubtrees(Patch.Merge change, List<String> path, List<Long> subjects) {
         if (change instanceof Patch.Members members) {
             members.byName().forEach((name, member) -> addSubtrees(member, Field.childPath(path, name), subjects));
-        } else if (change != null) {
+        } else {
             subjects.add(hash(SUBTREE, path));
         }
     }

@@ -51,7 +51,7 @@ class DocumentEditorTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             {'inc':{'/text':1}}       | cannot increment "/text", because it is a string
-            {'inc':{'/ratio':1}}      | cannot increment "/ratio"
+            {'inc':{'/ratio':1}}      | cannot increment "/ratio", because it is a decimal number
             {'inc':{'/s':1}}          | cannot increment "/s", because it is an array
             {'inc':{'':1}}            | cannot increment the document, because it is an object
             {'inc':{'/s/0':1}}        | cannot increment "/s/0", because "/s" is an array
@@ -85,7 +85,7 @@ class DocumentEditorTest {
         assertThat(withRefused.apply(edit(mismatched, null, idTag(1)), base.hlc() + 3))
                 .isInstanceOf(Refused.class);
 
-        assertThat(withRefused.containsPatch(idTag(1))).isFalse();
+        assertThat(withRefused.containsPatch(idTag(1), mismatched)).isFalse();
         assertThat(withRefused.buildRecord()).isEqualTo(withoutRefused.buildRecord());
         assertThat(DocumentReplica.view(withRefused.buildRecord(), clock.millis))
                 .isEqualTo("{'m':1,'n':5,'s':['p'],'text':'x'}");
@@ -99,7 +99,7 @@ class DocumentEditorTest {
         Refused refused = a.assertRefused("{'inc':{'/n':" + sign + "}}");
 
         assertThat(refused.reason()).isEqualTo(Reason.COUNTER_OVERFLOW);
-        assertThat(refused.detail()).contains("\"/n\"", String.valueOf(sign * COUNTER_LIMIT));
+        assertThat(refused.detail()).contains("\"/n\"").doesNotContain(String.valueOf(COUNTER_LIMIT));
         assertThat(a.assertRefused("{'inc':{'/m':" + (sign > 0 ? Long.MAX_VALUE : Long.MIN_VALUE) + "}}")
                         .reason())
                 .isEqualTo(Reason.COUNTER_OVERFLOW);
@@ -140,7 +140,7 @@ class DocumentEditorTest {
         Refused refused = a.assertRefused("{'add':{'/s':['r']}}");
 
         assertThat(refused.reason()).isEqualTo(Reason.TOO_LARGE);
-        assertThat(refused.detail()).contains("\"/s\"", "4097", "4096");
+        assertThat(refused.detail()).contains("\"/s\"", "more than 4096");
         assertThat(a.assertRefused("{'inc':{'/new':1}}").reason()).isEqualTo(Reason.TOO_LARGE);
         b.receive(a).patch("{'merge':{'f0':null,'f1':2,'g':1},'add':{'/s':['p']},'inc':{'/f2':1}}");
     }
@@ -154,7 +154,7 @@ class DocumentEditorTest {
         Refused refused = a.assertRefused(new Edit(parse(Format.MERGE, "{'a':'éx'}"), null, null, 0, 100));
 
         assertThat(refused.reason()).isEqualTo(Reason.TOO_LARGE);
-        assertThat(refused.detail()).contains("\"/a\"", "101 bytes", "100");
+        assertThat(refused.detail()).contains("\"/a\"", "more than 100 bytes");
     }
 
     @Test
@@ -243,7 +243,7 @@ class DocumentEditorTest {
         a.apply(edit(parse(Format.MERGE, "{'m':null}"), readContext, null));
 
         assertThat(refused.reason()).isEqualTo(Reason.CONFLICT);
-        assertThat(refused.detail()).contains("\"/n\"");
+        assertThat(refused.detail()).contains("has changed since the context was read");
         assertThat(a.get()).isEqualTo("{'n':8}");
     }
 

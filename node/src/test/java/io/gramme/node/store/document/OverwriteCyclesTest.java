@@ -88,7 +88,7 @@ class OverwriteCyclesTest {
     void aRemovalAfterBothPatchesPersists() {
         setFieldAndElement(a, 1, 2);
         setFieldAndElement(b, 2, 1).patch(REMOVE);
-        assertMerged(DocumentReplica.ABSENT);
+        assertMerged("{}");
     }
 
     @Test

@@ -184,10 +184,11 @@ class PatchReceiptsTest {
         DocumentEditor afterEviction = commit(overLimit.buildRecord(), 0, 0);
 
         assertThat(full.evictedReceiptCount()).isZero();
-        assertThat(commit(recordAtLimit, 0, 0).containsPatch(idTag(0))).isTrue();
+        assertThat(commit(recordAtLimit, 0, 0).containsPatch(idTag(0), Patch.DELETE))
+                .isTrue();
         assertThat(overLimit.evictedReceiptCount()).isEqualTo(1);
-        assertThat(afterEviction.containsPatch(idTag(0))).isFalse();
-        assertThat(afterEviction.containsPatch(idTag(1))).isTrue();
+        assertThat(afterEviction.containsPatch(idTag(0), Patch.DELETE)).isFalse();
+        assertThat(afterEviction.containsPatch(idTag(1), Patch.DELETE)).isTrue();
     }
 
     @Test

@@ -144,13 +144,21 @@ class PatchTest {
             {'inc':{'/n':1,'/n':1}}                   | '/n'
             [{'op':'add'}]                            | must be an object
             {'dec':{'/n':1}}                          | unknown operation 'dec'
+            {'merge':null}                            | merge is null; omit it
+            {'unset':{'/a':1}}                        | unset must be an array of paths
+            {'unset':[1]}                             | unset must be an array of paths
+            {'unset':['']}                            | unset of the document is not possible; delete it
+            {'set':{'/a':null}}                       | use unset to remove the field, or replace to store null
+            {'set':{'':{}}}                           | use merge or replace for the whole document
+            {'replace':null}                          | replace must be an object
+            {'renew':'1h'}                            | renew must be true or false
             {'inc':1}                                 | inc must be an object
             {'add':['a']}                             | add must be an object
             {'inc':{'views':1}}                       | 'views' must begin with /
             {'inc':{'/a~2':1}}                        | '/a~2' has an invalid escape
             {'inc':{'/a~':1}}                         | '/a~' has an invalid escape
-            {'inc':{'/a~1b':1.0}}                     | inc of '/a~1b' needs a 64-bit integer, not '1.0'
-            {'inc':{'/n':'1'}}                        | inc of '/n' needs a 64-bit integer
+            {'inc':{'/a~1b':1.0}}                     | inc of '/a~1b' needs a 64-bit integer, not 1.0
+            {'inc':{'/n':'1'}}                        | inc of '/n' needs a 64-bit integer, not the string '1'
             {'inc':{'':null}}                         | inc of the document needs a 64-bit integer
             {'inc':{'/n':9223372036854775808}}        | inc of '/n' needs a 64-bit integer
             {'add':{'/a/s':'x'}}                      | add of '/a/s' needs an array
@@ -200,6 +208,9 @@ class PatchTest {
         assertThat(parse(Format.OPERATIONS, atLimit + "}}").increments()).hasSize(250);
         assertThat(errorOf(Format.OPERATIONS, atLimit + ",'/last':1}}"))
                 .contains("more than 1000 operations", "'/last'");
+        assertThat(errorOf(Format.OPERATIONS, "{'add':{'':[" + commaSeparated(1_500, i -> "" + i) + "]}}"))
+                .isEqualTo("the patch has more than 1000 operations; each field, element and increment is one, so send"
+                        + " several patches");
     }
 
     @Test

@@ -66,7 +66,7 @@ class SequentialDocumentTest {
             expected.set("root", mergePatch(expected.path("root"), JsonTree.parse(json)));
             return "merge " + json;
         }
-        return applyRandomOperation(random, owner);
+        return applyRandomOperation(random, owner, json);
     }
 
     private static String randomJson(Random random, int depth) {
@@ -96,34 +96,62 @@ class SequentialDocumentTest {
         return result;
     }
 
-    /** Increments a counter, or removes an item from an array that was set. */
-    private String applyRandomOperation(Random random, DocumentReplica owner) {
+    /** Changes a field by its path, increments a counter, or removes an item from an array that was set. */
+    private String applyRandomOperation(Random random, DocumentReplica owner, String json) {
+        List<String> names = new ArrayList<>(List.of("root"));
         String path = "";
         boolean parentIsNotAnObject = false;
         for (int depth = random.nextInt(4); depth > 0; depth--) {
             JsonNode parent = expected.at("/root" + path);
-            parentIsNotAnObject |= !parent.isObject() && !parent.isMissingNode();
-            path += "/" + NAMES.get(random.nextInt(NAMES.size()));
+            parentIsNotAnObject |= !parent.isObject() && !isAbsent(parent);
+            names.add(NAMES.get(random.nextInt(NAMES.size())));
+            path += "/" + names.get(names.size() - 1);
         }
         JsonNode field = expected.at("/root" + path);
-        boolean isIncrement = !field.isArray() ^ (random.nextInt(5) == 0);
-        String operations = isIncrement ? "{'inc':{'" + path + "':3}}" : "{'remove':{'" + path + "':['q']}}";
-        if (parentIsNotAnObject || !(field.isMissingNode() || (isIncrement ? field.isInt() : field.isArray()))) {
-            assertThat(owner.assertRefused(operations).reason()).isEqualTo(Reason.WRONG_TYPE);
-            return "refused " + operations;
+        String operation = !field.isArray() ^ (random.nextInt(5) == 0) ? "inc" : "remove";
+        if (!path.isEmpty() && random.nextBoolean()) {
+            operation = List.of("unset", "replace", json.equals("null") ? "replace" : "set")
+                    .get(random.nextInt(3));
         }
-        owner.patch(operations);
-        String pointer = "/root" + path;
-        int lastSlash = pointer.lastIndexOf('/');
-        if (isIncrement) {
-            ObjectNode parent = lastSlash == 0 ? expected : expected.withObject(pointer.substring(0, lastSlash));
-            parent.put(pointer.substring(lastSlash + 1), field.asInt() + 3);
+        String operand = operation.equals("inc") ? "3" : operation.equals("remove") ? "['q']" : json;
+        String body = operation.equals("unset")
+                ? "{'unset':['" + path + "']}"
+                : "{'" + operation + "':{'" + path + "':" + operand + "}}";
+        boolean fits = operation.equals("inc") ? field.isInt() : !operation.equals("remove") || field.isArray();
+        if (parentIsNotAnObject || !(isAbsent(field) || fits)) {
+            assertThat(owner.assertRefused(body).reason()).isEqualTo(Reason.WRONG_TYPE);
+            return "refused " + body;
         }
-        for (int i = field.size() - 1; i >= 0; i--) {
-            if (field.get(i).asText().equals("q")) {
-                ((ArrayNode) field).remove(i);
+        owner.patch(body);
+        expect(operation, names, field, JsonTree.parse(operand));
+        return body;
+    }
+
+    private static boolean isAbsent(JsonNode field) {
+        return field.isMissingNode() || field.isNull();
+    }
+
+    private void expect(String operation, List<String> names, JsonNode field, JsonNode operand) {
+        if (operation.equals("remove")) {
+            for (int i = field.size() - 1; i >= 0; i--) {
+                if (field.get(i).asText().equals("q")) {
+                    ((ArrayNode) field).remove(i);
+                }
             }
+            return;
+        } else if (operation.equals("unset") && field.isMissingNode()) {
+            return;
         }
-        return operations;
+        ObjectNode parent = expected;
+        for (String name : names.subList(0, names.size() - 1)) {
+            parent = parent.get(name) instanceof ObjectNode object ? object : parent.putObject(name);
+        }
+        String name = names.get(names.size() - 1);
+        switch (operation) {
+            case "inc" -> parent.put(name, field.asInt() + 3);
+            case "unset" -> parent.remove(name);
+            case "replace" -> parent.set(name, operand);
+            default -> parent.set(name, mergePatch(field, operand));
+        }
     }
 }

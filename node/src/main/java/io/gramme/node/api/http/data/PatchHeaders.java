@@ -46,7 +46,7 @@ final class PatchHeaders {
                 "Content-Type is " + (contentType == null ? "missing" : contentType) + "; use "
                         + Format.MERGE.mediaType()
                         + " to set and remove fields, or " + Format.OPERATIONS.mediaType()
-                        + " for merge, remove, add and inc"));
+                        + " for operations such as set, add and inc"));
     }
 
     /** Returns the error in the other headers, or {@code null} if they are acceptable. */

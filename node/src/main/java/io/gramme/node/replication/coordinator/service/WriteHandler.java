@@ -59,7 +59,8 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
                 .recentRequests()
                 .onRequest(request.key(), true, bytes, request.timeline().startedNanos());
         ShardStore store = shard.store();
-        RequestFailure refusal = request.mutation() instanceof Mutation.Patch ? patchRefusal(request, route) : null;
+        RequestFailure refusal =
+                request.mutation() instanceof Mutation.Patch patch ? patchRefusal(request, patch, route) : null;
         if (refusal == null) {
             refusal = localWrites.admit(request, route);
         }
@@ -79,7 +80,10 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
     }
 
     /** Only the node that receives a patch checks this, because the bucket's setting may reach the owners later. */
-    private @Nullable RequestFailure patchRefusal(WriteRequest request, Route route) {
+    private @Nullable RequestFailure patchRefusal(WriteRequest request, Mutation.Patch patch, Route route) {
+        if (patch.parsed().usesPathOperations() && !route.ring().level().allows(FeatureLevel.PATH_OPERATIONS)) {
+            return UnavailableFeature.pathOperations(route.ring());
+        }
         BucketSettings.Siblings siblings =
                 shard.ports.buckets().settings(request.key().bucket()).siblings();
         if (siblings == BucketSettings.Siblings.MERGE) {

@@ -57,6 +57,8 @@ final class PatchCommit {
     private boolean recovered;
     /** The wall-clock time at which a read began to which all owners responded, or 0; see {@link FullReads}. */
     private long fullReadMillis;
+    /** Whether patches without a read would drop entries as expired, which another owner may have renewed. */
+    private boolean mayLackRenewal;
 
     /** A commit skips the reads that it does not need. It goes back only to recover a copy that became unreadable. */
     private enum State {
@@ -93,11 +95,12 @@ final class PatchCommit {
             return;
         }
         StoredRecord local = copy.lookup();
+        mayLackRenewal = local != null && !leadPatch.needsRead() && hasExpiredEntries(local.record());
         if (local != null && fullReads.isNeededBeforeCommit(route, local.record(), lacksContext(local.record()))) {
             readAllOwners();
         } else if (local == null || leadPatch.needsRead()) {
             readQuorum(local == null);
-        } else if (mayHaveDuplicates()) {
+        } else if (mayBeOutdated()) {
             readReceipts(null);
         } else {
             apply(local);
@@ -153,17 +156,27 @@ final class PatchCommit {
         });
     }
 
-    private boolean mayHaveDuplicates() {
-        return patches.stream().anyMatch(patch -> PatchRetries.mayBeDuplicate(patch.request(), shard));
+    private boolean hasExpiredEntries(KeyRecord record) {
+        long wallMillis = shard.ports.clock().wallMillis();
+        return route.ring().level().allows(FeatureLevel.PATH_OPERATIONS)
+                && record.siblings().stream()
+                        .anyMatch(entry ->
+                                !entry.content().tombstone() && !entry.content().isLiveAt(wallMillis));
+    }
+
+    private boolean mayBeOutdated() {
+        return mayLackRenewal
+                || patches.stream().anyMatch(patch -> PatchRetries.mayBeDuplicate(patch.request(), shard));
     }
 
     /**
-     * This owner may have missed an earlier attempt and the eviction of its receipt. If it is cut off, it proceeds.
+     * This owner may have missed a renewal, or an earlier attempt and the eviction of its receipt. If it is cut off, it
+     * proceeds.
      *
      * @param earlierRead the result of an earlier read, which may have reached fewer owners than a majority
      */
     private void readReceipts(@Nullable KeyRecord earlierRead) {
-        if (!mayHaveDuplicates()) {
+        if (!mayBeOutdated()) {
             onRead(earlierRead);
             return;
         }
@@ -233,8 +246,8 @@ final class PatchCommit {
         WriteCore core = new WriteCore(leadPatch.level, route.preferences());
         RequestFailure failure = preparation.checkWriteQuorum(core);
         if (failure != null) {
-            patches.forEach(patch ->
-                    patch.respond(editor.containsPatch(patch.tag) ? failure.withOutcome(Outcome.UNKNOWN) : failure));
+            patches.forEach(patch -> patch.respond(
+                    editor.containsPatch(patch.tag, patch.patch) ? failure.withOutcome(Outcome.UNKNOWN) : failure));
             end();
             return;
         }
@@ -256,7 +269,8 @@ final class PatchCommit {
 
     /** Returns whether the record now contains the patch. Otherwise its client has a response. */
     private boolean edit(DocumentEditor editor, PendingPatch patch, long wallMillis) {
-        RequestFailure refusal = editor.containsPatch(patch.tag) ? null : checkConditions(editor, patch, wallMillis);
+        RequestFailure refusal =
+                editor.containsPatch(patch.tag, patch.patch) ? null : checkConditions(editor, patch, wallMillis);
         if (refusal != null) {
             patch.respond(refusal);
             return false;

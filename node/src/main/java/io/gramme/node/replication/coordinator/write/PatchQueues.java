@@ -41,7 +41,12 @@ final class PatchQueues {
             return;
         }
         try {
-            enqueue(new PendingPatch(write, patchOf(write.request()), level), route);
+            PendingPatch pending = new PendingPatch(write, patchOf(write.request()), level);
+            if (pending.patch.renews() && !pending.hasTtl()) {
+                refuse(write, "renew needs a TTL; give the parameter ttl, or set it on the bucket", route);
+            } else {
+                enqueue(pending, route);
+            }
         } catch (InvalidPatchException e) {
             refuse(write, String.valueOf(e.getMessage()), route);
         }

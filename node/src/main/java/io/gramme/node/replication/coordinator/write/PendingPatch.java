@@ -89,16 +89,23 @@ final class PendingPatch implements RequestTimer.Timed {
                 && request().options().preconditions().isEmpty();
     }
 
-    DocumentEditor.Edit toEdit(long wallMillis) {
+    boolean hasTtl() {
+        return expiryMillis(0) != 0;
+    }
+
+    private long expiryMillis(long wallMillis) {
         Content content = request().mutation().content();
         Long ttlMillis = write.bucket().ttlMillis();
-        long expiryMillis = content.expiryMillis() == 0 && ttlMillis != null && ttlMillis > 0
+        return content.expiryMillis() == 0 && ttlMillis != null && ttlMillis > 0
                 ? wallMillis + ttlMillis
                 : content.expiryMillis();
+    }
+
+    DocumentEditor.Edit toEdit(long wallMillis) {
         Integer bucketMaxBytes = write.bucket().maxValueBytes();
         int maxBytes =
                 bucketMaxBytes != null ? bucketMaxBytes : write.shard().settings.maxValueBytes();
-        return new DocumentEditor.Edit(patch, request().context(), tag, expiryMillis, maxBytes);
+        return new DocumentEditor.Edit(patch, request().context(), tag, expiryMillis(wallMillis), maxBytes);
     }
 
     boolean hasResponded() {
