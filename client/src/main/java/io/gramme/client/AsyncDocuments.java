@@ -7,6 +7,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Asynchronous access to {@link Documents}. Futures complete and application code runs as for an {@link AsyncBucket}.
@@ -53,7 +55,7 @@ public final class AsyncDocuments<K, V> {
 
     /** See {@link Documents#get(Object, ReadOptions)}. */
     public CompletableFuture<Optional<Versioned<V>>> get(K key, ReadOptions options) {
-        return bucket.get(key, options);
+        return bucket.read(key, options, (siblings, response) -> resolve(siblings));
     }
 
     /** Calls {@link #patch(Object, Patch, WriteOptions)} with the bucket's default settings. */
@@ -79,6 +81,38 @@ public final class AsyncDocuments<K, V> {
     /** See {@link Documents#patchAndGet(Object, Patch, WriteOptions)}. */
     public CompletableFuture<Optional<Versioned<V>>> patchAndGet(K key, Patch patch, WriteOptions options) {
         return sendAndRead(key, encode(patch), options, this::document);
+    }
+
+    /** Calls {@link #create(Object, Object, WriteOptions)} with the bucket's default settings. */
+    public CompletableFuture<WriteResult> create(K key, V document) {
+        return create(key, document, WriteOptions.defaults());
+    }
+
+    /** See {@link Documents#create(Object, Object, WriteOptions)}. */
+    public CompletableFuture<WriteResult> create(K key, V document, WriteOptions options) {
+        return bucket.create(key, document, options);
+    }
+
+    /** Calls {@link #update(Object, Supplier, UnaryOperator, WriteOptions)} with the bucket's default settings. */
+    public CompletableFuture<V> update(K key, Supplier<V> initial, UnaryOperator<V> change) {
+        return update(key, initial, change, WriteOptions.defaults());
+    }
+
+    /** See {@link Documents#update(Object, Supplier, UnaryOperator, WriteOptions)}. */
+    public CompletableFuture<V> update(K key, Supplier<V> initial, UnaryOperator<V> change, WriteOptions options) {
+        return new DocumentUpdate<>(this, key, requireNonNull(initial, "initial is null"), change, options)
+                .start()
+                .thenApply(Optional::orElseThrow);
+    }
+
+    /** Calls {@link #updateIfExists(Object, UnaryOperator, WriteOptions)} with the bucket's default settings. */
+    public CompletableFuture<Optional<V>> updateIfExists(K key, UnaryOperator<V> change) {
+        return updateIfExists(key, change, WriteOptions.defaults());
+    }
+
+    /** See {@link Documents#updateIfExists(Object, UnaryOperator, WriteOptions)}. */
+    public CompletableFuture<Optional<V>> updateIfExists(K key, UnaryOperator<V> change, WriteOptions options) {
+        return new DocumentUpdate<>(this, key, null, change, options).start();
     }
 
     /**
@@ -125,18 +159,61 @@ public final class AsyncDocuments<K, V> {
     CompletableFuture<WriteResult> send(K key, EncodedPatch patch, Context context, WriteOptions options) {
         Key fullKey = bucket.fullKey(key);
         requireNonNull(context, "the context is null: use Context.none() to patch the current document");
-        return bucket.write(
-                "patch",
+        return withFallback(
                 fullKey,
-                call(fullKey, options).context("Gramme-Context", context).patch(patch, options));
+                patch,
+                options,
+                form -> bucket.write(
+                        "patch",
+                        fullKey,
+                        call(fullKey, options)
+                                .context("Gramme-Context", context)
+                                .patch(form, options)));
+    }
+
+    /** Sends a patch, and then its fallback if the cluster's feature level is too low. */
+    private <T> CompletableFuture<T> withFallback(
+            Key key, EncodedPatch patch, WriteOptions options, Function<EncodedPatch, CompletableFuture<T>> send) {
+        RequestDispatcher requests = bucket.callExecutor().requests();
+        PatchFallbacks fallbacks = requests.patchFallbacks();
+        EncodedPatch first = fallbacks.choose(
+                key,
+                patch.with(requireNonNull(options, AsyncBucket.NULL_OPTIONS)),
+                options,
+                requests.wire().nanos());
+        if (first.fallbackJson() == null) {
+            return send.apply(first);
+        }
+        return send.apply(first)
+                .thenApply(value -> {
+                    fallbacks.onApplied(first);
+                    return value;
+                })
+                .exceptionallyCompose(failure -> !fallbacks.needsFallback(first, failure)
+                        ? CompletableFuture.failedFuture(failure)
+                        : send.apply(first.fallback()).thenApply(value -> {
+                            fallbacks.onFallbackApplied(requests.wire().nanos());
+                            return value;
+                        }));
     }
 
     /** @param decoder converts the response, which has no body if the patch left no document */
     <T> CompletableFuture<T> sendAndRead(
             K key, EncodedPatch patch, WriteOptions options, Function<FinalResponse, T> decoder) {
         Key fullKey = bucket.fullKey(key);
-        Call call =
-                call(fullKey, options).header("Prefer", "return=representation").patch(patch, options);
+        return withFallback(
+                fullKey,
+                patch,
+                options,
+                form -> sendAndRead(
+                        fullKey,
+                        call(fullKey, options)
+                                .header("Prefer", "return=representation")
+                                .patch(form, options),
+                        decoder));
+    }
+
+    private <T> CompletableFuture<T> sendAndRead(Key fullKey, Call call, Function<FinalResponse, T> decoder) {
         return bucket.callExecutor().send("patch", fullKey.bucket(), call, response -> {
             bucket.policy()
                     .onSeen(
@@ -149,6 +226,14 @@ public final class AsyncDocuments<K, V> {
     private Optional<Versioned<V>> document(FinalResponse response) {
         return response.raw().body().length == 0
                 ? Optional.empty()
-                : bucket.resolve(ValueDecoder.siblings(response, bucket.values()));
+                : resolve(ValueDecoder.siblings(response, bucket.values()));
+    }
+
+    Optional<Versioned<V>> resolve(Siblings<V> siblings) {
+        if (siblings.isConflict()) {
+            throw new SiblingsException(
+                    siblings, ", so the bucket lacks the setting siblings=merge; set it with gramme bucket set");
+        }
+        return bucket.resolve(siblings);
     }
 }

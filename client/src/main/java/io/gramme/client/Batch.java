@@ -172,7 +172,13 @@ public final class Batch {
     /** Adds a read of a document with the options of {@link #get(Bucket, Object, ReadOptions)}. */
     public <K, V> CompletableFuture<Optional<Versioned<V>>> get(Documents<K, V> documents, K key, ReadOptions options) {
         AsyncBucket<K, V> bucket = documents.async().bucket();
-        return get(new Bucket<>(bucket), key, options).thenApply(bucket::resolve);
+        return get(new Bucket<>(bucket), key, options).thenApply(documents.async()::resolve);
+    }
+
+    /** Adds a write that requires the document to be absent; see {@link Documents#create(Object, Object, WriteOptions)}. */
+    public <K, V> CompletableFuture<WriteResult> create(
+            Documents<K, V> documents, K key, V document, WriteOptions options) {
+        return create(new Bucket<>(documents.async().bucket()), key, document, options);
     }
 
     /** Calls {@link #patch(Documents, Object, Patch, WriteOptions)} with the bucket's default settings. */
@@ -309,7 +315,8 @@ public final class Batch {
         JsonObject json = operationJson(name, key);
         String requestId = options.requestId();
         json.put("idempotencyKey", requestId == null ? calls.requests().wire().newId() : requestId);
-        return json.put("w", options.w())
+        return json.put("ifMatch", options.etag())
+                .put("w", options.w())
                 .put("pw", options.pw())
                 .put("regions", RegionQuorum.textOf(options.regions()));
     }

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * a later operation in the same request would then have overtaken it.
  *
  * <p>A request has a limited number of patches for each key, because each of them leaves a receipt in the document
- * until its sender is used again.
+ * until its sender is used again. A patch that may have to be sent again as its {@linkplain PatchFallbacks fallback} is
+ * the last operation on its key.
  *
  * <p>{@code Gramme-Repeat} applies to a whole request, so patches that repeat an earlier call get requests of their
  * own.
@@ -46,14 +47,20 @@ record BatchSender(CallExecutor calls) {
     private void send(List<BatchOperation> operations, CompletableFuture<Void> done) {
         List<BatchOperation> part = new ArrayList<>();
         List<BatchOperation> deferred = new ArrayList<>();
-        Set<Key> strongKeys = new HashSet<>();
         Map<Key, Integer> patchCounts = new HashMap<>();
         long bytes = 0;
         boolean isFull = false;
+        Set<Key> waitingKeys = new HashSet<>();
+        chooseForms(operations);
         String repeatHeader = operations.isEmpty() ? null : repeatHeaderOf(operations.get(0));
         for (BatchOperation operation : operations) {
-            boolean isEligible = !(operation instanceof StrongBatchOperation<?>) || strongKeys.add(operation.key());
-            isFull |= operation instanceof PatchBatchOperation
+            boolean isEligible = !waitingKeys.contains(operation.key());
+            if (operation instanceof StrongBatchOperation<?>
+                    || (operation instanceof PatchBatchOperation patch && patch.mayNeedFallback())) {
+                waitingKeys.add(operation.key());
+            }
+            isFull |= isEligible
+                    && operation instanceof PatchBatchOperation
                     && patchCounts.merge(operation.key(), 1, Integer::sum) > MAX_PATCHES_PER_KEY;
             isFull |= !part.isEmpty() && !Objects.equals(repeatHeader, repeatHeaderOf(operation));
             bytes += isEligible ? operation.bytes() : 0;
@@ -93,6 +100,14 @@ record BatchSender(CallExecutor calls) {
                 });
     }
 
+    private static void chooseForms(List<BatchOperation> operations) {
+        for (BatchOperation operation : operations) {
+            if (operation instanceof PatchBatchOperation patch) {
+                patch.chooseForm();
+            }
+        }
+    }
+
     private static @Nullable Long earlierCallNanos(BatchOperation operation) {
         return operation instanceof PatchBatchOperation patch ? patch.earlierCallStartNanos() : null;
     }
@@ -113,8 +128,7 @@ record BatchSender(CallExecutor calls) {
             boolean commutes = false;
             if (operation instanceof PatchBatchOperation patch) {
                 commutes = patch.commutes() && (laterOnesCommute == null || laterOnesCommute);
-                patch.start(nowNanos, laterOnesCommute == null || commutes);
-                results.add(patch.future());
+                results.add(patch.start(nowNanos, laterOnesCommute == null || commutes));
             }
             if (!(operation instanceof StrongBatchOperation<?>)) {
                 laterCommuteByKey.put(operation.key(), commutes);

@@ -1,6 +1,8 @@
 package io.gramme.client;
 
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Synchronous, typed access to the JSON documents of a bucket with {@code siblings: merge}. The nodes merge concurrent
@@ -68,7 +70,8 @@ public final class Documents<K, V> {
 
     /**
      * Applies a patch atomically, and creates the document if there is none. The patch removes or replaces what a read
-     * would show at that moment. A TTL applies only if the patch creates the document.
+     * would show at that moment. A TTL applies only if the patch creates the document, or with {@link
+     * WriteOptions#renewingTtl()}. {@link WriteOptions#ifMatch} and {@link WriteOptions#ifExists()} add a condition.
      *
      * @throws WrongTypeException if an operation does not fit its field, or the bucket lacks {@code siblings: merge}
      * @throws CounterOverflowException if a counter would leave its range
@@ -105,6 +108,62 @@ public final class Documents<K, V> {
     public Optional<Versioned<V>> patchAndGet(K key, Patch patch, WriteOptions options) {
         CallerThread caller = async.newCallerThread();
         return caller.await(async.on(caller).patchAndGet(key, patch, options));
+    }
+
+    /** Calls {@link #create(Object, Object, WriteOptions)} with the bucket's default settings. */
+    public WriteResult create(K key, V document) {
+        return create(key, document, WriteOptions.defaults());
+    }
+
+    /**
+     * Writes a document only if there is none. In the cases that {@link AsyncBucket#create(Object, Object,
+     * WriteOptions)} lists, several concurrent creates succeed, and their fields are merged.
+     *
+     * @throws PreconditionFailedException if the document exists
+     */
+    public WriteResult create(K key, V document, WriteOptions options) {
+        CallerThread caller = async.newCallerThread();
+        return caller.await(async.on(caller).create(key, document, options));
+    }
+
+    /** Calls {@link #update(Object, Supplier, UnaryOperator, WriteOptions)} with the bucket's default settings. */
+    public V update(K key, Supplier<V> initial, UnaryOperator<V> change) {
+        return update(key, initial, change, WriteOptions.defaults());
+    }
+
+    /**
+     * Reads a document, applies a function and writes the fields that it has changed. An array is one field. Below
+     * feature level 5, a field that becomes {@code null} is removed. A TTL applies as for a patch.
+     *
+     * <p>If the document has changed meanwhile, the update starts again, up to 100 tries in total. In the cases that
+     * {@link AsyncBucket#create(Object, Object, WriteOptions)} lists, concurrent updates succeed and are merged field by
+     * field, so count with {@link Patch#inc}. After a write with an unknown outcome the update fails: the change was
+     * applied once or not at all.
+     *
+     * @param initial supplies the value to change if there is no document
+     * @param change computes the new value; may be called more than once and must not return {@code null}
+     * @param options the options of the writes, without a request id or a condition
+     * @return the result of {@code change}
+     * @throws PreconditionFailedException if other writes came between every read and its write
+     */
+    public V update(K key, Supplier<V> initial, UnaryOperator<V> change, WriteOptions options) {
+        CallerThread caller = async.newCallerThread();
+        return caller.await(async.on(caller).update(key, initial, change, options));
+    }
+
+    /** Calls {@link #updateIfExists(Object, UnaryOperator, WriteOptions)} with the bucket's default settings. */
+    public Optional<V> updateIfExists(K key, UnaryOperator<V> change) {
+        return updateIfExists(key, change, WriteOptions.defaults());
+    }
+
+    /**
+     * Like {@link #update(Object, Supplier, UnaryOperator, WriteOptions)}, but never creates the document.
+     *
+     * @return empty if there is no document
+     */
+    public Optional<V> updateIfExists(K key, UnaryOperator<V> change, WriteOptions options) {
+        CallerThread caller = async.newCallerThread();
+        return caller.await(async.on(caller).updateIfExists(key, change, options));
     }
 
     /**

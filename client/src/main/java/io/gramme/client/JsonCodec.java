@@ -3,6 +3,7 @@ package io.gramme.client;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -16,6 +17,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Type;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -106,7 +108,16 @@ final class JsonCodec<T> implements StructuredCodec<T> {
             ObjectWriter writer = mapper.equals(DEFAULT_MAPPER)
                     ? mapper.writer(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
                     : mapper.writer().without(SerializationFeature.WRAP_ROOT_VALUE);
-            return write(writer, value, value.getClass().getTypeName());
+            byte[] json = write(
+                    writer.without(JsonWriteFeature.WRITE_NAN_AS_STRINGS),
+                    value,
+                    value.getClass().getTypeName());
+            String text = new String(json, StandardCharsets.UTF_8);
+            if ((text.contains("NaN") || text.contains("Infinity")) && !Arrays.equals(json, write(writer, value, ""))) {
+                throw new IllegalArgumentException(
+                        "a value of the patch is or contains NaN or an infinity, which JSON cannot hold; use a string");
+            }
+            return json;
         };
     }
 

@@ -14,8 +14,12 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>A path is a JSON Pointer (RFC 6901) through objects: {@code /author/name} is the field {@code name} of the object
- * {@code author}, and the empty path is the whole document. Missing objects are created. Use {@link #path} for field
- * names that are not constants.
+ * {@code author}, and the empty path is the whole document. Missing objects are created, and a {@code null}
+ * counts as missing. A path through an array or a scalar fails with {@link WrongTypeException}. Use {@link #path} for
+ * field names that are not constants.
+ *
+ * <p>A cluster below feature level 5 applies {@code set} and {@code unset} as a {@code merge}, which makes an object of
+ * every field on the path.
  */
 public sealed interface Patch permits PatchBuilder {
     /** Returns a patch without operations, to which they can be added in a loop or under conditions. */
@@ -51,6 +55,11 @@ public sealed interface Patch permits PatchBuilder {
     /** Starts a patch with {@link PatchBuilder#set}. */
     static PatchBuilder set(String path, Object value) {
         return builder().set(path, value);
+    }
+
+    /** Starts a patch with {@link PatchBuilder#replace}. */
+    static PatchBuilder replace(String path, @Nullable Object value) {
+        return builder().replace(path, value);
     }
 
     /** Starts a patch with {@link PatchBuilder#unset}. */

@@ -18,14 +18,19 @@ final class PatchBatchOperation implements BatchOperation {
     private static final int SEQUENCE_BYTES = 100;
 
     private final CompletableFuture<WriteResult> future = new CompletableFuture<>();
+    /** Completes if the cluster rejects the patch, which is then sent as its fallback. */
+    private final CompletableFuture<Boolean> rejected = new CompletableFuture<>();
+
     private final AsyncDocuments<?, ?> documents;
     private final RequestDispatcher requests;
     private final Key key;
-    private final EncodedPatch patch;
     private final WriteOptions options;
-    private final String text;
+    /** The operation's JSON up to the patch. */
+    private final String textBeforePatch;
+
     private final int bytes;
-    private final SentPatches.@Nullable Id id;
+    private EncodedPatch patch;
+    private SentPatches.@Nullable Id id;
     private boolean isStarted;
     private SenderPool.@Nullable Sender sender;
     private @Nullable String sequence;
@@ -38,16 +43,33 @@ final class PatchBatchOperation implements BatchOperation {
         this.documents = documents;
         this.requests = documents.bucket().callExecutor().requests();
         this.key = key;
-        this.patch = patch;
+        this.patch = patch.with(options);
         this.options = options;
-        this.id = SentPatches.Id.of(key, options.requestId(), patch.json().getBytes(StandardCharsets.UTF_8));
-        this.text = json.put("idempotencyKey", options.requestId())
+        String text = json.put("idempotencyKey", options.requestId())
+                .put("ifMatch", options.etag())
                 .put("w", options.w())
                 .put("pw", options.pw())
                 .put("regions", RegionQuorum.textOf(options.regions()))
-                .putJson("patch", patch.json())
                 .toString();
-        this.bytes = text.getBytes(StandardCharsets.UTF_8).length + SEQUENCE_BYTES;
+        this.textBeforePatch = text.substring(1, text.length() - 1) + ",\"patch\":";
+        int patchBytes = Math.max(bytesOf(this.patch).length, bytesOf(patch.fallback()).length);
+        this.bytes = textBeforePatch.getBytes(StandardCharsets.UTF_8).length + patchBytes + SEQUENCE_BYTES;
+    }
+
+    private static byte[] bytesOf(EncodedPatch patch) {
+        return patch.json().getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Chooses between the patch and its fallback. Call it before each request that may contain the patch. */
+    void chooseForm() {
+        patch = requests.patchFallbacks()
+                .choose(key, patch, options, requests.wire().nanos());
+        id = options.requestId() == null ? null : SentPatches.Id.of(key, options.requestId(), bytesOf(patch));
+    }
+
+    /** Whether the cluster may reject the patch for its feature level, so that later operations on the key must wait. */
+    boolean mayNeedFallback() {
+        return patch.fallbackJson() != null && !requests.patchFallbacks().isSupported();
     }
 
     CompletableFuture<WriteResult> future() {
@@ -68,8 +90,9 @@ final class PatchBatchOperation implements BatchOperation {
      * Prepares the patch for its request.
      *
      * @param mayRepeat whether it may take effect after the later operations of that request
+     * @return a future that completes once the patch has its result, or must be sent again as its fallback
      */
-    void start(long nowNanos, boolean mayRepeat) {
+    CompletableFuture<?> start(long nowNanos, boolean mayRepeat) {
         Long earlierNanos = id == null ? null : requests.sentPatches().begin(id, nowNanos);
         this.isStarted = true;
         this.firstSentNanos = earlierNanos == null ? nowNanos : earlierNanos;
@@ -78,11 +101,12 @@ final class PatchBatchOperation implements BatchOperation {
             sender = requests.senders().acquire(key);
             sequence = sender.sequence();
         }
+        return patch.fallbackJson() == null ? future : CompletableFuture.anyOf(future, rejected);
     }
 
     @Override
     public String json(boolean isRepeat) {
-        return sequence == null ? text : "{\"sequence\":\"" + sequence + "\"," + text.substring(1);
+        return (sequence == null ? "{" : "{\"sequence\":\"" + sequence + "\",") + textBeforePatch + patch.json() + "}";
     }
 
     @Override
@@ -108,7 +132,12 @@ final class PatchBatchOperation implements BatchOperation {
             return true;
         }
         GrammeException failure = BatchResults.exception(response.node(), result, response.earlierOutcome());
-        if (mayRepeat && failure.retryable() && failure.outcome() != Outcome.NONE) {
+        if (mayRepeat && requests.patchFallbacks().needsFallback(patch, failure)) {
+            end(failure);
+            patch = patch.fallback();
+            rejected.complete(true);
+            return false;
+        } else if (mayRepeat && failure.retryable() && failure.outcome() != Outcome.NONE) {
             repeat(failure);
         } else {
             fail(failure);
@@ -140,17 +169,26 @@ final class PatchBatchOperation implements BatchOperation {
     }
 
     private void succeed(WriteResult written) {
+        requests.patchFallbacks().onApplied(patch);
+        if (rejected.isDone()) {
+            requests.patchFallbacks().onFallbackApplied(requests.wire().nanos());
+        }
         documents.bucket().policy().onSeen(key, written.context());
         future.complete(written);
     }
 
     @Override
     public void fail(Throwable failure) {
+        end(failure);
+        future.completeExceptionally(failure);
+    }
+
+    private void end(Throwable failure) {
         releaseSender(failure instanceof GrammeException grammeFailure ? grammeFailure.outcome() : Outcome.UNKNOWN);
         if (id != null && isStarted && !future.isDone()) {
             requests.sentPatches().end(id, failure);
         }
-        future.completeExceptionally(failure);
+        isStarted = false;
     }
 
     private void releaseSender(Outcome unconfirmedOutcome) {

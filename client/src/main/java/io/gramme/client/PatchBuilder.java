@@ -61,7 +61,7 @@ public final class PatchBuilder implements Patch {
      * Sets a field. Of concurrent writes to one field, the one with the later timestamp wins.
      *
      * <p>A scalar or an array replaces the field. An object is merged into it, as by {@link #merge}: its {@code null}
-     * fields are removed, and stored fields that it lacks are kept.
+     * fields are removed, and stored fields that it lacks are kept. {@link #replace} removes them.
      */
     public PatchBuilder set(String path, Object value) {
         checkPath(path);
@@ -69,7 +69,16 @@ public final class PatchBuilder implements Patch {
         return with(encoder -> encoder.set(path, value));
     }
 
-    /** Removes a field with everything in it. A concurrent change of the field survives. */
+    /**
+     * Replaces a field with exactly this value, also if it is an object or {@code null}. Concurrent changes inside the
+     * field survive. Needs feature level 5.
+     */
+    public PatchBuilder replace(String path, @Nullable Object value) {
+        checkPath(path);
+        return with(encoder -> encoder.replace(path, value));
+    }
+
+    /** Removes a field with everything in it, if it is there. A concurrent change of the field survives. */
     public PatchBuilder unset(String path) {
         checkPath(path);
         if (path.isEmpty()) {

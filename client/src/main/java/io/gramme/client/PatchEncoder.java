@@ -1,5 +1,7 @@
 package io.gramme.client;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.gramme.client.json.Json;
 import io.gramme.client.json.JsonObject;
 import java.io.IOException;
@@ -10,13 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Converts the operations of one patch to JSON. Not thread-safe.
  *
- * <p>A node applies {@code merge}, {@code remove}, {@code add} and {@code inc} in that fixed order. To give the effect
- * of the order in which they were written, each operation drops the earlier ones that it overrides.
+ * <p>A node changes fields from the outermost inwards, and then applies {@code remove}, {@code add} and {@code inc}. To
+ * give the effect of the order in which they were written, each operation drops the earlier ones that it overrides.
  */
 final class PatchEncoder {
     private static final String NULL = "null";
@@ -27,20 +30,72 @@ final class PatchEncoder {
     private final Map<String, Long> increments = new LinkedHashMap<>();
     private @Nullable Change mergeRoot;
 
-    /** A part of the merge patch: the JSON text that replaces a field, or else the changes inside an object. */
+    /** The change of a field: the JSON text that replaces it, or else the changes inside it. */
     private static final class Change {
         final Map<String, Change> fields = new LinkedHashMap<>();
 
         @Nullable
         String replacement;
 
-        String json() {
+        /** Whether the replacement is one that a merge patch cannot express. */
+        boolean isExact;
+
+        /** Whether the field becomes an object whatever it was, as opposed to only lying on a path. */
+        boolean becomesObject;
+
+        boolean isMergePatch() {
+            return replacement == null ? becomesObject : !isExact;
+        }
+
+        /** Returns the merge patch of the selected changes. */
+        String json(Predicate<Change> selected) {
             if (replacement != null) {
                 return replacement;
             }
             JsonObject object = new JsonObject();
-            fields.forEach((name, change) -> object.putJson(name, change.json()));
+            fields.forEach(
+                    (name, change) -> object.putJson(name, selected.test(change) ? change.json(selected) : null));
             return object.toString();
+        }
+    }
+
+    /** The members of a patch that change fields. */
+    private static final class FieldOperations {
+        final ArrayNode unset = JsonNodeFactory.instance.arrayNode();
+        final Map<String, String> replace = new LinkedHashMap<>();
+        final Map<String, String> set = new LinkedHashMap<>();
+
+        @Nullable
+        String merge;
+
+        boolean hasExactChange;
+
+        /** @param isInMergePatch whether the enclosing object is given as a merge patch */
+        void add(String path, Change change, boolean isInMergePatch) {
+            String json = change.isMergePatch() && !isInMergePatch ? change.json(Change::isMergePatch) : null;
+            if (change.replacement != null && change.isExact) {
+                hasExactChange = true;
+                replace.put(path, change.replacement);
+            } else if (NULL.equals(json) && path.isEmpty()) {
+                replace.put(path, NULL);
+            } else if (NULL.equals(json)) {
+                unset.add(path);
+            } else if (json != null && path.isEmpty()) {
+                merge = json;
+            } else if (json != null) {
+                set.put(path, json);
+            }
+            if (change.replacement == null) {
+                change.fields.forEach((name, inner) -> add(path + Patch.path(name), inner, change.becomesObject));
+            }
+        }
+
+        JsonObject json() {
+            return new JsonObject()
+                    .putJson("merge", merge)
+                    .putJson("unset", unset.isEmpty() ? null : unset.toString())
+                    .putJson("replace", objectJson(replace, json -> json))
+                    .putJson("set", objectJson(set, json -> json));
         }
     }
 
@@ -84,7 +139,16 @@ final class PatchEncoder {
     }
 
     void unset(String path) {
-        replace(changeAt(path), path, NULL);
+        assign(changeAt(path), path, NULL);
+    }
+
+    void replace(String path, @Nullable Object value) {
+        Change change = changeAt(path);
+        assign(
+                change,
+                path,
+                value == null ? NULL : new String(parse(toJson.apply(value)).raw(), StandardCharsets.UTF_8));
+        change.isExact = true;
     }
 
     void merge(String json) {
@@ -110,7 +174,12 @@ final class PatchEncoder {
             int slash = path.indexOf('/', from + 1);
             int to = slash < 0 ? path.length() : slash;
             String name = path.substring(from + 1, to).replace("~1", "/").replace("~0", "~");
-            change = fieldsOf(change, path.substring(0, from)).computeIfAbsent(name, unused -> new Change());
+            String parent = path.substring(0, from);
+            if (removed.containsKey(parent) || added.containsKey(parent) || increments.containsKey(parent)) {
+                throw new IllegalArgumentException("the path '" + path + "' leads through '" + parent
+                        + "', which the same patch uses as a set or counter; a path leads only through objects");
+            }
+            change = fieldsOf(change, parent).computeIfAbsent(name, unused -> new Change());
             from = to;
         }
         return change;
@@ -118,10 +187,11 @@ final class PatchEncoder {
 
     private void apply(Change change, String path, Json value) {
         if (!value.isObject()) {
-            replace(change, path, new String(value.raw(), StandardCharsets.UTF_8));
+            assign(change, path, new String(value.raw(), StandardCharsets.UTF_8));
             return;
         }
         Map<String, Change> fields = fieldsOf(change, path);
+        change.becomesObject = true;
         value.members()
                 .forEach((name, member) ->
                         apply(fields.computeIfAbsent(name, unused -> new Change()), path + Patch.path(name), member));
@@ -131,7 +201,7 @@ final class PatchEncoder {
     private Map<String, Change> fieldsOf(Change change, String path) {
         if (change.replacement != null) {
             throw new IllegalArgumentException("one patch cannot remove or replace '" + path
-                    + "' and then set an object there; unset the old fields one by one, or send two patches");
+                    + "' and then set an object there; use replace with the whole object");
         }
         removed.remove(path);
         added.remove(path);
@@ -139,8 +209,9 @@ final class PatchEncoder {
         return change.fields;
     }
 
-    private void replace(Change change, String path, String json) {
+    private void assign(Change change, String path, String json) {
         change.replacement = json;
+        change.isExact = false;
         String childPrefix = path + "/";
         for (Map<String, ?> operations : List.of(removed, added, increments)) {
             operations.keySet().removeIf(other -> other.equals(path) || other.startsWith(childPrefix));
@@ -148,19 +219,31 @@ final class PatchEncoder {
     }
 
     EncodedPatch finish() {
-        JsonObject amounts = new JsonObject();
-        increments.forEach(amounts::put);
-        JsonObject patch = new JsonObject()
-                .putJson("merge", mergeRoot == null ? null : mergeRoot.json())
-                .putJson("remove", setsJson(removed))
-                .putJson("add", setsJson(added))
-                .putJson("inc", increments.isEmpty() ? null : amounts.toString());
-        return new EncodedPatch(patch.toString(), mergeRoot == null && removed.isEmpty());
+        FieldOperations fields = new FieldOperations();
+        String fallbackJson = null;
+        if (mergeRoot != null) {
+            fields.add("", mergeRoot, false);
+            fallbackJson = fields.hasExactChange
+                    ? null
+                    : withSetsAndCounters(new JsonObject().putJson("merge", mergeRoot.json(change -> true)));
+        }
+        String json = withSetsAndCounters(fields.json());
+        return new EncodedPatch(
+                json, mergeRoot == null && removed.isEmpty(), json.equals(fallbackJson) ? null : fallbackJson);
     }
 
-    private static @Nullable String setsJson(Map<String, Set<String>> sets) {
+    private String withSetsAndCounters(JsonObject patch) {
+        Function<Set<String>, String> toArray = elements -> "[" + String.join(",", elements) + "]";
+        return patch.putJson("remove", objectJson(removed, toArray))
+                .putJson("add", objectJson(added, toArray))
+                .putJson("inc", objectJson(increments, String::valueOf))
+                .toString();
+    }
+
+    /** Returns {@code null} if there are no members. */
+    private static <T> @Nullable String objectJson(Map<String, T> members, Function<T, String> valueToJson) {
         JsonObject json = new JsonObject();
-        sets.forEach((path, elements) -> json.putJson(path, "[" + String.join(",", elements) + "]"));
-        return sets.isEmpty() ? null : json.toString();
+        members.forEach((path, value) -> json.putJson(path, valueToJson.apply(value)));
+        return members.isEmpty() ? null : json.toString();
     }
 }

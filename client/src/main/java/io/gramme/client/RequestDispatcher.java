@@ -34,6 +34,7 @@ final class RequestDispatcher {
     private final SinceVersions sinceVersions;
     private final SenderPool senders;
     private final SentPatches sentPatches = new SentPatches();
+    private final PatchFallbacks patchFallbacks = new PatchFallbacks(sentPatches);
     private volatile boolean closed;
 
     /** @param tracer {@code null} if requests are not traced */
@@ -214,6 +215,10 @@ final class RequestDispatcher {
 
     SinceVersions sinceVersions() {
         return sinceVersions;
+    }
+
+    PatchFallbacks patchFallbacks() {
+        return patchFallbacks;
     }
 
     SentPatches sentPatches() {

@@ -16,7 +16,7 @@ final class SentPatches {
 
     private final Map<Id, Entry> patches = new LinkedHashMap<>();
 
-    /** Nodes treat another body under the same request id as another patch. */
+    /** Nodes treat other operations under the same request id as another patch. */
     record Id(Key key, String requestId, int bodyHash) {
         static @Nullable Id of(@Nullable Key key, @Nullable String requestId, byte[] body) {
             return key == null || requestId == null ? null : new Id(key, requestId, Arrays.hashCode(body));

@@ -7,8 +7,13 @@ public final class SiblingsException extends GrammeException {
     private final transient Siblings<?> siblings;
 
     SiblingsException(Siblings<?> siblings) {
+        this(siblings, " and no resolver");
+    }
+
+    /** @param explanation follows "2 concurrent values" */
+    SiblingsException(Siblings<?> siblings, String explanation) {
         super(Failure.local(
-                "siblings", siblings.all().size() + " concurrent values and no resolver", Outcome.NONE, false));
+                "siblings", siblings.all().size() + " concurrent values" + explanation, Outcome.NONE, false));
         this.siblings = siblings;
     }
 

@@ -13,13 +13,15 @@ import org.jspecify.annotations.Nullable;
  * @param pw the number of those copies that must be on owners, or {@code null} for the bucket's setting
  * @param ttl the time after which the value expires, or {@code null} for the bucket's setting
  * @param rejectSiblings whether to fail instead of creating a sibling of a concurrent value
- * @param extras internal to the SDK; holds {@link #requestId()} and {@link #regions()}
+ * @param extras internal to the SDK; holds the options that have only an accessor
  */
 public record WriteOptions(
         @Nullable Integer w, @Nullable Integer pw, @Nullable Duration ttl, boolean rejectSiblings, Extras extras) {
     private static final WriteOptions DEFAULTS = new WriteOptions(null, null, null, false);
     private static final String REQUEST_ID = "requestId";
     private static final String REGIONS = "regions";
+    private static final String IF_MATCH = "ifMatch";
+    private static final String RENEWS_TTL = "renewsTtl";
     private static final int MAX_ID_LENGTH = 255;
 
     /** Creates options without a request id. */
@@ -59,6 +61,44 @@ public record WriteOptions(
     /** Returns a copy with which the value expires after the given time. */
     public WriteOptions withTtl(Duration lifetime) {
         return new WriteOptions(w, pw, lifetime, rejectSiblings, extras);
+    }
+
+    /**
+     * Returns a copy with which a patch restarts the TTL of the whole {@linkplain Documents document}, as a put does.
+     * The TTL is that of {@link #withTtl}, or else the bucket's; without either, the patch is rejected. A concurrent
+     * change without this option keeps the old expiry time. Needs feature level 5.
+     */
+    public WriteOptions renewingTtl() {
+        return new WriteOptions(w, pw, ttl, rejectSiblings, extras.with(RENEWS_TTL, true));
+    }
+
+    /** Returns whether a patch restarts the TTL. */
+    public boolean renewsTtl() {
+        return extras.get(RENEWS_TTL, Boolean.class) != null;
+    }
+
+    /**
+     * Returns a copy that fails with {@link PreconditionFailedException} unless the key still has an ETag. Conditions
+     * are checked one at a time, with the same exceptions as {@link AsyncBucket#create(Object, Object, WriteOptions)}.
+     *
+     * @param etag the ETag from a read or write of the key, such as {@link Versioned#etag()}
+     */
+    public WriteOptions ifMatch(String etag) {
+        if (Objects.requireNonNull(etag, "the ETag is null").isEmpty()
+                || !etag.chars().allMatch(c -> c > ' ' && c <= '~')) {
+            throw new IllegalArgumentException("'" + etag + "' is not an ETag; pass the etag() of a read or write");
+        }
+        return new WriteOptions(w, pw, ttl, rejectSiblings, extras.with(IF_MATCH, etag));
+    }
+
+    /** Returns a copy that fails with {@link PreconditionFailedException} if the key has no value. */
+    public WriteOptions ifExists() {
+        return ifMatch("*");
+    }
+
+    /** Returns the required ETag, {@code *} for any, or {@code null} if there is no condition. */
+    public @Nullable String etag() {
+        return extras.get(IF_MATCH, String.class);
     }
 
     /**

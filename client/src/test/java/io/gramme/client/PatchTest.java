@@ -25,6 +25,12 @@ class PatchTest {
         return PatchBuilder.encode(patch, JsonCodec.fieldEncoder(codec)).json().replace('"', '\'');
     }
 
+    private static @Nullable String fallback(Patch patch) {
+        String json =
+                PatchBuilder.encode(patch, JsonCodec.fieldEncoder(Codec.utf8())).fallbackJson();
+        return json == null ? null : json.replace('"', '\'');
+    }
+
     private static void assertRejected(Supplier<Patch> patch, String message) {
         assertThatThrownBy(() -> json(patch.get()))
                 .isInstanceOf(IllegalArgumentException.class)
@@ -41,8 +47,9 @@ class PatchTest {
                 .unset("/meta/draft")
                 .inc("/views", 2);
         assertThat(json(patch))
-                .isEqualTo("{'merge':{'meta':{'at':'1970-01-01T00:00:00Z','draft':null}},'remove':{'/tags':['old']},"
-                        + "'add':{'/tags':['java',1,true,null]},'inc':{'/views':3}}");
+                .isEqualTo(
+                        "{'unset':['/meta/draft'],'set':{'/meta/at':'1970-01-01T00:00:00Z'},'remove':{'/tags':['old']},"
+                                + "'add':{'/tags':['java',1,true,null]},'inc':{'/views':3}}");
     }
 
     @Test
@@ -50,18 +57,46 @@ class PatchTest {
         assertThat(json(Patch.add("/t", "a").add("/t", "b").remove("/t", "a")))
                 .isEqualTo("{'remove':{'/t':['a']},'add':{'/t':['b']}}");
         assertThat(json(Patch.add("/t", "a").remove("/t", "a"))).isEqualTo("{'remove':{'/t':['a']}}");
-        assertThat(json(Patch.inc("/n", 1).inc("/n2", 1).set("/n", 0))).isEqualTo("{'merge':{'n':0},'inc':{'/n2':1}}");
-        assertThat(json(Patch.inc("/a/n", 1).set("/a/b", 1).unset("/a"))).isEqualTo("{'merge':{'a':null}}");
+        assertThat(json(Patch.inc("/n", 1).inc("/n2", 1).set("/n", 0))).isEqualTo("{'set':{'/n':0},'inc':{'/n2':1}}");
+        assertThat(json(Patch.inc("/a/n", 1).set("/a/b", 1).unset("/a"))).isEqualTo("{'unset':['/a']}");
         assertThat(json(Patch.inc("/a", 1).inc("/b/n", 1).merge("{\"a\":{},\"b\":{\"c\":1}}")))
                 .isEqualTo("{'merge':{'a':{},'b':{'c':1}},'inc':{'/b/n':1}}");
-        assertThat(json(Patch.unset("/n").inc("/n", 1))).isEqualTo("{'merge':{'n':null},'inc':{'/n':1}}");
+        assertThat(json(Patch.unset("/n").inc("/n", 1))).isEqualTo("{'unset':['/n'],'inc':{'/n':1}}");
+    }
+
+    @Test
+    void onlyAMergedObjectMayReplaceAFieldOnAPath() {
+        Patch patch = Patch.merge("{\"a\":{\"x\":1}}")
+                .set("/a/y", 2)
+                .set("/a/b/c", 3)
+                .unset("/tags/0")
+                .inc("/n", 1);
+
+        assertThat(json(patch))
+                .isEqualTo("{'merge':{'a':{'x':1,'y':2}},'unset':['/tags/0'],'set':{'/a/b/c':3},'inc':{'/n':1}}");
+        assertThat(fallback(patch))
+                .isEqualTo("{'merge':{'a':{'x':1,'y':2,'b':{'c':3}},'tags':{'0':null}},'inc':{'/n':1}}");
+        assertThat(fallback(Patch.merge("{\"a\":1}").set("/b", 2))).isNull();
+        assertThat(json(Patch.merge("null"))).isEqualTo("{'replace':{'':null}}");
+    }
+
+    @Test
+    void aReplacementOverridesEarlierOperationsAndHasNoFallback() {
+        Patch patch = Patch.inc("/by/n", 1)
+                .set("/by/x", 1)
+                .replace("/by", new Author("Ann", null))
+                .replace("/z", null);
+
+        assertThat(json(patch)).isEqualTo("{'replace':{'/by':{'firstName':'Ann','nickName':null},'/z':null}}");
+        assertThat(fallback(patch)).isNull();
     }
 
     @Test
     void fieldNamesMayContainAnyCharacter() {
         String path = Patch.path("a/b", "~1", "", "ü\n");
         assertThat(path).isEqualTo("/a~1b/~01//ü\n");
-        assertThat(json(Patch.set(path, 1))).isEqualTo("{'merge':{'a/b':{'~1':{'':{'ü\\u000a':1}}}}}");
+        assertThat(json(Patch.set(path, 1))).isEqualTo("{'set':{'/a~1b/~01//ü\\u000a':1}}");
+        assertThat(fallback(Patch.set(path, 1))).isEqualTo("{'merge':{'a/b':{'~1':{'':{'ü\\u000a':1}}}}}");
         assertThat(json(Patch.inc("/a~1b", 1).merge("{\"a/b\":0}"))).isEqualTo("{'merge':{'a/b':0}}");
         assertThat(json(Patch.inc(Patch.path("\ud83d"), 1))).isEqualTo("{'inc':{'/\\ud83d':1}}");
     }
@@ -78,7 +113,7 @@ class PatchTest {
         ObjectMapper snakeCaseMapper =
                 new ObjectMapper().setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE);
         assertThat(json(Patch.set("/by", new Author("Ann", null)), Codec.json(snakeCaseMapper, Author.class)))
-                .isEqualTo("{'merge':{'by':{'first_name':'Ann','nick_name':null}}}");
+                .isEqualTo("{'set':{'/by':{'first_name':'Ann','nick_name':null}}}");
     }
 
     @Test
@@ -89,6 +124,11 @@ class PatchTest {
         assertRejected(() -> Patch.add("/tags", List.of("a")), "use addAll");
         assertRejected(() -> Patch.inc("/n", Long.MAX_VALUE).inc("/n", 1), "'/n' add up to more");
         assertRejected(() -> Patch.unset("/a").set("/a/b", 1), "replace '/a' and then set an object");
+        assertRejected(() -> Patch.add("/tags", "x").unset("/tags/0"), "leads through '/tags'");
+        assertRejected(() -> Patch.set("/x", Double.NaN), "NaN or an infinity");
+        assertRejected(() -> Patch.replace("/x", List.of(Float.NEGATIVE_INFINITY)), "NaN or an infinity");
+        assertRejected(() -> Patch.add("/x", Double.POSITIVE_INFINITY), "NaN or an infinity");
+        assertThat(json(Patch.set("/x", "NaN"))).isEqualTo("{'set':{'/x':'NaN'}}");
         for (String invalid : List.of("", "{a:1}", "{\"a\" 1}", "{\"a\":1,\"a\":2}", "{},\"inc\":{}")) {
             assertRejected(() -> Patch.merge(invalid), "the merge patch is not valid JSON");
         }

@@ -129,4 +129,47 @@ class DocumentsIT {
                 .hasMessageContaining("merge");
         assertThat(documents.get("strict").orElseThrow().value()).hasToString("{\"n\":2,\"title\":\"Hi\"}");
     }
+
+    @Test
+    void aPathChangesOnlyItsOwnField() {
+        Documents<String, Post> posts = client.documents(BUCKET, Post.class);
+        posts.create("paths", new Post("a", 0, null));
+        posts.patch("paths", Patch.add("/tags", "x").unset("/address/zip"));
+
+        for (Patch patch : List.of(Patch.set("/tags/0", "Y"), Patch.unset("/tags/0"), Patch.unset("/title/en"))) {
+            assertThatThrownBy(() -> posts.patch("paths", patch)).isInstanceOf(WrongTypeException.class);
+        }
+        assertThat(client.documents(BUCKET).get("paths").orElseThrow().value())
+                .hasToString("{\"tags\":[\"x\"],\"title\":\"a\",\"views\":0}");
+
+        posts.delete("paths");
+        posts.patch("paths", Patch.unset("/title"));
+        assertThatThrownBy(() -> posts.patch("paths", Patch.inc("/views", 1), DEFAULTS.ifExists()))
+                .isInstanceOf(PreconditionFailedException.class);
+        assertThat(posts.get("paths")).isEmpty();
+    }
+
+    @Test
+    void anUpdateKeepsAConcurrentChangeAndAppliesOnceIfItsResponseIsLost() {
+        Documents<String, Post> posts = client.documents(BUCKET, Post.class);
+        posts.create("updated", new Post("old", 0, List.of("x")));
+        AtomicBoolean isFirstTry = new AtomicBoolean(true);
+
+        posts.updateIfExists(
+                "updated",
+                post -> {
+                    if (isFirstTry.getAndSet(false)) {
+                        posts.patch("updated", Patch.set("/title", "NEW"));
+                    } else {
+                        dropNextResponse.set(true);
+                    }
+                    return new Post(post.title, post.views + 1, null);
+                },
+                DEFAULTS.withTtl(Duration.ofHours(1)).renewingTtl());
+
+        Versioned<Post> stored = posts.get("updated").orElseThrow();
+        assertThat(stored.value()).isEqualTo(new Post("NEW", 1, null));
+        assertThat(stored.expires()).isNotNull();
+        assertThat(wire.lostResponses()).isEqualTo(1);
+    }
 }

@@ -65,6 +65,11 @@ public final class DocumentsTour {
         posts.patch("42", Patch.unset("/tags"), shown.context(), WriteOptions.defaults());
     }
 
+    /** Changes the title, and keeps concurrent changes of other fields. */
+    public void emphasize() {
+        posts.updateIfExists("42", post -> new Post(post.title() + "!", post.views(), post.tags()));
+    }
+
     /** Counts a request in the given minute, and returns the count. */
     public long countInMinute(String minute) {
         WriteOptions expiring = WriteOptions.defaults().withTtl(Duration.ofHours(1));

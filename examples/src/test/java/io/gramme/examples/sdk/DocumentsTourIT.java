@@ -38,9 +38,10 @@ class DocumentsTourIT {
         assertThat(tour.patch()).isEqualTo(new Post("Hello", 1, List.of("java")));
         tour.react("+1/~");
         tour.clearTags();
+        tour.emphasize();
         tour.batch();
         assertThat(client.documents("posts").get("42").orElseThrow().value())
-                .hasToString("{\"reactions\":{\"+1/~\":1},\"title\":\"Hello\",\"views\":2}");
+                .hasToString("{\"reactions\":{\"+1/~\":1},\"title\":\"Hello!\",\"views\":2}");
         assertThat(client.counters("hits").get("home")).isEqualTo(2);
 
         assertThat(tour.countInMinute("10:00")).isEqualTo(1);

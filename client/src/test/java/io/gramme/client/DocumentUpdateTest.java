@@ -1,0 +1,178 @@
+package io.gramme.client;
+
+import static io.gramme.client.ScriptedCluster.problem;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gramme.client.VirtualWire.ScriptedResult;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Conditional writes and updates of documents. JSON is written with single quotes. */
+class DocumentUpdateTest {
+    private static final ScriptedResult WRITTEN = ScriptedResult.response(1, 204, Map.of(), "");
+    private static final ScriptedResult NOT_FOUND = ScriptedResult.response(1, 404, Map.of(), "");
+    private static final ScriptedResult LOST = ScriptedResult.response(1, 504, Map.of(), "");
+    private static final ScriptedResult CHANGED = problem(412, "precondition-failed");
+
+    private final AtomicInteger calls = new AtomicInteger();
+    private ScriptedCluster cluster;
+
+    record Post(String title, long views, List<String> tags) {}
+
+    private static byte[] bytes(String json) {
+        return json.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static ScriptedResult stored(String etag, String json) {
+        return ScriptedResult.response(1, 200, Map.of("etag", etag), json.replace('\'', '"'));
+    }
+
+    private Documents<String, Post> posts(ScriptedResult... script) {
+        cluster = ScriptedCluster.blocking(script);
+        return cluster.client.documents("posts", Post.class);
+    }
+
+    private Post view(Post post) {
+        calls.incrementAndGet();
+        return new Post(post.title, post.views + 1, post.tags);
+    }
+
+    private Post update(ScriptedResult... script) {
+        return await(asyncPosts(script).update("42", () -> new Post("New", 0, List.of()), this::view));
+    }
+
+    private AsyncDocuments<String, Post> asyncPosts(ScriptedResult... script) {
+        cluster = new ScriptedCluster(script);
+        return cluster.client.documents("posts", Post.class).async();
+    }
+
+    private <T> T await(CompletableFuture<T> future) {
+        assertThat(cluster.wire.run(future)).isDone();
+        try {
+            return future.join();
+        } catch (CompletionException e) {
+            throw (RuntimeException) e.getCause();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            {'a':1,'u':1}         | {'a':1,'b':0}       | {'b':0,'a':1}         | {}
+            {'o':{'x':1,'u':1}}   | {'o':{'x':1,'y':0}} | {'o':{'x':2.50,'y':0}} | {'merge':{'o':{'x':2.50}}}
+            {'o':{'x':1},'a':1}   | {'o':{'x':1},'a':1} | {'o':{}}              | {'merge':{'a':null,'o':{'x':null}}}
+            {'o':'x'}             | {'o':{'x':1}}       | {'o':{'x':1,'y':2}}   | {'merge':{'o':{'x':1,'y':2}}}
+            {'l':[{'x':1,'u':1}]} | {'l':[{'x':1}]}     | {'l':[2,{'x':1}]}     | {'merge':{'l':[2,{'x':1,'u':1}]}}
+            {'a/b':1}             | {'a/b':1}           | {'a/b':null}          | {'merge':{'a/b':null},'replace':{'/a~1b':null}}
+            1                     | 1                   | 2                     | {'merge':2}
+            """)
+    void theDifferenceNamesOnlyChangedFields(String stored, String before, String after, String patch) {
+        assertThat(JsonDiff.patch(bytes(stored), bytes(before), bytes(after))
+                        .json()
+                        .replace('"', '\''))
+                .isEqualTo(patch);
+    }
+
+    @Test
+    void writesOnlyTheChangedFieldsAndStartsAgainIfTheDocumentHasChanged() {
+        Post post =
+                update(stored("e1", "{'views':1}"), CHANGED, stored("e2", "{'title':'Hi','views':5,'x':1}"), WRITTEN);
+
+        assertThat(post).isEqualTo(new Post("Hi", 6, null));
+        assertThat(cluster.request(3).body()).isEqualTo(bytes("{'merge':{'views':6}}"));
+        assertThat(cluster.request(3).headers()).containsEntry("If-Match", "e2");
+    }
+
+    @Test
+    void neverAppliesTheFunctionAgainAfterAnUnknownOutcome() {
+        for (ScriptedResult read : List.of(stored("e1", "{'views':1}"), NOT_FOUND)) {
+            calls.set(0);
+            assertThatThrownBy(() -> update(read, LOST, CHANGED, stored("e2", "{'views':2}"), WRITTEN))
+                    .isInstanceOfSatisfying(
+                            PreconditionFailedException.class,
+                            failure -> assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN));
+            assertThat(calls).hasValue(1);
+        }
+    }
+
+    @Test
+    void givesUpAfterTheLastTry() {
+        ScriptedResult[] script = new ScriptedResult[2 * DocumentUpdate.MAX_TRIES];
+        for (int i = 0; i < script.length; i++) {
+            script[i] = i % 2 == 0 ? stored("e", "{}") : CHANGED;
+        }
+
+        assertThatThrownBy(() -> update(script)).isInstanceOf(PreconditionFailedException.class);
+        assertThat(calls).hasValue(DocumentUpdate.MAX_TRIES);
+    }
+
+    @Test
+    void createsAnAbsentDocumentOnlyIfItHasAnInitialValue() {
+        assertThat(update(NOT_FOUND, WRITTEN)).isEqualTo(new Post("New", 1, List.of()));
+        assertThat(cluster.request(1).headers()).containsEntry("If-None-Match", "*");
+
+        assertThat(await(asyncPosts(stored("e1", "{}"), CHANGED, NOT_FOUND).updateIfExists("42", this::view)))
+                .isEmpty();
+    }
+
+    @Test
+    void anUnchangedDocumentIsWrittenOnlyToRenewItsTtl() {
+        Documents<String, Post> posts = posts(stored("e1", "{}"), stored("e1", "{}"), WRITTEN);
+
+        posts.updateIfExists("42", post -> post);
+        posts.updateIfExists("42", post -> post, WriteOptions.defaults().renewingTtl());
+
+        assertThat(cluster.request(2).body()).isEqualTo(bytes("{'renew':true}"));
+    }
+
+    @Test
+    void conditionsAndRenewalsReachSingleRequestsAndBatches() {
+        String results = "{\"results\":[{\"status\":204},{\"status\":204},{\"status\":204}]}";
+        Documents<String, Post> posts = posts(WRITTEN, WRITTEN, ScriptedResult.response(1, 200, Map.of(), results));
+        WriteOptions sliding = WriteOptions.defaults()
+                .withTtl(Duration.ofSeconds(1))
+                .renewingTtl()
+                .ifExists();
+        Post post = new Post("Hi", 0, List.of());
+
+        posts.patch("42", Patch.inc("/views", 1), sliding);
+        posts.delete("42", Context.none(), WriteOptions.defaults().ifMatch("e1"));
+        Batch batch = cluster.client.batch();
+        batch.patch(posts, "42", Patch.inc("/views", 1), sliding);
+        batch.create(posts, "43", post, WriteOptions.defaults());
+        batch.put(
+                cluster.client.bucket("b", Codec.utf8(), Codec.utf8()),
+                "k",
+                "v",
+                Context.none(),
+                WriteOptions.defaults().ifMatch("e2"));
+        batch.send();
+
+        assertThat(cluster.request(0).body()).isEqualTo(bytes("{'renew':true,'inc':{'/views':1}}"));
+        assertThat(cluster.request(0).headers()).containsEntry("If-Match", "*");
+        assertThat(cluster.request(1).headers()).containsEntry("If-Match", "e1");
+        assertThat(new String(cluster.request(2).body(), StandardCharsets.UTF_8).replace('"', '\''))
+                .contains("'ttl':'1000ms','ifMatch':'*','patch':{'renew':true,", "'ifNoneMatch':'*'", "'ifMatch':'e2'");
+        assertThatThrownBy(() -> posts.updateIfExists("42", this::view, sliding))
+                .hasMessageContaining("condition");
+    }
+
+    @Test
+    void siblingsPointToTheMissingSettingOfTheBucket() {
+        String sibling = "{'contentType':'application/json','lastModified':'2026-01-01T00:00:00Z','value':{}}";
+        String body = "{'siblings':[" + sibling + "," + sibling + "]}";
+        ScriptedResult siblings = ScriptedResult.response(1, 300, Map.of(), body.replace('\'', '"'));
+
+        assertThatThrownBy(() -> posts(siblings).get("42"))
+                .isInstanceOf(SiblingsException.class)
+                .hasMessageContaining("siblings=merge");
+    }
+}
