@@ -52,6 +52,7 @@ public final class IncCommand implements Runnable {
         KeyName name = sort.parseKey(key);
         String patch = new PatchBuilder()
                 .inc(PatchBuilder.requirePointer("--path", path), amount)
+                .renew(write.renew)
                 .toJson();
         PatchWrite.Result result = write.send(cli, name, patch, null);
         CliResponse response = result.response();

@@ -28,19 +28,53 @@ final class PatchBuilder {
      */
     PatchBuilder addSetOperation(String operation, String argument) {
         String option = "--" + operation;
-        int equalsIndex = indexOfEquals(option, argument, "/tags=java");
-        boolean isJson = argument.startsWith(":", equalsIndex - 1);
-        String path = requirePointer(option, argument.substring(0, isJson ? equalsIndex - 1 : equalsIndex));
-        String element = argument.substring(equalsIndex + 1);
-        if (isJson
-                && !parse("the element in " + option + " " + argument, element).isValueNode()) {
+        Assignment element = Assignment.of(option, argument, "the element", "/tags=java");
+        if (!element.isScalar) {
             throw usageError("the element in " + option + " " + argument + " is not a string, number, boolean or null;"
                     + " repeat the option for several elements");
         }
-        patch.withObjectProperty(operation)
-                .withArrayProperty(path)
-                .addRawValue(new RawValue(isJson ? element.strip() : Json.compact(Json.of(element))));
+        patch.withObjectProperty(operation).withArrayProperty(element.path).addRawValue(element.json);
         return this;
+    }
+
+    /**
+     * Adds the operation {@code set} or {@code replace}.
+     *
+     * @param argument {@code PATH=TEXT} for a string, or {@code PATH:=JSON} for any value
+     */
+    PatchBuilder addFieldOperation(String operation, String argument) {
+        String option = "--" + operation;
+        Assignment field = Assignment.of(option, argument, "the value", "/title=Hi");
+        if (patch.path(operation).has(field.path)) {
+            throw usageError(option + " names the path '" + field.path + "' twice; give each field one value");
+        }
+        patch.withObjectProperty(operation).putRawValue(field.path, field.json);
+        return this;
+    }
+
+    PatchBuilder unset(String path) {
+        patch.withArrayProperty("unset").add(requirePointer("--unset", path));
+        return this;
+    }
+
+    PatchBuilder renew(boolean renews) {
+        if (renews) {
+            patch.put("renew", true);
+        }
+        return this;
+    }
+
+    /** An argument of the form {@code PATH=TEXT} or {@code PATH:=JSON}. */
+    private record Assignment(String path, RawValue json, boolean isScalar) {
+        static Assignment of(String option, String argument, String subject, String example) {
+            int equalsIndex = indexOfEquals(option, argument, example);
+            boolean isJson = argument.startsWith(":", equalsIndex - 1);
+            String path = requirePointer(option, argument.substring(0, isJson ? equalsIndex - 1 : equalsIndex));
+            String value = argument.substring(equalsIndex + 1);
+            boolean isScalar = !isJson
+                    || parse(subject + " in " + option + " " + argument, value).isValueNode();
+            return new Assignment(path, new RawValue(isJson ? value.strip() : Json.compact(Json.of(value))), isScalar);
+        }
     }
 
     /** @param argument {@code PATH=N} */

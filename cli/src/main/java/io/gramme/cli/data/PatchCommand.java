@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -29,13 +30,16 @@ import picocli.CommandLine.Parameters;
         description = {
             "Changes fields, sets and counters of a JSON document, and prints the result.",
             "The bucket needs siblings=merge. The patch creates the document if necessary, and is applied atomically, in"
-                    + " this order: --merge, --remove, --add, --inc. The last three may be repeated.",
-            "A PATH is a JSON Pointer, such as /stats/views, or empty for the whole document. In a name, write ~1 for /"
-                    + " and ~0 for ~. A name that contains = or ends in : needs a PATCH in JSON.",
-            "Example: gramme patch posts/42 --merge '{\"title\":\"Hi\"}' --add /tags=java --inc /views=1"
+                    + " this order: --merge; --unset, --replace and --set, outer fields first; --remove; --add; --inc."
+                    + " All but --merge may be repeated.",
+            "A PATH is a JSON Pointer, such as /stats/views, or empty for the whole document. It leads only through"
+                    + " objects. In a name, write ~1 for / and ~0 for ~."
+                    + " A name that contains = or ends in : needs a PATCH in JSON.",
+            "Example: gramme patch posts/42 --set /title=Hi --add /tags=java --inc /views=1"
         })
 public final class PatchCommand implements Runnable {
-    private static final List<String> OPERATIONS = List.of("merge", "remove", "add", "inc");
+    private static final List<String> OPERATIONS =
+            List.of("merge", "unset", "replace", "set", "remove", "add", "inc", "renew");
     private static final String STDIN = "-";
 
     private final CliContext cli;
@@ -70,6 +74,22 @@ public final class PatchCommand implements Runnable {
     @Option(names = "--merge-file", paramLabel = "FILE", description = "Reads the JSON of --merge from a file.")
     @Nullable
     Path mergeFile;
+
+    @Option(
+            names = "--set",
+            paramLabel = "PATH=TEXT",
+            description = "Sets a field to a string. For another value, write PATH:=JSON; an object is merged into the"
+                    + " field.")
+    List<String> assignments = new ArrayList<>();
+
+    @Option(
+            names = "--replace",
+            paramLabel = "PATH:=JSON",
+            description = "Replaces a field with exactly this value, also if it is an object or null.")
+    List<String> replacements = new ArrayList<>();
+
+    @Option(names = "--unset", paramLabel = "PATH", description = "Removes a field, if it is there.")
+    List<String> unsetPaths = new ArrayList<>();
 
     @Option(
             names = "--add",
@@ -144,7 +164,10 @@ public final class PatchCommand implements Runnable {
         if (merge != null && mergeFile != null) {
             throw new CommandFailure(ExitCodes.USAGE, "pass only one of --merge and --merge-file");
         }
-        PatchBuilder patch = new PatchBuilder();
+        PatchBuilder patch = new PatchBuilder().renew(patchWrite.renew);
+        unsetPaths.forEach(patch::unset);
+        replacements.forEach(argument -> patch.addFieldOperation("replace", argument));
+        assignments.forEach(argument -> patch.addFieldOperation("set", argument));
         removals.forEach(argument -> patch.addSetOperation("remove", argument));
         additions.forEach(argument -> patch.addSetOperation("add", argument));
         increments.forEach(patch::inc);
@@ -155,19 +178,22 @@ public final class PatchCommand implements Runnable {
         if (patch.isEmpty()) {
             throw new CommandFailure(
                     ExitCodes.USAGE,
-                    "there is nothing to change; give --merge, --add, --remove, --inc or a PATCH",
+                    "there is nothing to change; give an option such as --set, --add or --inc, or a PATCH",
                     "gramme patch --help");
         }
         return patch.toJson();
     }
 
     private String fromJson() {
-        boolean hasOptions =
-                merge != null || mergeFile != null || additions.size() + removals.size() + increments.size() > 0;
+        boolean hasOptions = merge != null
+                || mergeFile != null
+                || patchWrite.renew
+                || !Stream.of(assignments, replacements, unsetPaths, additions, removals, increments)
+                        .allMatch(List::isEmpty);
         if (hasOptions || (operations != null && file != null)) {
             throw new CommandFailure(
                     ExitCodes.USAGE,
-                    "give only one of PATCH, --file, and the options --merge, --add, --remove and --inc",
+                    "give only one of PATCH, --file, and the options for operations, such as --set and --add",
                     hasOptions ? "repeat an option for several values, as in --add /tags=a --add /tags=b" : null);
         }
         Input input = Input.of("PATCH", operations, file);

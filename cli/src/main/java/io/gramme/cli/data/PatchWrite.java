@@ -8,7 +8,10 @@ import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.QueryStringBuilder;
 import io.gramme.cli.api.RetryingSender;
 import io.gramme.cli.command.AmountConverters;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -17,14 +20,33 @@ import picocli.CommandLine.Option;
 /** The options and the request that inc and patch share. */
 final class PatchWrite {
     private static final int HTTP_FORBIDDEN = 403;
+    private static final List<String> LEVEL_5_OPERATIONS = List.of("set", "replace", "unset", "renew");
 
     @Option(
             names = "--ttl",
             paramLabel = "TIME",
             converter = AmountConverters.Time.class,
-            description = "Time to live, such as 30s or 10m. Applies only if this command creates the document.")
+            description = "Time to live, such as 30s or 10m. Applies only if this command creates the document,"
+                    + " or with --renew.")
     @Nullable
     String ttl;
+
+    @Option(names = "--renew", description = "Restarts the document's time to live, with --ttl or else the bucket's.")
+    boolean renew;
+
+    @Option(
+            names = "--if-match",
+            paramLabel = "ETAG",
+            preprocessor = AttachedValue.class,
+            description = "Changes the document only if it still has this ETag (see get -v).")
+    @Nullable
+    String ifMatch;
+
+    @Option(names = "--if-exists", description = "Changes the document only if it exists.")
+    boolean ifExists;
+
+    @Option(names = "--if-absent", description = "Only creates the document, and fails if it exists.")
+    boolean ifAbsent;
 
     @Option(names = "--w", paramLabel = "N", description = "Number of durable replicas to wait for.")
     @Nullable
@@ -47,10 +69,20 @@ final class PatchWrite {
 
     /** Applies a patch, or throws its failure. */
     Result send(CliContext cli, KeyName name, String patch, @Nullable String context) {
+        if (ifAbsent ? ifExists || ifMatch != null : ifExists && ifMatch != null) {
+            throw new CommandFailure(ExitCodes.USAGE, "pass only one of --if-match, --if-exists and --if-absent");
+        }
         CliResponse response = send(cli, name, patch, context, true);
         boolean readable = response.status() != HTTP_FORBIDDEN;
         if (!readable) {
             response = send(cli, name, patch, context, false);
+        }
+        if (response.problemType().equals("older-members")
+                && LEVEL_5_OPERATIONS.stream().anyMatch(PatchBuilder.parse("the patch", patch)::has)) {
+            throw new CommandFailure(
+                    ExitCodes.ERROR,
+                    "set, replace, unset and renew need feature level 5, which the cluster has not reached",
+                    "upgrade all nodes, then run gramme cluster upgrade; until then, use --merge");
         }
         DocumentSupport.requireApplied(cli, name, response);
         if (!readable) {
@@ -67,6 +99,11 @@ final class PatchWrite {
         writeOptions.context = context;
         Map<String, String> headers = writeOptions.headers(cli);
         headers.put("Content-Type", DocumentSupport.PATCH_CONTENT_TYPE);
+        if (ifAbsent) {
+            headers.put("If-None-Match", "*");
+        } else if (ifExists || ifMatch != null) {
+            headers.put("If-Match", ifMatch == null ? "*" : ifMatch.strip());
+        }
         QueryStringBuilder query = new QueryStringBuilder()
                 .add("returnbody", returnBody ? "true" : null)
                 .add("w", w)

@@ -128,4 +128,29 @@ class PatchIT {
         assertThat(bodySentBy("put", "b/k", "-f", file)).isEqualTo(FIELDS);
         assertThat(bodySentBy("put", "b/k", "-f", file)).contains("{\0");
     }
+
+    @Test
+    void changesFieldsByPath() {
+        assertThat(bodySentBy(
+                        "patch", "b/k", "--set", "/a=1", "--set", "/b:=1.10", "--replace", "/c:={}", "--unset", "/d"))
+                .isEqualTo("{\"unset\":[\"/d\"],\"replace\":{\"/c\":{}},\"set\":{\"/a\":\"1\",\"/b\":1.10}}");
+        assertThat(run("patch", "b/k", "--set", "/a=1", "--set", "/a=2").err()).contains("'/a' twice");
+        assertThat(run("patch", "b/k", "{}", "--unset", "/a").code()).isEqualTo(ExitCodes.USAGE);
+
+        node.on("PATCH /v1/kv/b/k", 409, Map.of(), "{\"type\":\"x/older-members\"}");
+        assertThat(run("patch", "b/k", "--unset", "/a").err()).contains("feature level 5", "use --merge");
+    }
+
+    @Test
+    void sendsConditionsAndRenewals() {
+        assertThat(bodySentBy("patch", "b/k", "--renew", "--ttl", "1h", "--if-match", "e1"))
+                .isEqualTo("{\"renew\":true}");
+        assertThat(bodySentBy("inc", "b/k", "--renew", "--if-exists")).isEqualTo("{\"inc\":{\"\":1},\"renew\":true}");
+        bodySentBy("patch", "b/k", "--inc", "/n=1", "--if-absent");
+
+        assertThat(node.requests.get(0).headers()).containsEntry("If-Match", "e1");
+        assertThat(node.requests.get(1).headers()).containsEntry("If-Match", "*");
+        assertThat(node.requests.get(2).headers()).containsEntry("If-None-Match", "*");
+        assertThat(run("inc", "b/k", "--if-exists", "--if-absent").code()).isEqualTo(ExitCodes.USAGE);
+    }
 }
