@@ -5,6 +5,7 @@ import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.oracle.PagedQuery;
 import io.gramme.chaos.oracle.ReplicaInspector;
 import io.gramme.chaos.sim.SimNode;
+import io.gramme.node.base.metrics.BackgroundMetrics.Task;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaRead;
 import io.gramme.node.replication.coordinator.ListPosition;
@@ -126,7 +127,10 @@ final class RangeScenarios {
     }
 
     private static void stopRepair(ScenarioFixture fixture) {
-        fixture.cluster().running().forEach(node -> node.inspector().budget().chargeCompaction(OVERDRAFT_BYTES));
+        fixture.cluster()
+                .running()
+                .forEach(
+                        node -> node.inspector().budget().forLoop(Runnable::run).charge(Task.REPAIR, OVERDRAFT_BYTES));
     }
 
     /** Reconnects all machines, and then cuts off the given ones. */

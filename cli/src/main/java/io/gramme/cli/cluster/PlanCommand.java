@@ -179,7 +179,7 @@ public final class PlanCommand {
                 .append(plan.path("bytes").asText())
                 .append(" bytes, ")
                 .append(plan.path("seconds").asText())
-                .append(" s at the full background rate\n");
+                .append(" s at the current load\n");
         TextTable table = new TextTable("NODE", "BEFORE", "AFTER", "FAIR SHARE");
         List<JsonNode> nodes = new ArrayList<>();
         plan.path("nodes").forEach(nodes::add);

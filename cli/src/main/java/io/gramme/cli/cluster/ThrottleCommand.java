@@ -28,13 +28,18 @@ import picocli.CommandLine.Parameters;
 final class ThrottleCommand implements Callable<Integer> {
     private static final String ROUTE = "/v1/admin/throttle";
     private static final String RESET = "reset";
+    private static final String FULL = "full";
+    /** The highest limit that a node accepts. Even its smallest share leaves the work to run at full speed. */
+    private static final String FULL_RATE = "10GiB/s";
 
     private final CliContext cli;
 
     @Parameters(
             arity = "0..1",
             paramLabel = "RATE",
-            description = "The new limit, such as 32MiB/s, or reset for the configured one.")
+            description =
+                    "The new limit, such as 32MiB/s; full for full speed, even if clients slow down; or reset for the"
+                            + " configured limit.")
     @Nullable
     String rate;
 
@@ -96,7 +101,8 @@ final class ThrottleCommand implements Callable<Integer> {
         if (RESET.equalsIgnoreCase(rate)) {
             request = CliRequest.json("DELETE", ROUTE, Json.object());
         } else if (rate != null) {
-            request = CliRequest.json("PUT", ROUTE, Json.object().put("rate", rate));
+            request = CliRequest.json(
+                    "PUT", ROUTE, Json.object().put("rate", FULL.equalsIgnoreCase(rate) ? FULL_RATE : rate));
         }
         CliResponse response = admin.send(request);
         if (response.status() == ExitCodes.HTTP_NOT_FOUND) {

@@ -157,7 +157,7 @@ final class NodeShard {
                         buckets,
                         randomness.fork("coordinator"),
                         gate,
-                        node.budget().observe(ports.metrics().coordinator()),
+                        ports.metrics().coordinator(),
                         clocks::wallMillis,
                         recentRequests,
                         tracer),

@@ -51,7 +51,7 @@ final class RebalancerWiring {
                 dependencies.identity(),
                 NodeDisk.Cell.PARTITION_OWNERSHIP.writer(ports),
                 dependencies.savedRoles(),
-                () -> dependencies.budget().state().fullBytesPerSecond(),
+                dependencies.budget()::state,
                 ports.supportedLevel(),
                 config.upgrade().auto(),
                 ports.adminWorker());

@@ -10,6 +10,7 @@ import io.gramme.node.base.config.ConfigResult;
 import io.gramme.node.base.config.ConfigSources;
 import io.gramme.node.base.config.GrammeConfig;
 import io.gramme.node.base.logging.Logging;
+import io.gramme.node.base.metrics.BackgroundMetrics.Task;
 import io.gramme.node.base.metrics.dropwizard.DropwizardMetrics;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.base.runtime.sim.DiskLatency;
@@ -226,6 +227,13 @@ public final class SimNodes {
     public void stallBackground(int node) {
         RingChangeFixture.throttle(started.get(node).process(), STALLED_BYTES_PER_SECOND);
         node(node).shards.repair().budget().chargeCompaction(STALLED_BYTES_PER_SECOND * 10_000);
+        // The handle's event loop receives only grants.
+        node(node)
+                .shards
+                .repair()
+                .budget()
+                .forLoop(Runnable::run)
+                .charge(Task.REPAIR, STALLED_BYTES_PER_SECOND * 1_250);
     }
 
     public void resumeBackground(int node) {

@@ -1,11 +1,15 @@
 package io.gramme.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
 import io.gramme.node.base.runtime.sim.DiskLatency.Access;
+import io.gramme.node.cluster.topology.PlanEdit;
+import io.gramme.node.cluster.topology.PlanResult;
+import io.gramme.node.cluster.topology.PlanService;
 import io.gramme.node.replication.rebalance.TransferStatus;
 import io.gramme.ring.Key;
 import io.gramme.ring.plan.Edit;
@@ -63,6 +67,38 @@ class TransferRateSimTest {
         long bytesBefore = transferredBytes(fourth);
         cluster.run(Duration.ofMillis(125));
         assertThat((transferredBytes(fourth) - bytesBefore) * 8).isGreaterThan(40 << 20);
+    }
+
+    @Test
+    void pagesOfSmallRecordsAreSmaller() throws Exception {
+        Process fourth = prepare(3_000, 10);
+        RingChangeFixture.throttle(fourth, 8 << 20);
+        replaceThirdWith(fourth);
+        cluster.run(Duration.ofMillis(100));
+        // Each partition has 750 records: about 200 in its first page, and then 32 for each fsync.
+        long earlyBytes = transferredBytes(fourth);
+        cluster.run(Duration.ofSeconds(5));
+        assertThat(earlyBytes).isLessThan(transferredBytes(fourth) * 9 / 10);
+    }
+
+    @Test
+    void aPlanAllowsForTheSizeOfRecordsAndForClients() throws Exception {
+        prepare(500, 100);
+        Process first = nodes.get(0);
+        List<PlanResult> results = new ArrayList<>();
+        PlanService plans = first.node.rebalancer().plans();
+        first.node.control().execute(() -> plans.stage(new PlanEdit.Replace("n3", "n4"), results::add));
+        cluster.runUntil("the plan is staged", () -> results.size() == 1);
+        RingChangeFixture.get(cluster, first, Key.of("b", "key0"), 2);
+        first.node.control().execute(() -> plans.show(results::add));
+        cluster.runUntil("the plan is shown", () -> results.size() == 2);
+
+        double idleSeconds = ((PlanResult.Staged) results.get(0)).plan().cost().seconds();
+        assertThat(idleSeconds)
+                .as("500 records in four partitions, on one or two shards")
+                .isBetween(0.06, 0.15);
+        assertThat(((PlanResult.Staged) results.get(1)).plan().cost().seconds())
+                .isCloseTo(2 * idleSeconds, withinPercentage(1));
     }
 
     @Test

@@ -5,6 +5,8 @@ import io.gramme.ring.Members;
 import io.gramme.ring.OwnerTable;
 import io.gramme.ring.ReplicaSet;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +18,7 @@ import java.util.function.IntToLongFunction;
  *
  * @param moves the number of partition replicas to transfer
  * @param bytes the total size of these transfers
- * @param seconds the transfer time of the node that receives the most, at the given rate
+ * @param seconds the time that the busiest receiver or the average sender needs at the given rate, whichever is longer
  * @param pairs the moves between each pair of nodes, by descending number of partitions
  * @param loads the partitions of each member of the plan's region before and after, by node index
  */
@@ -38,7 +40,7 @@ public record PlanCost(long moves, long bytes, double seconds, List<PairMoves> p
      * Estimates the cost of a plan.
      *
      * @param partitionBytes the size of one replica of a partition
-     * @param bytesPerSecond the rate at which one node receives data, above 0
+     * @param bytesPerSecond the rate at which one node sends or receives data, above 0
      */
     public static PlanCost of(Plan plan, IntToLongFunction partitionBytes, double bytesPerSecond) {
         if (!(bytesPerSecond > 0)) {
@@ -47,12 +49,14 @@ public record PlanCost(long moves, long bytes, double seconds, List<PairMoves> p
         Map<Pair, PairMoves> pairs =
                 new TreeMap<>(Comparator.comparingInt(Pair::from).thenComparingInt(Pair::to));
         Map<Integer, Long> received = new TreeMap<>();
+        BitSet senders = new BitSet();
         for (int p = 0; p < plan.owners().partitionCount(); p++) {
             long bytes = partitionBytes.applyAsLong(p);
             for (Pair pair : pairsOf(plan.previousOwners(p), plan.owners().replicaSet(p))) {
                 PairMoves move = new PairMoves(pair.from(), pair.to(), 1, bytes);
                 pairs.merge(pair, move, PlanCost::sum);
                 received.merge(pair.to(), bytes, Long::sum);
+                Arrays.stream(plan.previousOwners(p).toArray()).forEach(senders::set);
             }
         }
         long maxReceived =
@@ -60,10 +64,12 @@ public record PlanCost(long moves, long bytes, double seconds, List<PairMoves> p
         List<PairMoves> sorted = pairs.values().stream()
                 .sorted(Comparator.comparingInt(PairMoves::partitions).reversed())
                 .toList();
+        long totalBytes = sorted.stream().mapToLong(PairMoves::bytes).sum();
+        long meanSent = totalBytes / Math.max(1, senders.cardinality());
         return new PlanCost(
                 sorted.stream().mapToLong(PairMoves::partitions).sum(),
-                sorted.stream().mapToLong(PairMoves::bytes).sum(),
-                maxReceived / bytesPerSecond,
+                totalBytes,
+                Math.max(maxReceived, meanSent) / bytesPerSecond,
                 sorted,
                 loads(plan));
     }

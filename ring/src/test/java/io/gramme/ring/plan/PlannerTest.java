@@ -181,6 +181,12 @@ class PlannerTest {
     }
 
     @Test
+    void fewSendersLimitThePlanOfManyReceivers() {
+        Plan plan = plan(ring(64, 1, 1, 1), join(1, "z0"), join(2, "z0"), join(3, "z0"));
+        assertThat(PlanCost.of(plan, p -> 1000, 500).seconds()).isEqualTo(48 * 1000 / 500.0);
+    }
+
+    @Test
     void costsCountBytesAndTheSlowestReceiver() {
         Ring ring = ring(64, 3, 4, 1);
         Plan plan = plan(ring, join(4, "z0"));

@@ -95,6 +95,12 @@ public final class AdmissionGate {
         metrics.ended(kind);
     }
 
+    /** Like {@link #leave}, for a client request that did not wait for other regions. */
+    public void leaveAfter(long nanos) {
+        leave(RequestOrigin.CLIENT);
+        metrics.served(nanos);
+    }
+
     /** Whether the deadline passed before work began, so that the sender no longer waits for a response. */
     public boolean isExpired(long deadlineNanos, long nowNanos) {
         boolean expired = nowNanos - deadlineNanos >= 0;

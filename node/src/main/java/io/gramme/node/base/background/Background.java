@@ -25,11 +25,16 @@ public interface Background {
     void charge(Task task, long bytes);
 
     /**
-     * The size of a step that suits the current rate. Each step occupies an event loop and delays clients, so steps are
-     * large only while clients are absent or unaffected.
+     * The size of a step of maintenance. Each step occupies an event loop and delays clients, so it shrinks with the
+     * share of the budget.
      */
     default int stepBytes() {
         return SMALL_STEP_BYTES;
+    }
+
+    /** Like {@link #stepBytes}, for the larger share of transfers. */
+    default int transferStepBytes() {
+        return stepBytes();
     }
 
     /** A budget that grants every request on the loop's next iteration. */

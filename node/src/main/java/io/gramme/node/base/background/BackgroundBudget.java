@@ -4,7 +4,6 @@ import io.gramme.node.base.background.BudgetCore.PendingRequest;
 import io.gramme.node.base.metrics.AdmissionMetrics;
 import io.gramme.node.base.metrics.BackgroundMetrics;
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
-import io.gramme.node.base.metrics.CoordinatorMetrics;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.base.runtime.Timers;
@@ -19,25 +18,27 @@ public final class BackgroundBudget {
     static final int MAX_QUEUED = 256;
 
     private static final long NANOS_PER_MILLI = 1_000_000L;
-    /** A step is what the current rate allows in about 4 ms. */
-    private static final int STEPS_PER_SECOND = 256;
+    /** A step is what its share allows in about 2 ms. */
+    private static final int STEPS_PER_SECOND = 512;
 
     private final Ports ports;
     private final BudgetCore core;
     private Timers.@Nullable Timer timer;
     private final long configuredBytesPerSecond;
-    private long publishedRate = -1;
     /** Written on the control loop and read on every shard's loop. */
-    private volatile int stepBytes = Background.SMALL_STEP_BYTES;
+    private volatile int recoveryStepBytes;
+
+    private volatile int maintenanceStepBytes;
 
     /** The budget's dependencies: the clock, the control loop with its timers, and metrics. */
     public record Ports(Clock clock, SerialExecutor control, Timers timers, BackgroundMetrics metrics) {}
 
-    /** @param bytesPerSecond the full rate, which applies while client latency is normal */
+    /** @param bytesPerSecond the limit of all background work together */
     public BackgroundBudget(Ports ports, long bytesPerSecond) {
         this.ports = ports;
         this.configuredBytesPerSecond = bytesPerSecond;
         this.core = new BudgetCore(bytesPerSecond, ports.clock.monotonicNanos());
+        publishRates();
     }
 
     /** Creates a handle for one event loop. Callable from any thread; the handle is confined to that loop. */
@@ -56,23 +57,15 @@ public final class BackgroundBudget {
         chargeOnControlLoop(Task.COMPACTION, bytes);
     }
 
-    /** Wraps one loop's coordinator metrics so that the budget observes client latency. */
-    public CoordinatorMetrics observe(CoordinatorMetrics metrics) {
-        return new ClientLatencyObserver(
-                metrics,
-                ports.clock,
-                window -> ports.control.execute(() -> {
-                    core.pressure().onLatencies(window, ports.clock.monotonicNanos());
-                    publishRate();
-                }));
-    }
-
-    /** Wraps one loop's admission metrics so that the budget observes load shedding. */
+    /** Wraps one loop's admission metrics so that the budget observes its load. */
     public AdmissionMetrics observe(AdmissionMetrics metrics) {
-        return new LoadSheddingObserver(
+        return new LoadObserver(
                 metrics,
                 ports.clock,
-                () -> ports.control.execute(() -> core.pressure().onShed(ports.clock.monotonicNanos())));
+                report -> ports.control.execute(() -> {
+                    core.onLoad(report, ports.clock.monotonicNanos());
+                    publishRates();
+                }));
     }
 
     /** The current state of the budget. Call on the control loop. */
@@ -80,25 +73,26 @@ public final class BackgroundBudget {
         return core.state(ports.clock.monotonicNanos());
     }
 
-    /** The full rate that the node started with. */
+    /** The limit that the node started with. */
     public long configuredBytesPerSecond() {
         return configuredBytesPerSecond;
     }
 
-    /** Replaces the full rate until the process ends. Call on the control loop. */
+    /** Replaces the limit until the process ends. Call on the control loop. */
     public void setLimit(long bytesPerSecond) {
-        core.pressure().setLimit(bytesPerSecond, ports.clock.monotonicNanos());
-        publishRate();
+        core.setLimit(bytesPerSecond, ports.clock.monotonicNanos());
+        publishRates();
     }
 
-    private void publishRate() {
-        long rate = core.bytesPerSecond();
-        if (rate != publishedRate) {
-            publishedRate = rate;
-            stepBytes = (int) Math.max(
-                    Background.SMALL_STEP_BYTES, Math.min(Background.LARGE_STEP_BYTES, rate / STEPS_PER_SECOND));
-            ports.metrics.budget(rate);
-        }
+    private void publishRates() {
+        recoveryStepBytes = stepBytesAt(core.recoveryBytesPerSecond());
+        maintenanceStepBytes = stepBytesAt(core.maintenanceBytesPerSecond());
+        ports.metrics.budget(core.recoveryBytesPerSecond());
+    }
+
+    private static int stepBytesAt(long bytesPerSecond) {
+        return (int) Math.max(
+                Background.SMALL_STEP_BYTES, Math.min(Background.LARGE_STEP_BYTES, bytesPerSecond / STEPS_PER_SECOND));
     }
 
     private void chargeOnControlLoop(Task task, long bytes) {
@@ -110,20 +104,21 @@ public final class BackgroundBudget {
 
     private void enqueue(PendingRequest request) {
         core.enqueue(request);
-        if (timer == null) {
-            grantRequests();
-        }
+        grantRequests();
     }
 
     private void grantRequests() {
-        timer = null;
+        if (timer != null) {
+            timer.cancel();
+            timer = null;
+        }
         long nowNanos = ports.clock.monotonicNanos();
         for (PendingRequest granted : core.grant(nowNanos)) {
             ports.metrics.granted(granted.task(), granted.bytes(), nowNanos - granted.enqueuedNanos());
             granted.onGranted().run();
         }
-        publishRate();
-        long waitNanos = core.nanosUntilGrant(nowNanos);
+        publishRates();
+        long waitNanos = core.nanosUntilGrant();
         if (waitNanos >= 0) {
             timer = ports.timers.schedule(waitNanos / NANOS_PER_MILLI + 1, this::grantRequests);
         }
@@ -159,7 +154,12 @@ public final class BackgroundBudget {
 
         @Override
         public int stepBytes() {
-            return stepBytes;
+            return maintenanceStepBytes;
+        }
+
+        @Override
+        public int transferStepBytes() {
+            return recoveryStepBytes;
         }
 
         @Override

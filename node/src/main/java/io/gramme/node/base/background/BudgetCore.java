@@ -1,188 +1,226 @@
 package io.gramme.node.base.background;
 
+import io.gramme.node.base.background.NodeLoad.Level;
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
- * The state machine of the background budget: a token bucket with one queue per task. Its rate comes from
- * {@link ForegroundPressure}. The task that has received the fewest bytes is served first (start-time fair
- * queueing, Goyal et al. 1996), so waiting tasks get equal shares regardless of step size, and an idle task accumulates
- * credit for at most one step.
+ * The state machine of the background budget. A step needs tokens from two buckets: that of the node's limit, and that
+ * of its own share of the limit. The shares depend only on the {@link NodeLoad}:
  *
- * <p>A grant may overdraw the bucket, so a step larger than the bucket still passes and later requests wait. Compaction
- * writes only to the local disk, so its bytes cost an eighth of bytes that are sent to another node and fsynced there.
- * This lets it reclaim space faster than clients can overwrite data. While client requests are being shed, only
- * compaction is served, because it frees disk space.
+ * <pre>
+ *                                           idle   serving   overloaded
+ * recovery: transfers, repair, hints        1      1/2       1/8
+ * maintenance: compaction, purges, scrubs   1      1/8       1/8, for compaction only
+ * </pre>
+ *
+ * <p>Among the tasks that have tokens, the one that has received the fewest bytes is served first, so they get equal
+ * parts regardless of step size. A grant may overdraw the buckets, so a large step still passes and later ones wait.
+ * Compaction writes only to the local disk, so its bytes cost an eighth of bytes that are sent to another node and
+ * fsynced there. This lets it reclaim space faster than clients can overwrite data.
  *
  * <p>Pure: time is an argument, and grants are returned in order.
  */
 final class BudgetCore {
+    private static final int SERVING_DIVISOR = 2;
+    private static final int LOW_DIVISOR = 8;
+    /** Any machine can spare this rate, so a share is lower only if the limit is. */
+    private static final long MIN_SHARE_BYTES_PER_SECOND = 4L << 20;
     /** The divisor applied to the cost of compaction bytes. */
-    static final int DISK_DISCOUNT = 8;
-    /** An idle budget accumulates 1/16 s of its rate at most, which limits the burst of work granted together. */
+    private static final int DISK_DISCOUNT = 8;
+    /** An idle bucket accumulates 1/16 s of its rate at most, which limits the burst of work granted together. */
     private static final int BURST_DIVISOR = 16;
-
-    /** The credit that a task keeps if it requests its next step shortly after the last was granted. */
+    /** How far a task may fall behind the others and still catch up. */
     private static final double CREDIT_BYTES = 256 * 1024;
 
     private static final double NANOS_PER_SECOND = 1e9;
-    /** A window is busy if background work used more than a tenth of the base rate. */
-    private static final int BUSY_DIVISOR = 10;
-    /** The rate counts as used if background work consumed more than half of it in a window. */
-    private static final int USED_DIVISOR = 2;
+    /** The longest wait before the shares are computed again. */
+    private static final long MAX_WAIT_NANOS = 250_000_000L;
 
-    private final ForegroundPressure pressure;
+    private static final Comparator<TaskQueue> NEXT_TO_SERVE = Comparator.<TaskQueue>comparingDouble(
+                    queue -> queue.servedCost)
+            .thenComparingLong(queue -> queue.requests.element().enqueuedNanos);
+
+    private final NodeLoad load;
     private final Map<Task, TaskQueue> queues = new EnumMap<>(Task.class);
-    private double tokens;
+    private final Bucket total = new Bucket();
+    private final Bucket recovery = new Bucket();
+    private final Bucket maintenance = new Bucket();
+    private long limitBytesPerSecond;
+    private Level level = Level.IDLE;
     private long refilledNanos;
-    private double virtualTime;
-    private long windowBytes;
-    private long windowStartNanos;
 
     /** A queued request for budget. */
     record PendingRequest(Task task, long bytes, long enqueuedNanos, Runnable onGranted) {}
 
+    private static final class Bucket {
+        private long bytesPerSecond;
+        private double tokens;
+
+        /** Adds the tokens of the past period, and sets the rate of the next. */
+        void refill(double seconds, long nextBytesPerSecond) {
+            tokens = Math.min((double) nextBytesPerSecond / BURST_DIVISOR, tokens + seconds * bytesPerSecond);
+            bytesPerSecond = nextBytesPerSecond;
+        }
+
+        long nanosUntilTokens() {
+            return tokens >= 0 ? 0 : (long) Math.ceil(-tokens / bytesPerSecond * NANOS_PER_SECOND);
+        }
+    }
+
     private static final class TaskQueue {
+        private final Task task;
+        private final Bucket share;
         private final Deque<PendingRequest> requests = new ArrayDeque<>();
         private double servedCost;
         private long waitingBytes;
         private long grantedBytes;
-    }
 
-    BudgetCore(long fullBytesPerSecond, long nowNanos) {
-        this.pressure = new ForegroundPressure(fullBytesPerSecond, nowNanos);
-        this.refilledNanos = nowNanos;
-        this.windowStartNanos = nowNanos;
-        this.tokens = (double) fullBytesPerSecond / BURST_DIVISOR;
-        for (Task task : Task.values()) {
-            queues.put(task, new TaskQueue());
+        TaskQueue(Task task, Bucket share) {
+            this.task = task;
+            this.share = share;
         }
     }
 
-    ForegroundPressure pressure() {
-        return pressure;
+    BudgetCore(long limitBytesPerSecond, long nowNanos) {
+        this.load = new NodeLoad(nowNanos);
+        this.refilledNanos = nowNanos;
+        for (Task task : Task.values()) {
+            Bucket share = switch (task) {
+                case TRANSFER, REPAIR, HINTS -> recovery;
+                case COMPACTION, PURGE, SCRUB -> maintenance;
+            };
+            queues.put(task, new TaskQueue(task, share));
+        }
+        setLimit(limitBytesPerSecond, nowNanos);
+    }
+
+    void setLimit(long bytesPerSecond, long nowNanos) {
+        limitBytesPerSecond = bytesPerSecond;
+        refill(nowNanos);
+    }
+
+    void onLoad(LoadObserver.Report report, long nowNanos) {
+        load.onReport(report, nowNanos);
+        refill(nowNanos);
     }
 
     private TaskQueue queueFor(Task task) {
-        TaskQueue taskQueue = queues.get(task);
-        if (taskQueue == null) {
-            throw new IllegalStateException("no queue for task " + task);
-        }
-        return taskQueue;
+        return Objects.requireNonNull(queues.get(task));
     }
 
     /** Queues a request. The callers bound the queue's length. */
     void enqueue(PendingRequest request) {
-        TaskQueue taskQueue = queueFor(request.task);
-        if (taskQueue.requests.isEmpty()) {
-            taskQueue.servedCost = Math.max(taskQueue.servedCost, virtualTime - CREDIT_BYTES);
-        }
-        taskQueue.requests.add(request);
-        taskQueue.waitingBytes += request.bytes;
+        TaskQueue queue = queueFor(request.task);
+        queue.requests.add(request);
+        queue.waitingBytes += request.bytes;
     }
 
-    /** Charges bytes that were moved without a grant. */
+    /** Charges bytes that were moved without a grant. Urgent compaction has no limit, so it must not delay recovery. */
     void chargeWithoutGrant(Task task, long bytes, long nowNanos) {
         refill(nowNanos);
-        charge(task, bytes, nowNanos);
+        double cost = chargeShare(queueFor(task), bytes);
+        if (task != Task.COMPACTION) {
+            total.tokens -= cost;
+        }
     }
 
     /** Dequeues and returns the requests that may proceed now, in order. */
     List<PendingRequest> grant(long nowNanos) {
         refill(nowNanos);
         List<PendingRequest> granted = new ArrayList<>();
-        while (tokens > 0) {
-            TaskQueue next = leastServed();
+        while (true) {
+            TaskQueue next = waiting()
+                    .filter(queue -> nanosUntilTurn(queue) == 0)
+                    .min(NEXT_TO_SERVE)
+                    .orElse(null);
             if (next == null) {
-                break;
+                return granted;
+            }
+            for (TaskQueue other : queues.values()) {
+                other.servedCost = Math.max(other.servedCost, next.servedCost - CREDIT_BYTES);
             }
             PendingRequest request = next.requests.remove();
             next.waitingBytes -= request.bytes;
-            virtualTime = next.servedCost;
-            charge(request.task, request.bytes, nowNanos);
+            total.tokens -= chargeShare(next, request.bytes);
             granted.add(request);
         }
-        return granted;
     }
 
-    /** Nanoseconds until a queued request may be granted, or -1 if none is queued. */
-    long nanosUntilGrant(long nowNanos) {
-        refill(nowNanos);
-        if (leastServed() == null) {
-            return isAnyWaiting() ? ForegroundPressure.WINDOW_NANOS : -1;
-        }
-        long waitNanos = tokens > 0 ? 0 : (long) ((1 - tokens) / bytesPerSecond() * NANOS_PER_SECOND) + 1;
-        // The rate may rise in the next window.
-        return Math.min(waitNanos, ForegroundPressure.WINDOW_NANOS);
+    /** Nanoseconds from the last {@link #grant} until it should be called again, or -1 if no request is queued. */
+    long nanosUntilGrant() {
+        return waiting()
+                .mapToLong(queue -> Math.min(MAX_WAIT_NANOS, nanosUntilTurn(queue)))
+                .min()
+                .orElse(-1);
     }
 
-    private boolean isAnyWaiting() {
-        return queues.values().stream().anyMatch(taskQueue -> !taskQueue.requests.isEmpty());
+    private Stream<TaskQueue> waiting() {
+        return queues.values().stream().filter(queue -> !queue.requests.isEmpty());
     }
 
-    private @Nullable TaskQueue leastServed() {
-        boolean shedding = pressure.isShedding();
-        TaskQueue least = null;
-        for (Map.Entry<Task, TaskQueue> entry : queues.entrySet()) {
-            TaskQueue taskQueue = entry.getValue();
-            boolean eligible = !taskQueue.requests.isEmpty() && (!shedding || entry.getKey() == Task.COMPACTION);
-            if (eligible && (least == null || taskQueue.servedCost < least.servedCost)) {
-                least = taskQueue;
-            }
-        }
-        return least;
+    private long nanosUntilTurn(TaskQueue queue) {
+        boolean isOptional = queue.task == Task.PURGE || queue.task == Task.SCRUB;
+        return isOptional && level == Level.OVERLOADED
+                ? Long.MAX_VALUE
+                : Math.max(total.nanosUntilTokens(), queue.share.nanosUntilTokens());
     }
 
-    private void charge(Task task, long bytes, long nowNanos) {
-        double cost = task == Task.COMPACTION ? (double) bytes / DISK_DISCOUNT : bytes;
-        TaskQueue taskQueue = queueFor(task);
-        taskQueue.servedCost += cost;
-        taskQueue.grantedBytes += bytes;
-        tokens -= cost;
-        if (nowNanos - windowStartNanos >= ForegroundPressure.WINDOW_NANOS) {
-            windowStartNanos = nowNanos;
-            windowBytes = 0;
-        }
-        windowBytes += (long) cost;
-        if (windowBytes > pressure.baseBytesPerSecond() / BUSY_DIVISOR) {
-            pressure.onBackgroundActive(nowNanos);
-        }
-        if (windowBytes > bytesPerSecond() / USED_DIVISOR) {
-            pressure.onBudgetUsed(nowNanos);
-        }
+    private double chargeShare(TaskQueue queue, long bytes) {
+        double cost = queue.task == Task.COMPACTION ? (double) bytes / DISK_DISCOUNT : bytes;
+        queue.servedCost += cost;
+        queue.grantedBytes += bytes;
+        queue.share.tokens -= cost;
+        load.onBackgroundWork((long) cost);
+        return cost;
     }
 
     private void refill(long nowNanos) {
-        pressure.advance(nowNanos);
-        double rate = bytesPerSecond();
-        double added = (nowNanos - refilledNanos) / NANOS_PER_SECOND * rate;
-        tokens = Math.min(rate / BURST_DIVISOR, tokens + added);
+        double seconds = (nowNanos - refilledNanos) / NANOS_PER_SECOND;
         refilledNanos = nowNanos;
+        level = load.level(nowNanos);
+        int recoveryDivisor = switch (level) {
+            case IDLE -> 1;
+            case SERVING -> SERVING_DIVISOR;
+            case OVERLOADED -> LOW_DIVISOR;
+        };
+        total.refill(seconds, limitBytesPerSecond);
+        recovery.refill(seconds, share(recoveryDivisor));
+        maintenance.refill(seconds, share(level == Level.IDLE ? 1 : LOW_DIVISOR));
     }
 
-    /** The current rate. */
-    long bytesPerSecond() {
-        return pressure.bytesPerSecond();
+    private long share(int divisor) {
+        return Math.min(limitBytesPerSecond, Math.max(MIN_SHARE_BYTES_PER_SECOND, limitBytesPerSecond / divisor));
+    }
+
+    long recoveryBytesPerSecond() {
+        return recovery.bytesPerSecond;
+    }
+
+    long maintenanceBytesPerSecond() {
+        return maintenance.bytesPerSecond;
     }
 
     /** The current state, for display to operators. */
     BudgetState state(long nowNanos) {
-        pressure.advance(nowNanos);
-        List<BudgetState.TaskUsage> tasks = new ArrayList<>();
-        queues.forEach((task, taskQueue) -> tasks.add(new BudgetState.TaskUsage(
-                task, taskQueue.requests.size(), taskQueue.waitingBytes, taskQueue.grantedBytes)));
+        refill(nowNanos);
         return new BudgetState(
-                bytesPerSecond(),
-                pressure.limitBytesPerSecond(),
-                pressure.baselineNanos() / 1_000,
-                pressure.p99Nanos() / 1_000,
-                pressure.isShedding(),
-                tasks);
+                recovery.bytesPerSecond,
+                limitBytesPerSecond,
+                load.quietP99Nanos() / 1_000,
+                load.p99Nanos(nowNanos) / 1_000,
+                level == Level.OVERLOADED,
+                queues.values().stream()
+                        .map(queue -> new BudgetState.TaskUsage(
+                                queue.task, queue.requests.size(), queue.waitingBytes, queue.grantedBytes))
+                        .toList());
     }
 }

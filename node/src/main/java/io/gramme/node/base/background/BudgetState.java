@@ -6,11 +6,11 @@ import java.util.List;
 /**
  * A snapshot of the background budget, for operators.
  *
- * @param bytesPerSecond the current rate
- * @param fullBytesPerSecond the rate while client latency is normal
+ * @param bytesPerSecond the current share of transfers, repair and hints
+ * @param fullBytesPerSecond the limit of all background work together
  * @param baselineMicros p99 of client requests while there is little background work; 0 if unknown
  * @param p99Micros p99 of client requests in the last second; 0 if there were too few
- * @param shedding whether requests were shed in the last two seconds, in which case only compaction continues
+ * @param shedding whether requests were shed in the last two seconds, in which case purges and scrubs wait
  */
 public record BudgetState(
         long bytesPerSecond,

@@ -1,8 +1,8 @@
 /**
  * Background work: long-running tasks that operators monitor, and the I/O budget shared by hint delivery, repair,
- * transfers, compaction and purges. The budget adapts to client latency.
+ * transfers, compaction, purges and scrubs.
  *
- * <p>Invariants: no task starves another, every queue is bounded, and the rate never falls to zero.
+ * <p>Invariants: work that restores missing copies always has a share of the budget, and every queue is bounded.
  *
  * <p>Thread rule: the budget and the tasks are confined to the control loop, which is the event loop of shard 0. Each
  * shard requests budget through its own port and receives the grants on its own loop.

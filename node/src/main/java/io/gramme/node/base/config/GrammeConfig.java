@@ -191,7 +191,7 @@ public record GrammeConfig(
      * The settings for anti-entropy, purge and cleanup.
      *
      * @param scrubInterval the period of one complete scrub
-     * @param throttleBytesPerSecond the full rate of the background budget
+     * @param throttleBytesPerSecond the limit of the background budget
      */
     public record Repair(
             Duration interval,

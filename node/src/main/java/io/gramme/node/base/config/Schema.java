@@ -262,8 +262,8 @@ final class Schema {
             "repair.throttle",
             ValueTypes.rate("64KiB/s", "10GiB/s"),
             "128MiB/s",
-            "Maximum combined rate of all background work; compaction bytes count one eighth. The rate"
-                    + " is reduced when client latency rises. `gramme repair throttle` changes it on running nodes.");
+            "Maximum combined rate of all background work; compaction bytes count one eighth. While the node serves"
+                    + " requests, transfers and repair get half of it. `gramme repair throttle` changes it on running nodes.");
 
     static final Setting<Duration> REGIONS_MAX_LAG = add(
             "regions.maxLag",

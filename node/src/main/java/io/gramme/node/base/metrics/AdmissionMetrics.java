@@ -11,6 +11,9 @@ public interface AdmissionMetrics {
     /** An admitted request has completed. */
     default void ended(RequestOrigin kind) {}
 
+    /** A client request that did not wait for other regions has completed after this time. */
+    default void served(long nanos) {}
+
     /** A request was rejected. */
     default void shed(ShedReason reason) {}
 

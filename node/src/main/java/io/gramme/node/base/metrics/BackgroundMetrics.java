@@ -12,7 +12,7 @@ public interface BackgroundMetrics {
      */
     default void granted(Task task, long bytes, long waitedNanos) {}
 
-    /** Sets the current budget for all background work. */
+    /** Sets the current share of transfers, repair and hints. */
     default void budget(long bytesPerSecond) {}
 
     /** The kind of background work. */
@@ -21,7 +21,8 @@ public interface BackgroundMetrics {
         REPAIR("repair"),
         TRANSFER("transfer"),
         COMPACTION("compaction"),
-        PURGE("purge");
+        PURGE("purge"),
+        SCRUB("scrub");
 
         private final String text;
 

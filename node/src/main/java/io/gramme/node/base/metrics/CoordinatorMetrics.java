@@ -12,11 +12,6 @@ public interface CoordinatorMetrics {
      */
     default void finished(Operation operation, Result result, long nanos) {}
 
-    /** Like {@link #finished}, for a request that waited for other regions. Its duration is no sign of local load. */
-    default void finishedAcrossRegions(Operation operation, Result result, long nanos) {
-        finished(operation, result, nanos);
-    }
-
     /** A request did not reach its quorum. */
     default void quorumMissed(Operation operation, MissReason reason) {}
 

@@ -49,12 +49,12 @@ sealed interface PlanDraft {
         /** The number of used node indices from which a plan that adds a node carries a warning. */
         private static final int INDEX_WARNING_THRESHOLD = 3_000;
 
-        PlanView view(List<String> edits, SizeEstimates sizes, long bytesPerSecond) {
+        PlanView view(List<String> edits, SizeEstimates sizes) {
             boolean removesRegion =
                     RegionLossCheck.droppedBy(plan) != null || plan.region().state() == RegionState.LEAVING;
             PlanCost cost = removesRegion && plan.changedMembers().isEmpty()
                     ? new PlanCost(0, 0, 0, List.of(), List.of())
-                    : PlanCost.of(plan, sizes::bytesOf, Math.max(1.0, (double) bytesPerSecond));
+                    : PlanCost.of(plan, sizes::bytesOf, Math.max(1.0, (double) sizes.bytesPerSecond()));
             List<String> warnings = new ArrayList<>(RegionWarnings.of(plan));
             if (plan.addsRegion()) {
                 long copyBytes = IntStream.range(0, plan.owners().partitionCount())

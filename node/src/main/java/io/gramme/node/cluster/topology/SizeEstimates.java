@@ -3,12 +3,13 @@ package io.gramme.node.cluster.topology;
 import java.util.Map;
 
 /**
- * Partition sizes and free disk space, used to estimate the cost of a plan.
+ * Partition sizes, free disk space and the transfer rate, used to estimate the cost of a plan.
  *
  * @param bytes the estimated sizes of this node's partitions
  * @param freeBytes the free space of the members that reported it, by node index
+ * @param bytesPerSecond the predicted rate at which one node sends or receives partitions
  */
-public record SizeEstimates(Map<Integer, Long> bytes, Map<Integer, Long> freeBytes) {
+public record SizeEstimates(Map<Integer, Long> bytes, Map<Integer, Long> freeBytes, long bytesPerSecond) {
     /** Returns a partition's size, or the mean size of this node's partitions if it does not hold that one. */
     public long bytesOf(int partition) {
         Long size = bytes.get(partition);

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -26,28 +25,22 @@ public final class StagedPlan {
     private final Worker worker;
     private final Consumer<Consumer<SizeEstimates>> sizeSource;
     private final JoinCandidates joinCandidates;
-    private final LongSupplier bytesPerSecond;
     private final Deque<Runnable> waiting = new ArrayDeque<>();
     private List<PlanEdit> staged = List.of();
     private PlanDraft.@Nullable Valid draft;
     private boolean planning;
     private long clearCount;
 
-    /**
-     * @param sizeSource collects sizes for the estimates
-     * @param bytesPerSecond the transfer rate
-     */
+    /** @param sizeSource collects sizes for the estimates */
     public StagedPlan(
             RingProposer proposer,
             Worker worker,
             Consumer<Consumer<SizeEstimates>> sizeSource,
-            JoinCandidates joinCandidates,
-            LongSupplier bytesPerSecond) {
+            JoinCandidates joinCandidates) {
         this.proposer = proposer;
         this.worker = worker;
         this.sizeSource = sizeSource;
         this.joinCandidates = joinCandidates;
-        this.bytesPerSecond = bytesPerSecond;
     }
 
     void stage(List<PlanEdit> edits, Consumer<PlanResult> onResult) {
@@ -192,9 +185,8 @@ public final class StagedPlan {
     private void describe(PlanDraft.Valid valid, Consumer<PlanResult> onResult) {
         List<String> edits = edits();
         List<String> warnings = LivenessRules.warnings(proposer, valid.plan());
-        long rate = bytesPerSecond.getAsLong();
         sizeSource.accept(sizes -> worker.<PlanResult>run(
-                () -> new PlanResult.Staged(valid.view(edits, sizes, rate).withWarnings(warnings)),
+                () -> new PlanResult.Staged(valid.view(edits, sizes).withWarnings(warnings)),
                 outcome -> unwrapOutcome(outcome, onResult, onResult)));
     }
 

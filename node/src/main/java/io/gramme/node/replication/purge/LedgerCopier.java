@@ -97,7 +97,7 @@ public final class LedgerCopier {
 
     private void awaitBudget(Job job, Page page) {
         long bytes = page.entries().size() * ENTRY_COST_BYTES;
-        if (!ports.background().request(Task.PURGE, bytes, () -> unlessStopped(() -> store(job, page)))) {
+        if (!ports.background().request(Task.REPAIR, bytes, () -> unlessStopped(() -> store(job, page)))) {
             job.onEnd.accept(false);
         }
     }

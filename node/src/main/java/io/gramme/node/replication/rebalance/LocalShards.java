@@ -108,6 +108,16 @@ final class LocalShards {
                         onSealed.accept(confirmed.stream().flatMap(List::stream).toList()));
     }
 
+    /** Counts the keys in the partitions that this node owns. */
+    void countKeys(Consumer<Long> onCount) {
+        ScatterGather.queryLoops(
+                ports.loops(),
+                ports.control(),
+                shard -> shards.get(shard).countKeys(),
+                counts -> onCount.accept(
+                        counts.stream().mapToLong(Long::longValue).sum()));
+    }
+
     /** Estimates the size in bytes of each partition that this node owns. */
     void estimateSizes(Consumer<Map<Integer, Long>> onSizes) {
         ScatterGather.queryLoops(

@@ -12,7 +12,7 @@ public interface Pacing {
      */
     boolean request(long bytes, Runnable onGranted);
 
-    /** See {@link Background#stepBytes}. */
+    /** See {@link Background#transferStepBytes}. */
     default int stepBytes() {
         return Background.SMALL_STEP_BYTES;
     }
@@ -27,7 +27,7 @@ public interface Pacing {
 
             @Override
             public int stepBytes() {
-                return budget.stepBytes();
+                return budget.transferStepBytes();
             }
         };
     }

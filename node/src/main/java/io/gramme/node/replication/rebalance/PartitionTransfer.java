@@ -1,5 +1,6 @@
 package io.gramme.node.replication.rebalance;
 
+import io.gramme.node.base.background.Background;
 import io.gramme.node.cluster.transport.TransferMessage.OwnerVerification;
 import io.gramme.node.cluster.transport.TransferMessage.Page;
 import io.gramme.node.cluster.transport.TransferMessage.PageEntry;
@@ -34,6 +35,8 @@ import org.jspecify.annotations.Nullable;
 final class PartitionTransfer {
     /** The delay after a failed step, and between checks for newly live owners once verification is complete. */
     private static final long PAUSE_MILLIS = 500;
+    /** A smaller record occupies the event loops about as long as one of this size. */
+    private static final int SMALL_RECORD_BYTES = 512;
 
     private final Dependencies dependencies;
     private final ShardRebalancePorts ports;
@@ -51,6 +54,7 @@ final class PartitionTransfer {
     private @Nullable TransferVerification verification;
     private long pauseUntilMillis;
     private long receivedBytes;
+    private int pageBytes = Background.SMALL_STEP_BYTES;
 
     /** The current phase. */
     enum State {
@@ -257,7 +261,7 @@ final class PartitionTransfer {
                 kind,
                 TransferPageRequest.ALL_LEAVES,
                 after,
-                ports.pacing().stepBytes());
+                kind == PageKind.RECORDS ? pageBytes : ports.pacing().stepBytes());
         source.sendWithLongTimeout(request, Page.class, page -> {
             if (state != State.STREAMING) {
                 return;
@@ -309,6 +313,7 @@ final class PartitionTransfer {
                 page.entries().stream().mapToLong(item -> item.record().length).sum();
         receivedBytes += bytes;
         dependencies.onBytes().accept(bytes);
+        pageBytes = pageBytesAfter(page);
         TransferBatch.ingest(dependencies.store().records(), page.entries(), result -> {
             if (state != State.STREAMING) {
                 return;
@@ -330,6 +335,15 @@ final class PartitionTransfer {
                 onStreamed();
             }
         });
+    }
+
+    /** One step of the budget, or less if the records are small. */
+    private int pageBytesAfter(Page page) {
+        double meanBytes = page.entries().stream()
+                .mapToInt(item -> item.record().length + item.key().nameField().length)
+                .average()
+                .orElse(SMALL_RECORD_BYTES);
+        return (int) (ports.pacing().stepBytes() * Math.min(1, meanBytes / SMALL_RECORD_BYTES));
     }
 
     private void onStreamed() {

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.rebalance;
 
+import io.gramme.node.base.background.BudgetState;
 import io.gramme.node.base.runtime.CellWriter;
 import io.gramme.node.base.runtime.DurableCell;
 import io.gramme.node.base.runtime.Worker;
@@ -18,7 +19,7 @@ import io.gramme.ring.Epoch;
 import io.gramme.ring.FeatureLevel;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,7 +59,7 @@ public final class Rebalancer {
      * The collaborators and settings.
      *
      * @param ownerships writes the cell that {@code saved} was read from
-     * @param bytesPerSecond the transfer rate assumed in estimates
+     * @param budget the state of the background budget, for estimates
      * @param supportedLevel the highest feature level that this release supports
      * @param autoRaise whether the cluster's feature level may rise automatically
      * @param planner computes plans off the control loop
@@ -68,7 +69,7 @@ public final class Rebalancer {
             LocalIdentity identity,
             CellWriter ownerships,
             SavedOwnerships saved,
-            LongSupplier bytesPerSecond,
+            Supplier<BudgetState> budget,
             FeatureLevel supportedLevel,
             boolean autoRaise,
             Worker planner) {}
@@ -90,7 +91,7 @@ public final class Rebalancer {
                 ports.publisher());
         this.poller =
                 new RebalancePoller(ports, poll, new SwitchProposer(ports, shards, proposer), meter::isTransferring);
-        SizeCollector sizeCollector = new SizeCollector(ports, shards, poll);
+        SizeCollector sizeCollector = new SizeCollector(ports, shards, poll, dependencies.budget());
         this.plans = new PlanService(
                 proposer,
                 ports.timers(),
@@ -98,8 +99,7 @@ public final class Rebalancer {
                         proposer,
                         dependencies.planner(),
                         sizeCollector::collect,
-                        new JoinCandidates(ports.membership()),
-                        dependencies.bytesPerSecond()));
+                        new JoinCandidates(ports.membership())));
         this.addresses = new AddressUpdater(
                 ports.timers(), proposer, dependencies.identity().current().node());
         this.featureLevels = new FeatureLevelService(

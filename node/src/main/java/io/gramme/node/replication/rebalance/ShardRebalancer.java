@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -158,6 +159,19 @@ public final class ShardRebalancer {
                 onEnd.accept(false, false);
             }
         }));
+    }
+
+    /** Counts the keys in the partitions that this node owns. */
+    long countKeys() {
+        TransferStore openStore = store();
+        LongAdder keys = new LongAdder();
+        ownerships.forEach((partition, ownership) -> {
+            boolean isOwner = ownership.state() == State.OWNER;
+            PartitionTree tree =
+                    openStore != null && isOwner ? openStore.trees().tree(partition) : null;
+            keys.add(tree == null ? 0 : tree.keyCount());
+        });
+        return keys.sum();
     }
 
     PartitionOwnerships ownerships() {

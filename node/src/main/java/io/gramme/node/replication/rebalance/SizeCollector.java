@@ -1,5 +1,6 @@
 package io.gramme.node.replication.rebalance;
 
+import io.gramme.node.base.background.BudgetState;
 import io.gramme.node.base.runtime.ScatterGather;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.topology.SizeEstimates;
@@ -9,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Collects partition sizes and the members' free disk space, to estimate a plan's cost. Confined to the control loop.
@@ -17,11 +19,13 @@ final class SizeCollector {
     private final RebalancePorts ports;
     private final LocalShards localShards;
     private final MemberPoll poll;
+    private final Supplier<BudgetState> budget;
 
-    SizeCollector(RebalancePorts ports, LocalShards localShards, MemberPoll poll) {
+    SizeCollector(RebalancePorts ports, LocalShards localShards, MemberPoll poll, Supplier<BudgetState> budget) {
         this.ports = ports;
         this.localShards = localShards;
         this.poll = poll;
+        this.budget = budget;
     }
 
     /**
@@ -29,8 +33,13 @@ final class SizeCollector {
      * on this event loop.
      */
     void collect(Consumer<SizeEstimates> onSizes) {
-        localShards.estimateSizes(
-                bytes -> pollFreeBytes(freeBytes -> onSizes.accept(new SizeEstimates(bytes, freeBytes))));
+        localShards.estimateSizes(bytes -> localShards.countKeys(keys -> {
+            long storedBytes =
+                    bytes.values().stream().mapToLong(Long::longValue).sum();
+            TransferRate.Stored stored = new TransferRate.Stored(ports.loops().size(), bytes.size(), keys, storedBytes);
+            long rate = TransferRate.predictBytesPerSecond(budget.get(), stored);
+            pollFreeBytes(freeBytes -> onSizes.accept(new SizeEstimates(bytes, freeBytes, rate)));
+        }));
     }
 
     private void pollFreeBytes(Consumer<Map<Integer, Long>> onFreeBytes) {

@@ -288,7 +288,7 @@ public final class Scrubber {
     }
 
     private void whenGranted(long bytes, Runnable onGranted) {
-        if (!ports.background().request(Task.REPAIR, bytes, () -> unlessStopped(onGranted))) {
+        if (!ports.background().request(Task.SCRUB, bytes, () -> unlessStopped(onGranted))) {
             schedule(BUSY_RETRY_MILLIS, () -> whenGranted(bytes, onGranted));
         }
     }

@@ -120,7 +120,7 @@ public final class PurgedRecordCheck {
             onEnd.accept(!skippedRecord);
         } else if (!ports.background()
                 .request(
-                        Task.PURGE,
+                        Task.REPAIR,
                         items.size() * ITEM_BYTES,
                         () -> unlessStopped(
                                 () -> queryOwners(items, resultsByItem -> onHashResults(items, resultsByItem))))) {

@@ -71,7 +71,7 @@ final class Rehash implements RestoredDiskCheck.Check {
         if (!hashIsValid) {
             keys.forEach(this::rewrite);
         }
-        if (!background.request(Task.PURGE, PAGE_KEYS, () -> rehashPage(partition, last, onEnd))) {
+        if (!background.request(Task.REPAIR, PAGE_KEYS, () -> rehashPage(partition, last, onEnd))) {
             onEnd.accept(false);
         }
     }

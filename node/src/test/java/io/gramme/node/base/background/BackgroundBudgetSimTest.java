@@ -1,13 +1,13 @@
 package io.gramme.node.base.background;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.gramme.node.base.metrics.AdmissionMetrics;
+import io.gramme.node.base.metrics.AdmissionMetrics.RequestOrigin;
+import io.gramme.node.base.metrics.AdmissionMetrics.ShedReason;
 import io.gramme.node.base.metrics.BackgroundMetrics;
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
-import io.gramme.node.base.metrics.CoordinatorMetrics;
-import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
-import io.gramme.node.base.metrics.CoordinatorMetrics.Result;
 import io.gramme.node.base.runtime.sim.SimClock;
 import io.gramme.node.base.runtime.sim.SimExecutor;
 import io.gramme.node.base.runtime.sim.SimLoop;
@@ -15,22 +15,25 @@ import io.gramme.node.base.runtime.sim.SimTimers;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class BackgroundBudgetSimTest {
-    private static final long BASE_RATE = 4L << 20;
+    private static final long LOW_RATE = 4L << 20;
     private static final long HIGH_RATE = 128L << 20;
     private static final long STEP_BYTES = 64 * 1024;
-    private static final long IDLE_LATENCY_NANOS = 2_000_000;
+    private static final long LATENCY_NANOS = 2_000_000;
 
     private final SimLoop loop = new SimLoop();
     private final SimClock clock = new SimClock(loop);
     private final SimExecutor control = new SimExecutor(loop, "control");
     private final BackgroundBudget budget = new BackgroundBudget(
             new BackgroundBudget.Ports(clock, control, new SimTimers(loop, control, clock), BackgroundMetrics.NONE),
-            BASE_RATE);
+            LOW_RATE);
     private final Background background = budget.forLoop(new SimExecutor(loop, "shard"));
-    private final CoordinatorMetrics clientMetrics = budget.observe(CoordinatorMetrics.NONE);
+    private final AdmissionMetrics admission = budget.observe(AdmissionMetrics.NONE);
     private final Map<Task, Long> grantedBytes = new EnumMap<>(Task.class);
 
     /** Runs endless work, in which each step requests the next one. */
@@ -52,19 +55,38 @@ class BackgroundBudgetSimTest {
         loop.runFor(Duration.ofSeconds(seconds));
     }
 
-    /** A hundred requests a second, each of that duration. */
-    private void serveClients(int seconds, long latencyNanos) {
-        for (int i = 0; i < seconds * 100; i++) {
-            clientMetrics.finished(Operation.GET, Result.OK, latencyNanos);
-            loop.runFor(Duration.ofMillis(10));
-        }
+    /** Reports an event a hundred times a second, until the returned task is run. */
+    private Runnable repeat(Consumer<AdmissionMetrics> event) {
+        boolean[] stopped = {false};
+        new Runnable() {
+            @Override
+            public void run() {
+                if (!stopped[0]) {
+                    event.accept(admission);
+                    loop.schedule(10_000_000, "client", this);
+                }
+            }
+        }.run();
+        return () -> stopped[0] = true;
+    }
+
+    private Runnable serveClients(long latencyNanos) {
+        return repeat(metrics -> {
+            metrics.admitted(RequestOrigin.CLIENT);
+            metrics.served(latencyNanos);
+        });
+    }
+
+    private void assertRate(Task task, long bytesPerSecond) {
+        run(3);
+        assertThat(measureRate(task, 3)).as("%s", task).isCloseTo(bytesPerSecond, withinPercentage(5));
     }
 
     @Test
     void withoutClientsWorkRunsAtTheFullRate() {
         keepRequesting(Task.REPAIR, STEP_BYTES);
         run(2);
-        assertThat(measureRate(Task.REPAIR, 10)).isBetween(BASE_RATE * 97 / 100, BASE_RATE * 103 / 100);
+        assertThat(measureRate(Task.REPAIR, 10)).isBetween(LOW_RATE * 97 / 100, LOW_RATE * 103 / 100);
     }
 
     @Test
@@ -77,7 +99,7 @@ class BackgroundBudgetSimTest {
         for (Task task : new Task[] {Task.HINTS, Task.REPAIR, Task.TRANSFER, Task.PURGE}) {
             assertThat(grantedBytes.get(task))
                     .as("%s of %s", task, grantedBytes)
-                    .isBetween(BASE_RATE * 15 - (2 << 20), BASE_RATE * 15 + (2 << 20));
+                    .isBetween(LOW_RATE * 15 - (2 << 20), LOW_RATE * 15 + (2 << 20));
         }
     }
 
@@ -86,155 +108,120 @@ class BackgroundBudgetSimTest {
         keepRequesting(Task.TRANSFER, STEP_BYTES);
         run(30);
         keepRequesting(Task.HINTS, STEP_BYTES);
-        assertThat(measureRate(Task.HINTS, 10)).isBetween(BASE_RATE * 45 / 100, BASE_RATE * 55 / 100);
+        assertThat(measureRate(Task.HINTS, 10)).isBetween(LOW_RATE * 45 / 100, LOW_RATE * 55 / 100);
     }
 
     @Test
     void compactionIsChargedAnEighthOfItsBytes() {
         keepRequesting(Task.COMPACTION, STEP_BYTES);
         run(2);
-        assertThat(measureRate(Task.COMPACTION, 5)).isBetween(BASE_RATE * 8 * 95 / 100, BASE_RATE * 8 * 105 / 100);
+        assertThat(measureRate(Task.COMPACTION, 5)).isBetween(LOW_RATE * 8 * 95 / 100, LOW_RATE * 8 * 105 / 100);
     }
 
-    @Test
-    void fallsToASixteenthWhileClientLatencyIsHighAndThenRecovers() {
-        serveClients(5, IDLE_LATENCY_NANOS);
-        keepRequesting(Task.REPAIR, STEP_BYTES);
-        serveClients(20, IDLE_LATENCY_NANOS);
-        assertThat(budget.state().bytesPerSecond()).isEqualTo(BASE_RATE);
-        serveClients(8, 60_000_000);
-        assertThat(budget.state().bytesPerSecond()).isEqualTo(BASE_RATE / 16);
-        assertThat(budget.state().baselineMicros()).isLessThan(4_000);
-        serveClients(20, IDLE_LATENCY_NANOS);
-        assertThat(budget.state().bytesPerSecond()).isEqualTo(BASE_RATE);
-    }
-
-    @Test
-    void toleratesLatencySlightlyAboveTheBaseline() {
-        serveClients(5, IDLE_LATENCY_NANOS);
-        keepRequesting(Task.REPAIR, STEP_BYTES);
-        serveClients(20, IDLE_LATENCY_NANOS + 8_000_000);
-        assertThat(budget.state().bytesPerSecond()).isEqualTo(BASE_RATE);
-    }
-
-    @Test
-    void startsAtAnEighthAfterAPauseAndRisesWhileLatencyIsNormal() {
-        serveClients(10, IDLE_LATENCY_NANOS);
-        assertThat(budget.state().bytesPerSecond()).isEqualTo(BASE_RATE / 8);
-        keepRequesting(Task.TRANSFER, STEP_BYTES);
-        serveClients(4, IDLE_LATENCY_NANOS);
-        assertThat(budget.state().bytesPerSecond()).isBetween(BASE_RATE * 4 / 16, BASE_RATE * 7 / 16);
-        serveClients(14, IDLE_LATENCY_NANOS);
-        assertThat(budget.state().bytesPerSecond()).isEqualTo(BASE_RATE);
-    }
-
-    @Test
-    void withoutClientsAPauseDoesNotLowerTheRate() {
-        run(60);
-        assertThat(budget.state().bytesPerSecond()).isEqualTo(BASE_RATE);
-    }
-
-    @Test
-    void reachesAHighLimitWithinSecondsWithoutClientsAndTakesLargeSteps() {
+    @ParameterizedTest
+    @EnumSource(names = {"TRANSFER", "REPAIR", "HINTS"})
+    void recoveryKeepsHalfOfTheLimitWhateverTheLatencyAndTheMaintenance(Task task) {
         budget.setLimit(HIGH_RATE);
-        keepRequesting(Task.TRANSFER, 1 << 20);
-        run(6);
-        assertThat(measureRate(Task.TRANSFER, 5)).isBetween(HIGH_RATE * 97 / 100, HIGH_RATE * 103 / 100);
-        assertThat(background.stepBytes()).isEqualTo(Background.LARGE_STEP_BYTES);
+        Runnable stopFastClients = serveClients(LATENCY_NANOS);
+        run(10);
+        keepRequesting(task, 1 << 20);
+        keepRequesting(Task.PURGE, 1 << 20);
+        keepRequesting(Task.COMPACTION, 1 << 20);
+        assertRate(task, HIGH_RATE / 2);
+        stopFastClients.run();
+        Runnable stopSlowClients = serveClients(100 * LATENCY_NANOS);
+        assertRate(task, HIGH_RATE / 2);
+        stopSlowClients.run();
+        assertRate(task, HIGH_RATE / 3);
     }
 
     @Test
-    void aLowerLimitAppliesImmediately() {
+    void maintenanceTasksDivideAnEighthWhileTheNodeServesAsAReplica() {
+        budget.setLimit(HIGH_RATE);
+        repeat(metrics -> metrics.admitted(RequestOrigin.REPLICA));
+        keepRequesting(Task.TRANSFER, STEP_BYTES);
+        keepRequesting(Task.PURGE, 1 << 20);
+        keepRequesting(Task.PURGE, 1 << 20);
+        keepRequesting(Task.SCRUB, 1 << 20);
+        run(3);
+        long scrubbedBefore = grantedBytes.get(Task.SCRUB);
+        long purgeRate = measureRate(Task.PURGE, 3);
+        long scrubRate = (grantedBytes.get(Task.SCRUB) - scrubbedBefore) / 3;
+        assertThat(purgeRate + scrubRate).isCloseTo(HIGH_RATE / 8, withinPercentage(5));
+        assertThat(Math.min(purgeRate, scrubRate)).isGreaterThan(HIGH_RATE / 8 / 4);
+    }
+
+    @Test
+    void overloadStopsOnlyPurgesAndScrubs() {
+        budget.setLimit(HIGH_RATE);
+        Runnable endOverload = repeat(metrics -> metrics.shed(ShedReason.INFLIGHT));
+        for (Task task : new Task[] {Task.TRANSFER, Task.COMPACTION, Task.PURGE, Task.SCRUB}) {
+            keepRequesting(task, 1 << 20);
+        }
+        assertRate(Task.TRANSFER, HIGH_RATE / 8);
+        assertRate(Task.COMPACTION, HIGH_RATE);
+        assertThat(grantedBytes).doesNotContainKeys(Task.PURGE, Task.SCRUB);
+        assertThat(budget.state().shedding()).isTrue();
+        endOverload.run();
+        run(3);
+        assertThat(grantedBytes).containsKeys(Task.PURGE, Task.SCRUB);
+    }
+
+    @Test
+    void urgentCompactionDelaysMaintenanceButNotRecovery() {
+        budget.chargeCompaction(LOW_RATE * 8 * 60);
+        keepRequesting(Task.PURGE, STEP_BYTES);
+        keepRequesting(Task.TRANSFER, STEP_BYTES);
+        assertRate(Task.TRANSFER, LOW_RATE);
+        assertThat(grantedBytes).doesNotContainKey(Task.PURGE);
+    }
+
+    @Test
+    void aLowLimitIsNotReducedFurther() {
+        repeat(metrics -> metrics.shed(ShedReason.INFLIGHT));
+        keepRequesting(Task.TRANSFER, STEP_BYTES);
+        assertRate(Task.TRANSFER, LOW_RATE);
+    }
+
+    @Test
+    void aNewLimitAppliesImmediately() {
         keepRequesting(Task.TRANSFER, STEP_BYTES);
         run(2);
-        budget.setLimit(BASE_RATE / 4);
-        assertThat(measureRate(Task.TRANSFER, 5)).isBetween(BASE_RATE / 4 * 95 / 100, BASE_RATE / 4 * 105 / 100);
+        budget.setLimit(LOW_RATE / 4);
+        assertThat(measureRate(Task.TRANSFER, 5)).isCloseTo(LOW_RATE / 4, withinPercentage(5));
+        budget.setLimit(LOW_RATE * 4);
+        assertThat(measureRate(Task.TRANSFER, 2)).isCloseTo(LOW_RATE * 4, withinPercentage(5));
     }
 
     @Test
-    void aHighLimitChangesNeitherTheStartingRateNorTheMinimum() {
+    void stepsShrinkWithTheSharesExceptAtFullSpeed() {
         budget.setLimit(HIGH_RATE);
-        serveClients(10, IDLE_LATENCY_NANOS);
-        assertThat(budget.state().bytesPerSecond()).isEqualTo(BASE_RATE / 8);
-        keepRequesting(Task.TRANSFER, 4 * STEP_BYTES);
-        serveClients(60, IDLE_LATENCY_NANOS);
-        assertThat(budget.state().bytesPerSecond()).isEqualTo(HIGH_RATE);
-        serveClients(2, 60_000_000);
-        assertThat(budget.state().bytesPerSecond()).isLessThanOrEqualTo(BASE_RATE);
-        assertThat(background.stepBytes()).isEqualTo(Background.SMALL_STEP_BYTES);
-        serveClients(5, 60_000_000);
-        assertThat(budget.state().bytesPerSecond()).isEqualTo(BASE_RATE / 16);
+        assertThat(background.transferStepBytes()).isEqualTo(Background.LARGE_STEP_BYTES);
+        serveClients(LATENCY_NANOS);
+        run(1);
+        assertThat(background.transferStepBytes()).isEqualTo(Background.LARGE_STEP_BYTES / 2);
+        assertThat(background.stepBytes()).isEqualTo(Background.LARGE_STEP_BYTES / 8);
+        repeat(metrics -> metrics.shed(ShedReason.INFLIGHT));
+        run(1);
+        assertThat(background.transferStepBytes()).isEqualTo(Background.LARGE_STEP_BYTES / 8);
+        budget.setLimit(10L << 30);
+        assertThat(background.transferStepBytes()).isEqualTo(Background.LARGE_STEP_BYTES);
     }
 
     @Test
-    void keepsTheP99WithinThreeTimesItsUsualValueAboveTheBaseRate() {
-        budget.setLimit(HIGH_RATE);
-        serveClients(10, IDLE_LATENCY_NANOS);
-        keepRequesting(Task.TRANSFER, 4 * STEP_BYTES);
-        long rateSum = 0;
-        for (int second = 0; second < 200; second++) {
-            // On this machine, every 32 MiB/s of background work adds the idle latency once more.
-            long rate = budget.state().bytesPerSecond();
-            long latencyNanos = IDLE_LATENCY_NANOS + IDLE_LATENCY_NANOS * rate / (32 << 20);
-            assertThat(latencyNanos).isLessThanOrEqualTo(3 * IDLE_LATENCY_NANOS);
-            serveClients(1, latencyNanos);
-            rateSum += rate;
-        }
-        assertThat(rateSum / 200).isGreaterThan(4 * BASE_RATE);
-    }
-
-    @Test
-    void measuresTheUsualP99AtTheBaseRateIfTheFirstClientsArriveDuringTheWork() {
-        budget.setLimit(HIGH_RATE);
-        keepRequesting(Task.TRANSFER, 4 * STEP_BYTES);
-        run(10);
-        serveClients(1, 60_000_000);
-        assertThat(budget.state().bytesPerSecond()).isEqualTo(BASE_RATE);
-    }
-
-    @Test
-    void protectsClientsThatSendOnlyAFewRequestsPerSecond() {
-        budget.setLimit(HIGH_RATE);
-        serveClients(5, IDLE_LATENCY_NANOS);
-        keepRequesting(Task.TRANSFER, 4 * STEP_BYTES);
-        run(15);
-        for (int i = 0; i < 100; i++) {
-            clientMetrics.finished(Operation.GET, Result.OK, 60_000_000);
-            loop.runFor(Duration.ofMillis(200));
-        }
-        assertThat(budget.state().bytesPerSecond()).isLessThan(2 * BASE_RATE);
-    }
-
-    @Test
-    void permanentlyHigherLoadIsNotBlamedOnBackgroundWorkForever() {
-        serveClients(5, 20_000_000);
-        keepRequesting(Task.REPAIR, STEP_BYTES);
-        serveClients(10, 60_000_000);
-        assertThat(budget.state().bytesPerSecond()).isEqualTo(BASE_RATE / 16);
-        serveClients(120, 60_000_000);
-        assertThat(budget.state().bytesPerSecond()).isEqualTo(BASE_RATE);
-    }
-
-    @Test
-    void onlyCompactionContinuesWhileClientsAreRejected() {
-        AdmissionMetrics admission = budget.observe(AdmissionMetrics.NONE);
-        keepRequesting(Task.REPAIR, STEP_BYTES);
-        keepRequesting(Task.COMPACTION, STEP_BYTES);
-        run(5);
-        for (int i = 0; i < 100; i++) {
-            admission.shed(AdmissionMetrics.ShedReason.INFLIGHT);
-            loop.runFor(Duration.ofMillis(100));
-        }
-        long repairedBytes = grantedBytes.get(Task.REPAIR);
-        for (int i = 0; i < 50; i++) {
-            admission.shed(AdmissionMetrics.ShedReason.INFLIGHT);
-            loop.runFor(Duration.ofMillis(100));
-        }
-        assertThat(grantedBytes.get(Task.REPAIR)).isEqualTo(repairedBytes);
-        assertThat(budget.state().shedding()).isTrue();
-        assertThat(measureRate(Task.COMPACTION, 1)).isPositive();
-        run(20);
-        assertThat(grantedBytes.get(Task.REPAIR)).isGreaterThan(repairedBytes);
+    void reportsTheP99WithAndWithoutBackgroundWork() {
+        Runnable stopFastClients = serveClients(LATENCY_NANOS);
+        run(3);
+        keepRequesting(Task.TRANSFER, STEP_BYTES);
+        run(2);
+        stopFastClients.run();
+        Runnable stopSlowClients = serveClients(10 * LATENCY_NANOS);
+        run(3);
+        assertThat(budget.state().baselineMicros()).isBetween(2_000L, 2_600L);
+        assertThat(budget.state().p99Micros()).isBetween(20_000L, 26_000L);
+        stopSlowClients.run();
+        run(3);
+        assertThat(budget.state().p99Micros()).isZero();
     }
 
     @Test
@@ -250,7 +237,7 @@ class BackgroundBudgetSimTest {
 
     @Test
     void anImmediateChargeDelaysOtherRequests() {
-        background.charge(Task.REPAIR, BASE_RATE * 5);
+        background.charge(Task.REPAIR, LOW_RATE * 5);
         keepRequesting(Task.HINTS, STEP_BYTES);
         run(4);
         assertThat(grantedBytes).isEmpty();

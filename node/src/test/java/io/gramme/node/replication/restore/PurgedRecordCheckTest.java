@@ -153,6 +153,7 @@ class PurgedRecordCheckTest {
         return new Background() {
             @Override
             public boolean request(Task task, long bytes, Runnable onGranted) {
+                assertThat(task).as("a task that continues during overload").isEqualTo(Task.REPAIR);
                 return pendingGrants.add(onGranted);
             }
 

@@ -220,8 +220,9 @@ final class Families {
             Family.counter("gramme_background_bytes_total", "Bytes granted by the background budget.", "task");
     static final Family BACKGROUND_WAIT = Family.secondsHistogram(
             "gramme_background_wait_seconds", "Time that background work waited for its budget.", "task");
-    static final Family BACKGROUND_BUDGET =
-            Family.gauge("gramme_background_budget_bytes_per_second", "Current budget for all background work.");
+    static final Family BACKGROUND_BUDGET = Family.gauge(
+            "gramme_background_budget_bytes_per_second",
+            "Current share of the background budget for transfers, repair and hints.");
 
     static final Family MEMBERS =
             Family.gauge("gramme_gossip_members", "Members by state, including this node.", "state");

@@ -36,11 +36,10 @@ final class Admission {
             request.timeline().decided(nowNanos);
             if (request.timeline().crossesRegions()) {
                 shard.ports.gate().leave(RequestOrigin.CROSS_REGION);
-                shard.ports.metrics().finishedAcrossRegions(request.operation(), kindOf(result), nowNanos - startNanos);
             } else {
-                shard.ports.gate().leave(RequestOrigin.CLIENT);
-                shard.ports.metrics().finished(request.operation(), kindOf(result), nowNanos - startNanos);
+                shard.ports.gate().leaveAfter(nowNanos - startNanos);
             }
+            shard.ports.metrics().finished(request.operation(), kindOf(result), nowNanos - startNanos);
             onResult.accept(result);
         };
     }

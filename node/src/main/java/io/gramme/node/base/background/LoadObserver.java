@@ -1,0 +1,68 @@
+package io.gramme.node.base.background;
+
+import io.gramme.node.base.metrics.AdmissionMetrics;
+import io.gramme.node.base.runtime.Clock;
+import java.util.function.Consumer;
+
+/** Forwards one loop's admission metrics, and reports its load to the budget up to four times a second. */
+final class LoadObserver implements AdmissionMetrics {
+    private static final long REPORT_NANOS = 250_000_000L;
+
+    private final AdmissionMetrics delegate;
+    private final Clock clock;
+    private final Consumer<Report> onReport;
+    private LatencyWindow latencies = new LatencyWindow();
+    private boolean overloaded;
+    private long nextReportNanos;
+
+    /** The requests since the previous report, and whether any was shed because of overload. */
+    record Report(LatencyWindow latencies, boolean overloaded) {}
+
+    LoadObserver(AdmissionMetrics delegate, Clock clock, Consumer<Report> onReport) {
+        this.delegate = delegate;
+        this.clock = clock;
+        this.onReport = onReport;
+        this.nextReportNanos = clock.monotonicNanos();
+    }
+
+    @Override
+    public void shed(ShedReason reason) {
+        delegate.shed(reason);
+        if (reason != ShedReason.DRAINING && reason != ShedReason.CROSS_REGION) {
+            overloaded = true;
+            reportIfDue();
+        }
+    }
+
+    @Override
+    public void admitted(RequestOrigin kind) {
+        delegate.admitted(kind);
+        reportIfDue();
+    }
+
+    private void reportIfDue() {
+        long nowNanos = clock.monotonicNanos();
+        if (nowNanos - nextReportNanos >= 0) {
+            nextReportNanos = nowNanos + REPORT_NANOS;
+            onReport.accept(new Report(latencies, overloaded));
+            latencies = new LatencyWindow();
+            overloaded = false;
+        }
+    }
+
+    @Override
+    public void served(long nanos) {
+        delegate.served(nanos);
+        latencies.add(nanos);
+    }
+
+    @Override
+    public void ended(RequestOrigin kind) {
+        delegate.ended(kind);
+    }
+
+    @Override
+    public void setInFlightLimit(int requests) {
+        delegate.setInFlightLimit(requests);
+    }
+}
