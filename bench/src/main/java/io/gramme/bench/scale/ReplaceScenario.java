@@ -10,11 +10,12 @@ import io.gramme.testkit.real.Operator;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Replaces a dead node of three, first on an idle cluster and then under load. If the first move has not finished after
- * {@code --max-seconds}, the load is applied to the rest of that move.
+ * Measures the capacity of three nodes, and then replaces a dead one three times: idle, at a tenth of that capacity and
+ * at half of it. A move that exceeds {@code --max-seconds} is reported with that time, and finishes without load.
  */
 final class ReplaceScenario {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
@@ -23,12 +24,15 @@ final class ReplaceScenario {
     private final MeasuredCluster cluster;
     private final Operator operator;
     private final KeyRange keys;
+    private RealNode victim;
+    private int nextNodeNumber = 4;
 
     private ReplaceScenario(BenchmarkRun run, MeasuredCluster cluster) throws InterruptedException {
         this.run = run;
         this.cluster = cluster;
         this.operator = new Operator(cluster.nodes);
         this.keys = cluster.fill("key", run.intOption("keys"));
+        this.victim = cluster.nodes.node(3);
     }
 
     static void run(BenchmarkRun run) throws IOException, InterruptedException {
@@ -43,40 +47,47 @@ final class ReplaceScenario {
     private void measure() throws IOException, InterruptedException {
         long diskBytes = NodeUsage.diskBytes(cluster.first());
         run.report.add(cluster.build, "disk use of one node, MB", diskBytes / BenchmarkRun.MB);
-        KeyRange.runAtRate(keys.uniformWorkload(50), run.intOption("rate"), run.intOption("warm"));
-        RealNode target = prepare(cluster.nodes.node(3), "n4");
-        PhaseStats beforeMove =
-                KeyRange.runAtRate(keys.uniformWorkload(50), run.intOption("rate"), run.intOption("seconds"));
+        keys.saturate(keys.uniformWorkload(50), run.intOption("warm"));
+        double capacity = keys.saturate(keys.uniformWorkload(50), run.intOption("seconds"))
+                .perSecond();
+        run.report.add(cluster.build, "capacity, op/s", capacity);
+
+        RealNode target = prepare();
         cluster.awaitIdle();
-        commit(cluster.nodes.node(3), target);
-        if (monitorMove(target, "idle")) {
-            verify(target);
-            RealNode dead = target;
-            target = prepare(dead, "n5");
-            beforeMove = KeyRange.runAtRate(keys.uniformWorkload(50), run.intOption("rate"), run.intOption("seconds"));
-            commit(dead, target);
-        }
-        Load load = Load.atRate(run.intOption("rate"), keys.uniformWorkload(50)).start();
-        boolean finished;
-        try (load) {
-            finished = monitorMove(target, "under load");
-        }
-        PhaseStats duringMove = load.phase();
-        run.report.add(cluster.build, "p99 before the move, with one node dead, ms", beforeMove.percentileMillis(99));
-        run.report.add(cluster.build, "p99 during the move, ms", duringMove.percentileMillis(99));
-        run.report.add(
-                cluster.build,
-                "p99 during / before",
-                duringMove.percentileMillis(99) / beforeMove.percentileMillis(99));
-        run.report.add(cluster.build, "errors before the move", beforeMove.describeErrors());
-        run.report.add(cluster.build, "errors during the move", duringMove.describeErrors());
-        if (finished) {
-            verify(target);
-        }
+        double idleSeconds = move(target, "idle");
+        finish(target);
+        replaceUnderLoad("a tenth of capacity", capacity / 10, idleSeconds);
+        replaceUnderLoad("half of capacity", capacity / 2, idleSeconds);
     }
 
-    /** Fails unless the new node has every key. It waits, because the node updates the metric only periodically. */
-    private void verify(RealNode target) {
+    private void replaceUnderLoad(String label, double rate, double idleSeconds)
+            throws IOException, InterruptedException {
+        RealNode target = prepare();
+        PhaseStats before;
+        PhaseStats during;
+        try (Load load =
+                Load.atRate((int) Math.ceil(rate), keys.uniformWorkload(50)).start()) {
+            // The client first has to notice the dead node.
+            TimeUnit.MILLISECONDS.sleep(250L * run.intOption("seconds"));
+            before = load.startPhase("before");
+            TimeUnit.SECONDS.sleep(run.intOption("seconds"));
+            during = load.startPhase("during");
+            run.report.add(cluster.build, label + ": time / idle time", move(target, label) / idleSeconds);
+        }
+        run.report.add(cluster.build, label + ": p99 before, with one node dead, ms", before.percentileMillis(99));
+        run.report.add(
+                cluster.build,
+                label + ": p99 during / before",
+                during.percentileMillis(99) / before.percentileMillis(99));
+        run.report.add(cluster.build, label + ": errors before", before.describeErrors());
+        run.report.add(cluster.build, label + ": errors during the move", during.describeErrors());
+        finish(target);
+    }
+
+    /** Waits until the move has ended and the new node has every key, which makes it the next victim. */
+    private void finish(RealNode target) {
+        Await.until("the move did not end", TIMEOUT, 1_000, () -> isMoving() ? "partitions are still moving" : "");
+        victim = target;
         Await.until(target.name() + " lacks keys", TIMEOUT, 1_000, () -> {
             long stored = cluster.storedKeys(target);
             return stored >= run.intOption("keys") ? "" : "it has " + stored;
@@ -84,8 +95,8 @@ final class ReplaceScenario {
     }
 
     /** Starts and returns an empty node, then kills the victim and deletes its data. */
-    private RealNode prepare(RealNode victim, String name) throws IOException, InterruptedException {
-        RealNode target = NodeUsage.prepare(cluster.nodes.more(name), cluster.build.home())
+    private RealNode prepare() throws IOException, InterruptedException {
+        RealNode target = NodeUsage.prepare(cluster.nodes.more("n" + nextNodeNumber++), cluster.build.home())
                 .start();
         operator.awaitJoinable(cluster.first(), target);
         victim.kill();
@@ -102,31 +113,44 @@ final class ReplaceScenario {
         return target;
     }
 
-    private void commit(RealNode dead, RealNode target) {
-        operator.commit(
-                cluster.first(),
-                operator.stage(cluster.first(), "replace", Map.of("node", dead.name(), "by", target.name())));
+    private boolean isMoving() {
+        return Operator.countMoving(operator.ring(cluster.first())) > 0;
     }
 
-    /** Reports on the move until it has finished or the time limit is reached. Returns whether it finished. */
-    private boolean monitorMove(RealNode target, String label) throws InterruptedException {
+    /** Replaces the victim and reports on the move. Returns its seconds, up to the time limit. */
+    private double move(RealNode target, String label) throws InterruptedException {
+        String etag = operator.stage(cluster.first(), "replace", Map.of("node", victim.name(), "by", target.name()));
+        JsonNode plan = cluster.nodes.adminJson(cluster.first(), "/v1/admin/plan");
+        operator.commit(cluster.first(), etag);
         long startNanos = System.nanoTime();
-        long bytesBefore = NodeUsage.diskBytes(target);
-        int movingPartitions;
+        TreeMap<Double, Long> remainingByElapsed = new TreeMap<>();
+        boolean moving;
+        double seconds;
         do {
-            TimeUnit.SECONDS.sleep(1);
-            movingPartitions = Operator.countMoving(operator.ring(cluster.first()));
-        } while (movingPartitions > 0 && BenchmarkRun.secondsSince(startNanos) < run.intOption("max-seconds"));
-        double seconds = BenchmarkRun.secondsSince(startNanos);
-        run.report.add(
-                cluster.build,
-                label + ": outcome",
-                movingPartitions == 0 ? "finished" : "time limit reached, " + movingPartitions + " partitions left");
-        run.report.add(cluster.build, label + ": time measured, s", seconds);
-        run.report.add(
-                cluster.build,
-                label + ": growth of the new node's disk use, MB/s",
-                (NodeUsage.diskBytes(target) - bytesBefore) / BenchmarkRun.MB / seconds);
-        return movingPartitions == 0;
+            TimeUnit.MILLISECONDS.sleep(500);
+            moving = isMoving();
+            seconds = BenchmarkRun.secondsSince(startNanos);
+            JsonNode transfers = cluster.nodes.adminJson(target, "/v1/admin/transfers");
+            remainingByElapsed.put(seconds, transfers.path("etaSeconds").asLong());
+        } while (moving && seconds < run.intOption("max-seconds"));
+
+        run.report.add(cluster.build, label + ": outcome", moving ? "time limit reached" : "finished");
+        run.report.add(cluster.build, label + ": time, s", seconds);
+        if (!moving) {
+            Map.Entry<Double, Long> halfway = remainingByElapsed.ceilingEntry(seconds / 2);
+            run.report.add(
+                    cluster.build,
+                    label + ": planned data, MB/s",
+                    plan.path("bytes").asDouble() / BenchmarkRun.MB / seconds);
+            run.report.add(
+                    cluster.build,
+                    label + ": the plan's estimate / time",
+                    plan.path("seconds").asDouble() / seconds);
+            run.report.add(
+                    cluster.build,
+                    label + ": estimate at half time / time",
+                    (halfway.getKey() + halfway.getValue()) / seconds);
+        }
+        return seconds;
     }
 }

@@ -17,9 +17,11 @@ public final class ScaleMain {
                     "keys=2000000 value-bytes=1000 delay-micros=1000 rate=500 warm=30 rounds=3 seconds=15",
                     UncachedScenario::run),
             new Scenario(
-                    "replace",
-                    "keys=5000000 value-bytes=1000 rate=1000 warm=60 seconds=30 max-seconds=300",
-                    ReplaceScenario::run),
+                    "replace", "keys=120000 value-bytes=4000 warm=45 seconds=12 max-seconds=100", ReplaceScenario::run),
+            new Scenario(
+                    "overload",
+                    "keys=50000 value-bytes=1000 factor=3 clients=4 warm=90 rounds=3 seconds=12",
+                    OverloadScenario::run),
             new Scenario(
                     "keys",
                     "keys=10000000 value-bytes=100 warm=45 rounds=5 seconds=15",
