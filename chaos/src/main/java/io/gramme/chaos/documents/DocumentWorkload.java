@@ -102,9 +102,28 @@ public final class DocumentWorkload {
             patterns.sendCrossedRetries(random);
         } else if (choice < 5) {
             listOrClear(clearsEnabled && choice == 4, random);
+        } else if (choice < 7 && renews) {
+            addAndRenew(random);
         } else {
             startOperations(random);
         }
+    }
+
+    /** Adds an element, renews its document, and reads it after the original expiry. */
+    private void addAndRenew(Randomness random) {
+        PatchBuilder addition = clients.newChange(EXPIRING, null);
+        add(addition, "/tags", random);
+        clients.write(addition, expiryMillis(addition), Behavior.immediateRetry(RetryMode.SEQUENCE), random);
+        clients.after(100 + random.nextInt(400), () -> {
+            PatchBuilder renewal = clients.newChange(EXPIRING, null);
+            renewal.renew(expiryMillis(renewal) + 2 * DocumentHistory.EXPIRY_STEP_MILLIS);
+            send(renewal, pick(retryModes, random), random);
+        });
+        clients.after(DocumentHistory.EXPIRY_STEP_MILLIS + 1_500, () -> {
+            if (!clients.isStopped()) {
+                clients.read(EXPIRING, random, view -> {});
+            }
+        });
     }
 
     /** Lists or clears some documents. Other clients increment one of them during a clear. */
