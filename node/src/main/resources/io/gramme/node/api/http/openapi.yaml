@@ -152,17 +152,22 @@ paths:
         Its `Content-Type` selects the format:
 
         - `application/merge-patch+json` is a JSON Merge Patch (RFC 7396): it sets fields, and `null` removes one.
-        - `application/vnd.gramme.patch+json` is an object with any of the following members, which apply in this order.
+        - `application/vnd.gramme.patch+json` is an object with any of the following members. The first four apply from the
+          outermost field inwards, and the others then in this order. `unset`, `replace`, `set` and `renew` need feature level 5.
 
         | member | example | effect |
         |---|---|---|
         | `merge` | `{"title":"Hi","draft":null}` | A JSON Merge Patch. |
+        | `unset` | `["/draft"]` | Removes fields, if they are there. |
+        | `replace` | `{"/author":{"id":7}}` | Stores exactly these values, also objects and `null`. |
+        | `set` | `{"/author/name":"Ann"}` | Sets fields. An object is merged into its field. |
         | `remove` | `{"/tags":["old"]}` | Removes elements from sets. |
         | `add` | `{"/tags":["java"]}` | Adds elements to sets. An add wins against a concurrent remove. |
         | `inc` | `{"/views":1}` | Adds integers, which may be negative, to counters. |
+        | `renew` | `true` | Restarts the document's TTL, with `ttl` or else the bucket's. |
 
         Paths are JSON Pointers (RFC 6901) through objects: `~1` stands for `/`, `~0` for `~`, and `""` for the whole
-        document. A counter is any integer field, a set is any array, and both may be absent. Elements are strings, numbers,
+        document. A counter is any integer field, a set is any array, and both may be absent or `null`. Elements are strings, numbers,
         booleans or `null`, and are compared by their JSON text, so `1` and `1.0` differ.
 
         A patch of only `inc` and `add` reads nothing first. Any other patch removes or replaces what `Gramme-Context`
@@ -2245,7 +2250,7 @@ components:
     writeRepeat: {name: Gramme-Repeat, in: header, schema: {type: string}, description: "`true` after an attempt with an unknown outcome, or `late` from 50 seconds after the first attempt. A document that may have dropped the write's receipt then responds with 409 `too-late`."}
     patchId: {name: Idempotency-Key, in: header, schema: {type: string}, description: "Identifies the patch across retries, so that it counts once."}
     sequence: {name: Gramme-Sequence, in: header, schema: {type: string}, description: "`SENDER:NUMBER`, in place of `Idempotency-Key`. The sender has 1 to 64 ASCII letters, digits, `_` or `-`, and the number is from 1 to 2^63-1. A number below the sender's latest on this key fails with 409 `conflict`."}
-    patchTtl: {name: ttl, in: query, schema: {type: string}, description: "Time to live with its unit, such as `30m`. It applies only if the patch creates the document; later patches keep the expiry time."}
+    patchTtl: {name: ttl, in: query, schema: {type: string}, description: "Time to live with its unit, such as `30m`. It applies only if the patch creates the document or has `renew`; other patches keep the expiry time."}
     patchReturnbody: {name: returnbody, in: query, schema: {type: boolean}, description: "Returns the document, or 204 if the patch leaves none. An access token then needs the read permission too."}
     patchPrefer: {name: Prefer, in: header, schema: {type: string}, description: "`return=representation` has the effect of `returnbody=true`."}
     meta: {name: Gramme-Meta-Name, in: header, schema: {type: string}, description: "`Gramme-Meta-*` headers are stored with the value as metadata, up to 8 KiB in total."}
@@ -2361,6 +2366,10 @@ components:
       additionalProperties: false
       properties:
         merge: {description: A JSON Merge Patch (RFC 7396).}
+        unset: {type: array, items: {type: string}, description: The JSON Pointers of the fields to remove.}
+        replace: {type: object, additionalProperties: {}, description: "The exact new values, by the JSON Pointer of their field."}
+        set: {type: object, additionalProperties: {}, description: "The values to set or merge, by the JSON Pointer of their field."}
+        renew: {type: boolean, description: Whether the document's TTL restarts.}
         remove: {type: object, additionalProperties: {type: array, items: {}}, description: "The elements to remove, by the JSON Pointer of their set."}
         add: {type: object, additionalProperties: {type: array, items: {}}, description: "The elements to add, by the JSON Pointer of their set."}
         inc: {type: object, additionalProperties: {type: integer, format: int64}, description: "The amounts to add, by the JSON Pointer of their counter."}

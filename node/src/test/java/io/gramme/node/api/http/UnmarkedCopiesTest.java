@@ -5,6 +5,7 @@ import static io.gramme.node.api.http.SimHttpClient.version;
 import static io.gramme.node.api.http.StatusTableTest.assertProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.node.store.causality.Receipts;
 import java.time.Duration;
 import java.util.List;
@@ -96,6 +97,32 @@ class UnmarkedCopiesTest {
         client.expect(204, "DELETE " + KEY);
 
         node(1).expectRejected(409, "not-a-number", ADD, firstAttempt("a", base));
+    }
+
+    @Test
+    void theOperationsOfABatchMayBeCopiesToo() {
+        long since = version(client.expect(204, "PUT " + KEY + " text"));
+        String add = "POST /v1/batch {'operations':[{'op':'add','strong':true,'bucket':'shop','key':'lamp',"
+                + "'amount':1,'idempotencyKey':'a','since':" + since + "}]}";
+        String put =
+                "POST /v1/batch {'operations':[{'op':'put','strong':true,'bucket':'b','key':'k','text':'v','idempotencyKey':'b'}]}";
+        assertThat(problemOf(add)).isEqualTo("not-a-number none");
+        client.expect(204, "DELETE " + KEY);
+
+        assertThat(problemOf(add)).isEqualTo("not-a-number none");
+
+        cluster.nodes().stop(1);
+        cluster.nodes().stop(2);
+        cluster.run(Duration.ofSeconds(30));
+        assertThat(problemOf(put)).isEqualTo("no-majority unknown");
+        assertThat(problemOf(put, "Gramme-Repeat", "false")).isEqualTo("no-majority none");
+    }
+
+    private String problemOf(String batch, String... headers) {
+        JsonNode problem =
+                client.expect(200, batch.replace('\'', '"'), headers).json().at("/results/0/problem");
+        return problem.path("type").asText().replaceAll(".*/", "") + " "
+                + problem.path("outcome").asText();
     }
 
     @Test

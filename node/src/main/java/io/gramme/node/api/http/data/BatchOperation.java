@@ -3,6 +3,7 @@ package io.gramme.node.api.http.data;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.node.api.http.exchange.AccessControl;
 import io.gramme.node.api.http.exchange.ConditionalHeaders;
+import io.gramme.node.api.http.exchange.CopyRisk;
 import io.gramme.node.api.http.exchange.HttpText;
 import io.gramme.node.api.http.exchange.KvPath;
 import io.gramme.node.api.http.exchange.Problem;
@@ -91,12 +92,14 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Action act
      * The state that all operations of a batch share.
      *
      * @param repeat the batch's {@code Gramme-Repeat}, the default for the {@code repeat} of operations with an id
+     * @param copyRisk whether the batch may be one of several copies
      */
     record BatchContext(
             EncodedContexts contexts,
             Grant grant,
             long nowMillis,
-            @Nullable String repeat) {}
+            @Nullable String repeat,
+            CopyRisk copyRisk) {}
 
     /** Parses one operation. Invalid input is reported as {@link Invalid}, never thrown. */
     static BatchOperation parse(JsonNode json, BatchContext batch) {
@@ -120,6 +123,12 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Action act
         } catch (InvalidException e) {
             return new BatchOperation(NAMES.contains(name) ? name : "", key, repeat, new Invalid(e.problem));
         }
+    }
+
+    /** Whether the operation is a valid change with a request id. */
+    boolean hasId() {
+        return (action instanceof Write write && write.id() != null)
+                || (action instanceof Strong strong && strong.attempt().id() != null);
     }
 
     private static RetryStatus retryStatus(JsonNode json, BatchContext batch) {
@@ -245,8 +254,8 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Action act
                 members.put(member, value.isTextual() ? value.asText() : value.toString());
             }
         }
-        StrongOptions options =
-                StrongOptions.parse(StrongOptions.OptionNames.MEMBERS, member -> members.get(member.toString()));
+        StrongOptions options = StrongOptions.parse(
+                StrongOptions.OptionNames.MEMBERS, member -> members.get(member.toString()), batch.copyRisk);
         check(options.problem());
         StrongCommand command =
                 name.equals("delete") ? StrongCommand.DELETE : parsePutOrAdd(json, new Query(members), batch);

@@ -144,7 +144,8 @@ public final class BatchRoutes {
                     services.responses().contexts(),
                     exchange.grant(),
                     services.clock().wallMillis(),
-                    exchange.header(Headers.REPEAT));
+                    exchange.header(Headers.REPEAT),
+                    exchange.copyRisk());
             this.results = new ObjectNode[operations.size()];
             this.phases = new RequestTimeline[operations.size()];
             this.deadlineNanos = services.clock().monotonicNanos() + budgetMillis * 1_000_000L;
@@ -375,7 +376,10 @@ public final class BatchRoutes {
         private ObjectNode failureDocument(BatchOperation operation, Problem problem) {
             ObjectNode json = baseDocument(operation);
             json.put("status", problem.status());
-            Problem reported = operation.repeat() ? problem.forRepeat() : problem;
+            Problem reported = operation.name().equals("get")
+                    ? problem
+                    : exchange.copyRisk(operation.hasId()).adjustOutcome(problem);
+            reported = operation.repeat() ? reported.forRepeat() : reported;
             json.set("problem", reported.document(operation.name(), PATH, exchange.requestId()));
             return json;
         }

@@ -70,10 +70,6 @@ record StrongOptions(
     }
 
     /** @param lookup returns the text that the client sent under a name, or {@code null} */
-    static StrongOptions parse(OptionNames names, Function<CharSequence, @Nullable String> lookup) {
-        return parse(names, lookup, CopyRisk.NONE);
-    }
-
     static StrongOptions parse(OptionNames names, Function<CharSequence, @Nullable String> lookup, CopyRisk risk) {
         ConditionalHeaders conditions =
                 ConditionalHeaders.ofWrite(lookup.apply(names.ifMatch), lookup.apply(names.ifNoneMatch));

@@ -25,10 +25,6 @@ public enum CopyRisk {
     private static final Set<String> REFUSALS =
             Set.of("precondition-failed", "conflict", "context-required", "lock-held", "lock-lost");
 
-    /**
-     * A request id announces that a request may be resent, and so does a proxy or a browser on its way. A client rules
-     * copies out with {@code Gramme-Repeat: false}, but it cannot speak for those two.
-     */
     static CopyRisk of(HttpMethod method, @Nullable String path, Function<CharSequence, @Nullable String> headers) {
         if (!RepeatHeader.isMutating(method) || path == null || path.startsWith("/v1/admin/")) {
             return NONE;
@@ -37,6 +33,14 @@ public enum CopyRisk {
         boolean hasId = headers.apply(Headers.IDEMPOTENCY_KEY) != null
                 || headers.apply(Headers.SEQUENCE) != null
                 || path.equals("/v1/batch");
+        return of(hasId, headers);
+    }
+
+    /**
+     * A request id announces that a change may be resent, and so does a proxy or a browser on its way. A client rules
+     * copies out with {@code Gramme-Repeat: false}, but it cannot speak for those two.
+     */
+    static CopyRisk of(boolean hasId, Function<CharSequence, @Nullable String> headers) {
         if (PROXY_AND_BROWSER_HEADERS.stream().anyMatch(name -> headers.apply(name) != null)) {
             return hasId ? WITH_ID : WITHOUT_ID;
         }

@@ -218,6 +218,11 @@ public final class HttpExchange {
         return call instanceof HttpCall ? CopyRisk.of(method(), path(), this::header) : CopyRisk.NONE;
     }
 
+    /** Like {@link #copyRisk()}, for one change of a batch. */
+    public CopyRisk copyRisk(boolean hasId) {
+        return call instanceof HttpCall ? CopyRisk.of(hasId, this::header) : CopyRisk.NONE;
+    }
+
     /** Returns the request's timing. */
     public TimedRequest timing() {
         return timing;

@@ -2,6 +2,7 @@ package io.gramme.node.api.http.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.api.http.exchange.CopyRisk;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.VerbatimJson;
 import io.gramme.node.cluster.access.Grant;
@@ -25,7 +26,7 @@ class BatchOperationTest {
         EncodedContexts contexts = new EncodedContexts(List.of(new byte[32]));
         return BatchOperation.parse(
                         VerbatimJson.parseLines(line, 1).get(0),
-                        new BatchOperation.BatchContext(contexts, Grant.EVERYTHING, NOW_MILLIS, null))
+                        new BatchOperation.BatchContext(contexts, Grant.EVERYTHING, NOW_MILLIS, null, CopyRisk.NONE))
                 .action();
     }
 
