@@ -18,6 +18,7 @@ import io.gramme.node.base.config.GrammeConfig.LogLevel;
 import io.gramme.node.base.logging.Logging;
 import io.gramme.node.base.runtime.nio.RotatingLogFile;
 import io.gramme.node.base.runtime.nio.SystemClock;
+import io.gramme.node.base.runtime.nio.ThreadExecutor;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -115,13 +116,19 @@ public final class Main {
         Loaded loaded = (Loaded) result;
         try {
             RotatingLogFile logFile = openLogFile(loaded.config().log());
-            Logging.install(loaded.config().log(), logFile == null ? System.err : logFile);
+            ThreadExecutor writer = new ThreadExecutor(
+                    "logging", 1, failure -> System.err.println("gramme: logging has stopped: " + failure));
+            Logging.installQueued(loaded.config().log(), logFile == null ? System.err : logFile, writer::execute);
             Reload reload = new Reload(() -> load(arguments), logFile);
             Path file = Path.of(ConfigArguments.parse(arguments).file().orElse(DEFAULT_FILE));
-            NodeProcess.run(
-                    loaded,
-                    Optional.of(file).filter(Files::isRegularFile),
-                    running -> hangup.setAction(() -> reload.apply(running)));
+            try {
+                NodeProcess.run(
+                        loaded,
+                        Optional.of(file).filter(Files::isRegularFile),
+                        running -> hangup.setAction(() -> reload.apply(running)));
+            } finally {
+                Logging.flush();
+            }
             return OK;
         } catch (IOException fault) {
             System.err.println("gramme: " + FileErrors.describe(fault));

@@ -112,7 +112,7 @@ final class NodeProcess {
         int shards = config.node().shards().orElseGet(NodeProcess::defaultShardCount);
         this.readers = new ReaderPool(
                 Math.min(MAX_READERS, READERS_PER_SHARD * shards),
-                readFailure -> onFatal("a disk read threw an exception", readFailure));
+                failure -> onFatal("a disk read threw an exception", failure));
         this.vertx = Vertx.vertx(new VertxOptions()
                 .setPreferNativeTransport(true)
                 .setEventLoopPoolSize(shards)
@@ -121,8 +121,7 @@ final class NodeProcess {
         for (int shard = 0; shard < shards; shard++) {
             Context context = ((VertxInternal) vertx).createEventLoopContext();
             contexts.add(context);
-            loops.add(new EventLoop(
-                    context, taskFailure -> onFatal("an event loop task threw an exception", taskFailure)));
+            loops.add(new EventLoop(context, failure -> onFatal("an event loop task threw an exception", failure)));
         }
         this.metrics = new DropwizardMetrics(new MetricRegistry(), Version.TEXT, Version.COMMIT);
         this.traces = config.traces().isOn() ? new SpanExporter(config, metrics.traces(), loops.get(0)) : null;
@@ -147,6 +146,7 @@ final class NodeProcess {
 
     private static void onFatal(String message, Throwable cause) {
         LOG.error("stopping immediately: {}", OpenFiles.current().explain(message), cause);
+        Logging.flush();
         Runtime.getRuntime().halt(EXIT_FATAL);
     }
 
@@ -165,10 +165,10 @@ final class NodeProcess {
                 .addShutdownHook(new Thread(
                         () -> {
                             boolean clean = running.stop();
+                            Logging.flush();
                             stopped.countDown();
                             if (clean) {
-                                // After a signal the JVM exits with 143, even if its hooks succeed, and supervisors
-                                // treat that as a failure.
+                                // Otherwise the JVM exits with 143, which supervisors treat as a failure.
                                 Runtime.getRuntime().halt(0);
                             }
                         },

@@ -16,6 +16,10 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
@@ -24,7 +28,36 @@ public final class Logging {
     private static final String GRAMME_LOGGER = "io.gramme";
     private static final RecentLogLines RECENT_LINES = new RecentLogLines();
 
+    private static final String QUEUE = "gramme.queue";
+    private static final int MAX_QUEUED_BYTES = 4 << 20;
+    private static final long FLUSH_TIMEOUT_SECONDS = 2;
+
     private Logging() {}
+
+    /**
+     * Like {@link #install}, but the given thread writes to the stream. Call {@link #flush} before the process ends.
+     */
+    public static void installQueued(Log log, OutputStream out, Executor writer) {
+        LogQueue queue = new LogQueue(out, writer, MAX_QUEUED_BYTES, Logging::reportDropped);
+        install(log, queue);
+        ((LoggerContext) LoggerFactory.getILoggerFactory()).putObject(QUEUE, queue);
+    }
+
+    /** Waits until the queued lines are written, but only briefly if the output is blocked. */
+    public static void flush() {
+        if (((LoggerContext) LoggerFactory.getILoggerFactory()).getObject(QUEUE) instanceof LogQueue queue) {
+            try {
+                queue.written().get(FLUSH_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            } catch (InterruptedException | ExecutionException | TimeoutException ignored) {
+                // The process must end even if its log cannot be written.
+            }
+        }
+    }
+
+    private static void reportDropped(long lines) {
+        LoggerFactory.getLogger(Logging.class)
+                .error("dropped {} log lines, because the log's output was blocked or too slow", lines);
+    }
 
     /** Takes over all logging in the process, including that of libraries. May be called again with other settings. */
     public static void install(Log log, OutputStream out) {
