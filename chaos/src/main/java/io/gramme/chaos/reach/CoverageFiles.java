@@ -107,4 +107,9 @@ final class CoverageFiles implements Files {
     public Space space() throws IOException {
         return disk.space();
     }
+
+    @Override
+    public boolean hasSmallCache() {
+        return disk.hasSmallCache();
+    }
 }

@@ -51,8 +51,8 @@ final class ReplayRead implements ReadFile {
     }
 
     @Override
-    public void prefetch(long position, int length) {
-        file.prefetch(position, length);
+    public ByteBuffer load(long position, int length) throws IOException {
+        return file.load(position, length);
     }
 
     @Override

@@ -3,6 +3,8 @@ package io.gramme.chaos.sim;
 import io.gramme.node.base.runtime.sim.DiskLatency;
 import io.gramme.node.base.runtime.sim.SimLoop;
 import java.time.Duration;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The latency of a simulated disk, per fsync or directory change and per byte appended. Only the thread that waits for
@@ -25,8 +27,21 @@ public record DiskSpeed(Duration fsyncLatency, long nanosPerByte, Duration readL
         return new DiskSpeed(fsyncLatency, nanosPerByte, latency, pages);
     }
 
-    DiskLatency latencyOn(SimLoop loop) {
+    /** @param onBlockingMiss receives the path of each read that waits; {@code null} unless the cache is always small */
+    DiskLatency latencyOn(SimLoop loop, @Nullable Consumer<String> onBlockingMiss) {
         return new DiskLatency() {
+            @Override
+            public boolean isCacheAlwaysSmall() {
+                return onBlockingMiss != null;
+            }
+
+            @Override
+            public void onBlockingMiss(String path) {
+                if (onBlockingMiss != null) {
+                    onBlockingMiss.accept(path);
+                }
+            }
+
             @Override
             public void onAccess(Access access, String path, long bytes) {
                 switch (access) {

@@ -8,9 +8,13 @@ import io.gramme.node.base.runtime.sim.InjectedFault;
 import io.gramme.node.base.runtime.sim.SimClock;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * @param <P> the handle of the running node
  */
 public final class SimNode<P> {
+    private static final Duration SSD_READ_LATENCY = Duration.ofNanos(100_000);
+    private static final int MAX_REPORTED_FRAMES = 12;
+
     private final Simulation simulation;
     private final String name;
     private final NodeProgram<P> program;
@@ -30,6 +37,8 @@ public final class SimNode<P> {
     private DiskSpeed speed = DiskSpeed.FAST;
     private @Nullable SimProcess process;
     private @Nullable P running;
+    private final Set<String> blockedLoops = new LinkedHashSet<>();
+    private int smallCachePages;
     private int startCount;
     private long upSinceNanos;
     private long diskSinceNanos;
@@ -101,13 +110,50 @@ public final class SimNode<P> {
     private void mount(SimFiles newDisk) {
         Invariants.check(process == null, "cannot change the disk of %s while it is running", name);
         disk = newDisk;
-        disk.setLatency(speed.latencyOn(simulation.loop()));
+        applySpeed();
     }
 
     /** Sets the speed of this machine's current and future disks. */
     public void disk(DiskSpeed newSpeed) {
         speed = newSpeed;
-        disk.setLatency(speed.latencyOn(simulation.loop()));
+        applySpeed();
+    }
+
+    /** Limits the page cache for good, whatever the disk's speed. Call it before the first start. */
+    public void useSmallCache(int pages) {
+        Invariants.check(process == null, "cannot change the page cache of %s while it is running", name);
+        smallCachePages = pages;
+    }
+
+    /** The places at which an event loop waited for a read, on a machine with a {@linkplain #useSmallCache small cache}. */
+    public List<String> blockedLoops() {
+        return List.copyOf(blockedLoops);
+    }
+
+    private void applySpeed() {
+        if (smallCachePages == 0) {
+            disk.setLatency(speed.latencyOn(simulation.loop(), null));
+        } else {
+            Duration latency = speed.readLatency().isZero() ? SSD_READ_LATENCY : speed.readLatency();
+            disk.setLatency(
+                    speed.withSlowReads(latency, smallCachePages).latencyOn(simulation.loop(), this::onBlockingMiss));
+        }
+    }
+
+    private void onBlockingMiss(String path) {
+        // An oracle may inspect the store from a client's callback, which runs on a loop but is not the node's work.
+        if (simulation.loop().eventName().startsWith(name + "/loop")
+                && StackWalker.getInstance()
+                        .walk(frames ->
+                                frames.noneMatch(frame -> frame.getClassName().endsWith(".ReplicaInspector")))) {
+            String callers = StackWalker.getInstance()
+                    .walk(frames -> frames.filter(frame -> frame.getClassName().startsWith("io.gramme.")
+                                    && !frame.getClassName().matches(".*\\.(sim|reach|mapdb)\\..*"))
+                            .limit(MAX_REPORTED_FRAMES)
+                            .map(frame -> frame.getFileName() + ":" + frame.getLineNumber())
+                            .collect(Collectors.joining(" < ")));
+            blockedLoops.add(path.substring(0, path.indexOf('/') + 1) + " at " + callers);
+        }
     }
 
     /**
@@ -119,7 +165,7 @@ public final class SimNode<P> {
         Invariants.check(process == null, "%s is already running", name);
         startCount++;
         simulation.trace().record("start", name, startCount);
-        disk.setLatency(speed.latencyOn(simulation.loop()));
+        applySpeed();
         SimProcess started = new SimProcess(
                 simulation.loop(),
                 simulation.network(),

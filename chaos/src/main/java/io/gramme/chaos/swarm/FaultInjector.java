@@ -25,20 +25,17 @@ final class FaultInjector {
     /** Two seconds of a crowded plan's background budget, of which compaction is charged an eighth. */
     private static final long OVERDRAFT_BYTES = 2 * 8 * PlanGenerator.CROWDED_THROTTLE;
 
-    /** A smaller page cache cannot hold one batch of prefetches, so the event loop has to read them again. */
-    private static final int PREFETCH_BATCH_PAGES = 8;
-
     private final Cluster cluster;
     private final CoverageCollector coverage;
     private final SimNetwork network;
     private final Duration maxDelay;
-    private final int minCachePages;
+
     private final DiskFaultInjector disks;
     private final RegionLinks regionLinks;
     private final long[] lastDisruptedNanos;
     private final BitSet stopRequested = new BitSet();
     private final BitSet paused = new BitSet();
-    private final BitSet thrashing = new BitSet();
+
     private final BitSet switchedOff = new BitSet();
     private final Map<Integer, String> startFailures = new TreeMap<>();
     private boolean delaysNameIndexBuilds;
@@ -48,19 +45,20 @@ final class FaultInjector {
         this.coverage = coverage;
         this.network = cluster.simulation().network();
         this.maxDelay = plan.maxDelay();
-        this.minCachePages = minCachePages(plan);
+
         this.delaysNameIndexBuilds = plan.keyMix() == SwarmPlan.KeyMix.CROWDED;
         this.disks = new DiskFaultInjector(cluster, this, plan.hasStrongKeys(), coverage);
         this.regionLinks = new RegionLinks(cluster);
         this.lastDisruptedNanos = new long[cluster.machines().size()];
+        limitPageCaches();
     }
 
     /**
      * The time at which a machine was last stopped, started, resumed or had its clock changed; infinite while it is
-     * paused or its page cache is thrashing.
+     * paused.
      */
     long lastDisruptedNanos(int machine) {
-        return paused.get(machine) || thrashing.get(machine) ? Long.MAX_VALUE : lastDisruptedNanos[machine];
+        return paused.get(machine) ? Long.MAX_VALUE : lastDisruptedNanos[machine];
     }
 
     /** The error of each machine whose last start failed. */
@@ -95,8 +93,8 @@ final class FaultInjector {
             case ROUGH_LINKS -> degradeLinks(machine.name(), random);
             case SLOW_LINKS -> linkBothWays(machine.name(), randomSlowLink(random));
             case HEALTHY_LINKS -> healLinks();
-            case SLOW_DISK -> setDiskSpeed(step.machine(), randomSlowDisk(random));
-            case FAST_DISK -> setDiskSpeed(step.machine(), DiskSpeed.FAST);
+            case SLOW_DISK -> cluster.machine(step.machine()).disk(randomSlowDisk(random));
+            case FAST_DISK -> cluster.machine(step.machine()).disk(DiskSpeed.FAST);
             case FULL_DISK -> machine.disk().setCapacity(usedBytes(machine) + random.nextInt(200_000));
             case ROOMY_DISK -> machine.disk().setCapacity(Long.MAX_VALUE);
             case FSYNC_ERROR, SHORT_APPEND -> machine.disk().inject(diskFault(step.action(), random));
@@ -241,22 +239,12 @@ final class FaultInjector {
         return disks;
     }
 
-    /**
-     * Requests rely on the cache to keep their prefetched records. A proposer reads its record again in each round, and
-     * a feed prefetches many keys of a crowded plan at once.
-     */
-    private static int minCachePages(SwarmPlan plan) {
-        boolean feedsCrowdedKeys = plan.keyMix() == SwarmPlan.KeyMix.CROWDED
-                && plan.steps().stream().anyMatch(step -> step.action() == Action.START_FEED_CONSUMER);
-        return plan.hasStrongKeys() || feedsCrowdedKeys ? 32 : 2;
-    }
-
-    private void setDiskSpeed(int index, DiskSpeed speed) {
-        if (thrashing.get(index)) {
-            lastDisruptedNanos[index] = cluster.simulation().loop().nowNanos();
+    /** In half of the runs, the page caches hold 2 to 64 pages from the first start to the end. */
+    private void limitPageCaches() {
+        Randomness random = cluster.simulation().fork("page caches");
+        if (random.nextInt(2) == 0) {
+            cluster.machines().forEach(machine -> machine.useSmallCache(2 << random.nextInt(6)));
         }
-        thrashing.set(index, speed.cachedPages() > 0 && speed.cachedPages() < PREFETCH_BATCH_PAGES);
-        cluster.machine(index).disk(speed);
     }
 
     /** A disk with slow fsyncs, slow reads through a small page cache, or both. */
@@ -267,7 +255,7 @@ final class FaultInjector {
             return slowFsyncs;
         }
         return (kind == 1 ? slowFsyncs : DiskSpeed.FAST)
-                .withSlowReads(Duration.ofMillis(1 + random.nextInt(20)), minCachePages << random.nextInt(6));
+                .withSlowReads(Duration.ofMillis(1 + random.nextInt(20)), 2 << random.nextInt(6));
     }
 
     private static Crash randomCrash(SimNode<RunningNode> machine, Randomness random) {
@@ -366,7 +354,7 @@ final class FaultInjector {
             SimNode<RunningNode> machine = cluster.machine(i);
             machine.clock().drift(0);
             machine.clock().correctWall();
-            setDiskSpeed(i, DiskSpeed.FAST);
+            cluster.machine(i).disk(DiskSpeed.FAST);
             machine.disk().inject(new ScriptedFaults());
             machine.disk().setCapacity(Long.MAX_VALUE);
             resume(i);

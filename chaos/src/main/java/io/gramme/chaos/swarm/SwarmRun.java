@@ -2,9 +2,11 @@ package io.gramme.chaos.swarm;
 
 import io.gramme.chaos.cluster.BootstrappedDisks;
 import io.gramme.chaos.cluster.Cluster;
+import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.oracle.Oracle;
 import io.gramme.chaos.reach.CoverageCollector;
 import io.gramme.chaos.reach.CoverageEvent;
+import io.gramme.chaos.sim.SimNode;
 import io.gramme.chaos.sim.Simulation;
 import io.gramme.chaos.sim.Trace;
 import io.gramme.history.HistoryWriter;
@@ -70,6 +72,7 @@ final class SwarmRun {
         runStage(run.collectionChecks::auditAll);
         run.strong.checkHistory();
         checkUnexpectedStops();
+        checkEventLoops();
         return oracle.problems();
     }
 
@@ -116,6 +119,14 @@ final class SwarmRun {
                     .forEach(machine -> machine.uninjectedFaults()
                             .forEach(fault -> oracle.reportProblem(
                                     machine.name() + " stopped without a disk failure: " + fault)));
+        }
+    }
+
+    private void checkEventLoops() {
+        for (SimNode<RunningNode> machine : cluster.machines()) {
+            machine.blockedLoops()
+                    .forEach(place -> oracle.reportProblem(
+                            "an event loop of " + machine.name() + " waited for a read of " + place));
         }
     }
 

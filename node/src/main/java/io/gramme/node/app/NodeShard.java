@@ -274,7 +274,8 @@ final class NodeShard {
 
     boolean hasHints() {
         Hints stored = hints();
-        return stored != null && !stored.totalsByTarget().isEmpty();
+        return stored != null
+                && (!stored.isCountComplete() || !stored.totalsByTarget().isEmpty());
     }
 
     /**
@@ -362,7 +363,7 @@ final class NodeShard {
     private ShardService nameIndexBackfill() {
         NameIndexBackfill backfill = new NameIndexBackfill(views, budget(), loop.timers());
         return new ShardService(
-                store -> backfill.open(store.records().storage().names()),
+                store -> backfill.open(store.records().storage()),
                 (before, after) -> backfill.onView(),
                 backfill::stop);
     }

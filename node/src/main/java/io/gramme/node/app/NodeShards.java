@@ -4,8 +4,10 @@ import io.gramme.gossip.MemberView;
 import io.gramme.node.base.background.Tasks;
 import io.gramme.node.base.config.GrammeConfig;
 import io.gramme.node.base.requests.NodeRequests;
+import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.clocks.ClockSkewMonitor;
 import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.membership.ClusterViewPublisher;
 import io.gramme.node.cluster.membership.Condition;
 import io.gramme.node.cluster.membership.Membership;
 import io.gramme.node.cluster.transport.Shards;
@@ -98,9 +100,8 @@ final class NodeShards {
                         config.repair().scrubInterval().toMillis()),
                 all.stream().map(NodeShard::repair).toList());
         repair.setStartListener(selected -> requestPushes(node.publisher().current(), selected));
-        this.hints = new HintTotals(ports.loops(), this::hints);
-        this.drain = new Drain(new Drain.Ports(
-                tasks, node.publisher(), ports.control().timers(), hints::totalsByTarget, this::setClientsPaused));
+        this.hints = new HintTotals(ports.loops(), this::hints, this::isCountingHints);
+        this.drain = newDrain(tasks, node.publisher(), ports.control().timers());
         this.unjoinedData = new UnjoinedDataDetector(ports.loops(), membership, node.events());
         this.requests = new NodeRequests(
                 ports.clock(),
@@ -219,6 +220,16 @@ final class NodeShards {
     List<HintTarget> hints(int shard) {
         Hints stored = all.get(shard).hints();
         return stored == null ? List.of() : stored.totalsByTarget();
+    }
+
+    private Drain newDrain(Tasks tasks, ClusterViewPublisher publisher, Timers timers) {
+        return new Drain(new Drain.Ports(
+                tasks, publisher, timers, hints::totalsByTarget, hints::isIncomplete, this::setClientsPaused));
+    }
+
+    private boolean isCountingHints(int shard) {
+        Hints stored = all.get(shard).hints();
+        return stored != null && !stored.isCountComplete();
     }
 
     /** Returns the pending hints of all shards. */

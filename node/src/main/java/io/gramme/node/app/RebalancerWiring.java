@@ -20,6 +20,7 @@ import io.gramme.ring.change.HomeChanges;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.LongConsumer;
 
 /** Assembles a node's rebalancer. */
 final class RebalancerWiring {
@@ -45,7 +46,7 @@ final class RebalancerWiring {
                 dependencies.membership(),
                 dependencies.publisher(),
                 ports.loops(),
-                () -> freeBytes(ports));
+                onBytes -> queryFreeBytes(ports, onBytes));
         Rebalancer.Dependencies parts = new Rebalancer.Dependencies(
                 dependencies.rings(),
                 dependencies.identity(),
@@ -100,6 +101,13 @@ final class RebalancerWiring {
                         dependencies.transport().shard(0),
                         endHandover),
                 shard -> shards.get(shard).strong());
+    }
+
+    private static void queryFreeBytes(NodePorts ports, LongConsumer onBytes) {
+        ports.readers().execute(() -> {
+            long bytes = freeBytes(ports);
+            ports.control().loop().execute(() -> onBytes.accept(bytes));
+        });
     }
 
     private static long freeBytes(NodePorts ports) {

@@ -123,6 +123,7 @@ class DrainSimTest {
                 drained.publisher(),
                 drained.shards.get(0).loop().timers(),
                 () -> List.of(new HintTarget(1, 7, 700, 0)),
+                () -> false,
                 rejectClients -> {}));
         Task task = Objects.requireNonNull(drain.drain());
         fixture.run(Duration.ofSeconds(30));
@@ -132,5 +133,26 @@ class DrainSimTest {
         assertThat(task.state()).isEqualTo(Task.State.DONE);
         assertThat(task.detail())
                 .endsWith("7 hints stay here until they can be delivered: " + targetName + " accepts no hints");
+    }
+
+    @Test
+    void waitsUntilTheHintsAreCounted() throws Exception {
+        PurgeFixture fixture = PurgeFixture.threeNodes(33);
+        Node drained = fixture.nodes.get(0).node;
+        boolean[] counting = {true};
+        Drain drain = new Drain(new Drain.Ports(
+                drained.tasks(),
+                drained.publisher(),
+                drained.shards.get(0).loop().timers(),
+                List::of,
+                () -> counting[0],
+                rejectClients -> {}));
+        Task task = Objects.requireNonNull(drain.drain());
+        fixture.run(Duration.ofSeconds(10));
+        assertThat(task.state()).isEqualTo(Task.State.RUNNING);
+
+        counting[0] = false;
+        fixture.run(Duration.ofSeconds(2));
+        assertThat(task.state()).isEqualTo(Task.State.DONE);
     }
 }

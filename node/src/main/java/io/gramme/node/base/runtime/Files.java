@@ -73,6 +73,11 @@ public interface Files {
         return true;
     }
 
+    /** Whether reads are known to miss the page cache, so that no slow read has to show it. Constant for a process. */
+    default boolean hasSmallCache() {
+        return false;
+    }
+
     /**
      * Validates a path: names separated by {@code /}, none of which is empty, {@code .} or {@code ..}. The empty path
      * is the data directory.
@@ -158,10 +163,22 @@ public interface Files {
         }
 
         /**
-         * Reads a range into the page cache. Blocks. The file may be closed at any time; that and all other failures
-         * are left for the later read to report.
+         * Reads a range into a new buffer, which is shorter at the end of the file. The file may be closed at any time,
+         * which is reported like any other failure.
          */
-        default void prefetch(long position, int length) {}
+        default ByteBuffer load(long position, int length) throws IOException {
+            // The JDK copies each read through a direct buffer of the same size, and keeps that buffer.
+            int chunkBytes = 64 << 10;
+            ByteBuffer bytes = ByteBuffer.allocate(length);
+            int total = 0;
+            for (int offset = 0; offset < length && total == offset; offset += chunkBytes) {
+                total += read(position + offset, bytes.slice(offset, Math.min(chunkBytes, length - offset)));
+            }
+            return bytes.limit(total);
+        }
+
+        /** Announces a read through a {@linkplain #map view}, which a simulated disk cannot otherwise observe. */
+        default void onMappedRead(long position, int length) {}
 
         /**
          * A read-only view of a range of an immutable file, memory-mapped if the adapter supports it. The view is valid

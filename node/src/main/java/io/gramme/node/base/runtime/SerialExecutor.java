@@ -7,4 +7,9 @@ package io.gramme.node.base.runtime;
 public interface SerialExecutor {
     /** Queues a task; callable from any thread. The task never runs inside this call. */
     void execute(Runnable task);
+
+    /** Like {@link #execute}, but an event loop first serves its sockets. Long work uses this between its steps. */
+    default void executeAfterIo(Runnable task) {
+        execute(task);
+    }
 }

@@ -31,6 +31,12 @@ final class ExpiryScan {
     private final ExpiryForecast forecast;
     private @Nullable Key lastKey;
 
+    /** What the current step has found so far. */
+    private final List<Key> keys = new ArrayList<>();
+
+    private int headers;
+    private long dueBytes;
+
     /**
      * The result of one step.
      *
@@ -54,11 +60,9 @@ final class ExpiryScan {
         return eligible ? time.dueMillis(HybridClock.millis(header.hlc()), header.expiryMillis()) : SteadyTime.NEVER;
     }
 
-    /** Visits the next index entries, without reading any record. */
+    /** Visits the next index entries, without reading any record. Safe to abandon. */
     Step step(Storage storage) {
-        List<Key> keys = new ArrayList<>();
-        int headers = 0;
-        long dueBytes = 0;
+
         boolean last = false;
         try (Storage.Cursor cursor = storage.scan(KeySpace.LIVE, partition, lastKey)) {
             while (headers < MAX_STEP_HEADERS && keys.size() < MAX_STEP_RECORDS && dueBytes < MAX_STEP_BYTES) {
@@ -78,7 +82,11 @@ final class ExpiryScan {
             }
         }
         forecast.addKeys(headers);
-        return new Step(headers, keys, last);
+        Step step = new Step(headers, List.copyOf(keys), last);
+        keys.clear();
+        headers = 0;
+        dueBytes = 0;
+        return step;
     }
 
     /** Empties the due values of a record, and returns the bytes that this frees. */

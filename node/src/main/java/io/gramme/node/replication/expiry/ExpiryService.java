@@ -7,6 +7,7 @@ import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.ClusterViews;
+import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.FeatureLevel;
@@ -127,24 +128,35 @@ public final class ExpiryService {
 
     private void step(ExpiryScan scan, int index) {
         Storage storage = records().storage();
-        ExpiryScan.Step step = scan.step(storage);
-        storage.prefetcher().whenAllCached(step::dueKeys, () -> empty(scan, step, index));
+        storage.prefetcher()
+                .read(
+                        () -> scan.step(storage),
+                        step -> storage.prefetcher()
+                                .forEach(
+                                        step.dueKeys(),
+                                        key -> key,
+                                        Part.RECORD,
+                                        key -> empty(scan, key),
+                                        () -> onStep(scan, step, index)));
     }
 
     private RecordStore records() {
         return Invariants.checkNotNull(records, "the service is open");
     }
 
-    private void empty(ExpiryScan scan, ExpiryScan.Step step, int index) {
-        // The clocks are read again, because they may have jumped while the records were loaded.
-        if (stopped || !mayProceed()) {
-            schedule(PASS_INTERVAL_MILLIS, () -> scanFrom(0));
-            return;
-        }
-        for (Key key : step.dueKeys()) {
+    private void empty(ExpiryScan scan, Key key) {
+        // The clocks are read again, because they may have jumped while the record was loaded.
+        if (!stopped && mayProceed()) {
             int freedBytes = scan.empty(records(), key);
             recentlyFreedBytes += freedBytes;
             ports.metrics().expiredValuesEmptied(freedBytes);
+        }
+    }
+
+    private void onStep(ExpiryScan scan, ExpiryScan.Step step, int index) {
+        if (stopped || !mayProceed()) {
+            schedule(PASS_INTERVAL_MILLIS, () -> scanFrom(0));
+            return;
         }
         Runnable next = () -> schedule(YIELD_MILLIS, step.last() ? () -> scanFrom(index + 1) : () -> step(scan, index));
         long costBytes =

@@ -11,8 +11,10 @@ import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Scans the plain keys and items of one bucket in one shard, and stores the records that are due again, unchanged.
@@ -43,7 +45,7 @@ final class ExpirySweep {
     enum StopReason {
         /** The step has done its share of work. */
         BUDGET_SPENT,
-        /** The next key is not cached; continue with {@link #afterPrefetch}. */
+        /** The next keys must be listed, or the next one is not cached; continue with {@link #afterPrefetch}. */
         NEEDS_PREFETCH,
         /** The store rejected a write; the next step tries it again. */
         NO_ROOM,
@@ -68,9 +70,7 @@ final class ExpirySweep {
             Key key = keys.peek();
             if (key == null && ranges.isEmpty()) {
                 return StopReason.DONE;
-            } else if (key == null) {
-                listKeys(storage);
-            } else if (!prefetched && storage.prefetcher().mustWait(key, nextPart)) {
+            } else if (key == null || (!prefetched && storage.prefetcher().mustWait(key, nextPart))) {
                 return StopReason.NEEDS_PREFETCH;
             } else if (!visit(records, key)) {
                 return StopReason.NO_ROOM;
@@ -79,10 +79,22 @@ final class ExpirySweep {
         return StopReason.BUDGET_SPENT;
     }
 
-    /** Runs a task once the key for which the last step paused is cached. */
+    /** Runs a task once the step that paused can continue. */
     void afterPrefetch(Storage storage, Runnable task) {
-        prefetched = true;
-        storage.prefetcher().whenCached(keys.element(), nextPart, 0, task);
+        if (keys.isEmpty()) {
+            storage.prefetcher().read(() -> listKeys(storage, ranges.element()), listing -> {
+                ranges.remove();
+                if (listing.remainder != null) {
+                    ranges.addFirst(listing.remainder);
+                }
+                keys.addAll(listing.keys);
+                costBytes += SCAN_COST_BYTES + (long) listing.names * NAME_COST_BYTES;
+                task.run();
+            });
+        } else {
+            prefetched = true;
+            storage.prefetcher().whenCached(keys.element(), nextPart, 0, task);
+        }
     }
 
     /** Returns the cost of the work since the last call. */
@@ -92,24 +104,29 @@ final class ExpirySweep {
         return bytes;
     }
 
-    private void listKeys(Storage storage) {
-        Range range = ranges.remove();
-        costBytes += SCAN_COST_BYTES;
+    /** @param names the number of names passed, including deleted ones */
+    private record Listing(
+            List<Key> keys, int names, @Nullable Range remainder) {}
+
+    private static Listing listKeys(Storage storage, Range range) {
+        List<Key> keys = new ArrayList<>();
         try (NameCursor cursor = storage.names().scanAll(range.partition(), range.names())) {
             if (cursor == null) {
-                return;
+                return new Listing(keys, 0, null);
             }
             for (int count = 0; count < NAMES_PER_SCAN; count++) {
                 switch (cursor.next()) {
                     case NAME -> keys.add(KeyNames.key(cursor.name()));
                     case SKIPPED, JUMPED -> {}
                     case END, DAMAGED -> {
-                        return;
+                        return new Listing(keys, count, null);
                     }
                 }
-                costBytes += NAME_COST_BYTES;
             }
-            ranges.addFirst(new Range(range.partition(), range.names().remainderAfter(cursor.position())));
+            return new Listing(
+                    keys,
+                    NAMES_PER_SCAN,
+                    new Range(range.partition(), range.names().remainderAfter(cursor.position())));
         }
     }
 

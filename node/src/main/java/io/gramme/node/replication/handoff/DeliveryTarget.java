@@ -1,6 +1,8 @@
 package io.gramme.node.replication.handoff;
 
 import io.gramme.ring.Key;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /** The progress of hint delivery to one node. Confined to the shard's event loop. */
@@ -16,6 +18,9 @@ final class DeliveryTarget {
     /** The last key visited in the current partition. */
     @Nullable
     Key lastKey;
+
+    /** The keys up to {@link #lastKey} that the pass has yet to visit. */
+    final Deque<Key> keys = new ArrayDeque<>();
 
     /** The partitions of the current pass, in order, and the position among them. */
     private int[] partitionOrder = {};
@@ -80,6 +85,7 @@ final class DeliveryTarget {
         partitionOrder = partitions;
         partitionIndex = 0;
         lastKey = null;
+        keys.clear();
     }
 
     /**
@@ -105,5 +111,6 @@ final class DeliveryTarget {
     void nextPartition() {
         partitionIndex++;
         lastKey = null;
+        keys.clear();
     }
 }

@@ -11,6 +11,7 @@ import io.gramme.node.cluster.membership.WriteBlock;
 import io.gramme.ring.Ring;
 import java.util.List;
 import java.util.StringJoiner;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,7 @@ public final class Drain {
             ClusterViewPublisher publisher,
             Timers timers,
             Supplier<List<HintTarget>> hints,
+            BooleanSupplier countingHints,
             Consumer<Boolean> clientRejection) {}
 
     public Drain(Ports ports) {
@@ -145,7 +147,8 @@ public final class Drain {
         minPending = Math.min(minPending, pending);
         List<String> downNodes = names(targets, true);
         List<String> liveNodes = names(targets, false);
-        boolean finished = liveNodes.isEmpty() || stalledPolls >= MAX_STALLED_POLLS;
+        boolean finished =
+                !ports.countingHints().getAsBoolean() && (liveNodes.isEmpty() || stalledPolls >= MAX_STALLED_POLLS);
         if (finished && settledPolls > 0 && graceTimer == null) {
             drainTask = null;
             task.markDone(

@@ -20,12 +20,14 @@ import io.gramme.node.cluster.transport.Transport;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.storage.ChangeCause;
+import io.gramme.node.store.storage.KeyPage;
 import io.gramme.node.store.storage.KeySpace;
+import io.gramme.node.store.storage.Prefetcher;
+import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.ReplicaTrust;
 import io.gramme.node.store.storage.ReplicaUse;
 import io.gramme.node.store.storage.Storage;
-import io.gramme.node.store.storage.Storage.Cursor;
 import io.gramme.node.store.storage.Storage.Durability;
 import io.gramme.ring.Key;
 import io.gramme.ring.Member;
@@ -33,6 +35,7 @@ import io.gramme.ring.Ring;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -54,8 +57,10 @@ public final class HintDelivery {
     private static final int MAX_ACTIVE_TARGETS = 2;
     private static final int MAX_EXAMINED = 256;
 
-    /** Hints are read on the event loop, so delivery pauses when one task has waited this long for the disk. */
-    private static final long MAX_TASK_NANOS = 20_000_000;
+    /** A larger hint counts as several towards {@link #MAX_EXAMINED}. */
+    private static final int BYTES_PER_EXAMINED = 4_096;
+
+    private static final int PAGE_BYTES = 256 << 10;
 
     private static final int BUDGET_MILLIS = 5_000;
     private static final long MIN_HEALTHY_NANOS = 1_000_000_000L;
@@ -72,8 +77,13 @@ public final class HintDelivery {
     private final DeliveryWindow window;
     private boolean stopped;
     private int lastTarget = -1;
-    private long taskStartNanos;
+
+    /** Whether delivery waits for the disk. */
     private boolean paused;
+
+    /** During the task that follows such a wait, the key that it was for. */
+    private @Nullable Key loadedKey;
+
     private Timers.@Nullable Timer timer;
 
     /**
@@ -172,7 +182,7 @@ public final class HintDelivery {
         if (stopped || ring == null || view.selfIndex() == ClusterView.NOT_JOINED) {
             return;
         }
-        taskStartNanos = nowNanos();
+
         for (DeliveryTarget target : List.copyOf(targets.values())) {
             int examined = 0;
             while (!paused && target.active && examined < MAX_EXAMINED && window.hasCapacity(1)) {
@@ -181,7 +191,7 @@ public final class HintDelivery {
         }
     }
 
-    /** Continues a node's pass and returns the number of hints visited. */
+    /** Continues a node's pass and returns the work beyond that of one small hint. */
     private int deliverNext(Ring ring, DeliveryTarget target) {
         int partition = target.partition();
         if (partition < 0) {
@@ -199,31 +209,36 @@ public final class HintDelivery {
             target.nextPartition();
             return 0;
         }
-        List<Key> keys = nextKeys(target);
-        if (keys.isEmpty()) {
-            target.nextPartition();
+        Key key = target.keys.peek();
+        if (key == null) {
+            listKeys(target);
+            return 0;
         }
-        for (Key key : keys) {
-            if (paused || !target.active || !window.hasCapacity(sizeOf(key))) {
-                return keys.size();
-            }
-            target.lastKey = key;
-            processHint(ring, target, key);
-            pauseIfSlow();
-        }
-        return keys.size();
+        return visit(ring, target, key);
     }
 
-    /** Leaves the event loop to others for as long as this task has taken. */
-    private void pauseIfSlow() {
-        long elapsedNanos = nowNanos() - taskStartNanos;
-        if (elapsedNanos > MAX_TASK_NANOS && !paused) {
+    private int visit(Ring ring, DeliveryTarget target, Key key) {
+        if (!Objects.equals(key, loadedKey) && prefetcher().mustWait(key, Part.RECORD)) {
             paused = true;
-            ports.timers().schedule(elapsedNanos / 1_000_000, () -> {
+            prefetcher().whenCached(key, Part.RECORD, 0, () -> {
                 paused = false;
+                loadedKey = key;
                 deliverMore();
+                loadedKey = null;
             });
+            return 0;
         }
+        long bytes = sizeOf(key);
+        if (!window.hasCapacity(bytes)) {
+            return MAX_EXAMINED;
+        }
+        target.keys.remove();
+        processHint(ring, target, key);
+        return (int) (bytes / BYTES_PER_EXAMINED);
+    }
+
+    private Prefetcher prefetcher() {
+        return hints.storage().prefetcher();
     }
 
     private long sizeOf(Key key) {
@@ -232,14 +247,31 @@ public final class HintDelivery {
                 : 0;
     }
 
-    private List<Key> nextKeys(DeliveryTarget target) {
-        List<Key> keys = new ArrayList<>();
-        try (Cursor cursor = hints.storage().scan(KeySpace.HINT, target.partition(), target.lastKey)) {
-            while (keys.size() < DeliveryWindow.MAX_IN_FLIGHT && cursor.next()) {
-                keys.add(cursor.key());
+    /** Fills the target's queue of keys, or ends its partition. Delivery pauses if that needs the disk. */
+    private void listKeys(DeliveryTarget target) {
+        boolean[] waited = {false};
+        paused = true;
+        prefetcher().read(() -> readPage(target), page -> {
+            paused = false;
+            target.keys.addAll(page.keys());
+            target.lastKey = page.lastKey();
+            if (page.items().isEmpty()) {
+                target.nextPartition();
             }
-        }
-        return keys;
+            if (waited[0]) {
+                deliverMore();
+            }
+        });
+        waited[0] = true;
+    }
+
+    private KeyPage readPage(DeliveryTarget target) {
+        KeyPage page = KeyPage.read(
+                hints.storage().scan(KeySpace.HINT, target.partition(), target.lastKey),
+                DeliveryWindow.MAX_IN_FLIGHT,
+                PAGE_BYTES);
+        prefetcher().readAhead(KeySpace.HINT, Part.RECORD, page::keys);
+        return page;
     }
 
     private void processHint(Ring ring, DeliveryTarget target, Key key) {
@@ -322,11 +354,16 @@ public final class HintDelivery {
                 false,
                 transfer.key(),
                 transfer.record());
-        ports.transport().request(member.id(), write, BUDGET_MILLIS, outcome -> {
-            window.complete(transfer);
-            onOutcome(target, member, transfer, outcome);
-            deliverMore();
-        });
+        ports.transport()
+                .request(
+                        member.id(),
+                        write,
+                        BUDGET_MILLIS,
+                        outcome -> prefetcher().whenCached(transfer.key(), Part.RECORD, 0, () -> {
+                            window.complete(transfer);
+                            onOutcome(target, member, transfer, outcome);
+                            deliverMore();
+                        }));
     }
 
     /** Merges a hint into the local record, because this node now owns the partition. */

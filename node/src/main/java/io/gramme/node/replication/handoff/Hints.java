@@ -11,7 +11,6 @@ import io.gramme.node.store.causality.StoredRecord;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Storage;
-import io.gramme.node.store.storage.Storage.Cursor;
 import io.gramme.node.store.storage.Storage.Entry;
 import io.gramme.node.store.storage.Storage.Found;
 import io.gramme.node.store.storage.Storage.OnDurable;
@@ -21,9 +20,11 @@ import io.gramme.node.store.storage.Storage.ReserveOutcome;
 import io.gramme.node.store.storage.Storage.Unreadable;
 import io.gramme.node.store.storage.Storage.WriteKind;
 import io.gramme.ring.Key;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -39,12 +40,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Hints implements HintStore {
     private static final long RECOUNT_DELAY_MILLIS = 60_000;
+
     private static final OnDurable IGNORE_DURABILITY = durability -> {};
 
     private final Ports ports;
     private final HandoffSettings settings;
     private final int[] partitions;
     private final BitSet counted = new BitSet();
+    private final Map<Integer, HintCount> counting = new HashMap<>();
     private final BitSet awaitingRecount = new BitSet();
     private final HintCounts counts = new HintCounts();
     private RecordStore records;
@@ -79,16 +82,31 @@ public final class Hints implements HintStore {
         return counts.totalsByTarget(ports.clock().wallMillis());
     }
 
-    /** Whether a partition has a hint for one of the selected nodes. */
+    /** Whether all hints are in the counts. */
+    public boolean isCountComplete() {
+        return counting.isEmpty()
+                && Arrays.stream(partitions)
+                        .allMatch(
+                                partition -> counted.get(partition) || storage().isEmpty(KeySpace.HINT, partition));
+    }
+
+    /** Whether a partition has a hint for one of the selected nodes, or may have one that is not counted yet. */
     public boolean hasHintFor(int partition, IntPredicate nodes) {
         ensureCounted(partition);
-        return counts.targets().stream().anyMatch(node -> nodes.test(node) && counts.hasHints(node, partition));
+        return counting.containsKey(partition)
+                || counts.targets().stream().anyMatch(node -> nodes.test(node) && counts.hasHints(node, partition));
     }
 
     private void countFrom(int next) {
         if (next < partitions.length) {
             ensureCounted(partitions[next]);
-            ports.timers().schedule(0, () -> countFrom(next + 1));
+            Runnable proceed = () -> ports.timers().schedule(0, () -> countFrom(next + 1));
+            HintCount running = counting.get(partitions[next]);
+            if (running == null) {
+                proceed.run();
+            } else {
+                running.onEnd(proceed);
+            }
         }
     }
 
@@ -101,48 +119,32 @@ public final class Hints implements HintStore {
 
     /** Drops a hint if it is corrupt. Its owners are then unknown, so its whole partition is counted again. */
     void dropIfCorrupt(int partition, Key key) {
-        if (isCorrupt(storage().read(KeySpace.HINT, key))) {
+        if (storage().read(KeySpace.HINT, key) instanceof Unreadable unreadable && unreadable.corrupt()) {
             recount(partition);
         }
     }
 
-    private static boolean isCorrupt(ReadOutcome outcome) {
-        return outcome instanceof Unreadable unreadable && unreadable.corrupt();
+    private void recount(int partition) {
+        if (counting.containsKey(partition)) {
+            recountLater(partition);
+            return;
+        }
+        HintCount count = new HintCount(storage(), ports, counts, partition);
+        counting.put(partition, count);
+        count.onEnd(() -> {
+            counting.remove(partition);
+            if (!count.isComplete()) {
+                recountLater(partition);
+            }
+            onWork.run();
+        });
+        count.start();
     }
 
-    /**
-     * Counts a partition's readable hints. Any other hint blocks the partition's purges, so a corrupt one is dropped,
-     * and one whose read failed is tried again later.
-     */
-    private void recount(int partition) {
-        long pendingBefore = counts.pending();
-        long bytesBefore = counts.bytes();
-        counts.clear(partition);
-        List<Key> corrupt = new ArrayList<>();
-        boolean complete = true;
-        try (Cursor cursor = storage().scan(KeySpace.HINT, partition, null)) {
-            while (cursor.next()) {
-                ReadOutcome outcome = cursor.read();
-                if (isCorrupt(outcome)) {
-                    corrupt.add(cursor.key());
-                } else {
-                    complete &= count(partition, outcome);
-                }
-            }
-            complete &= cursor.readFailure() == null;
-        }
-        int dropped = removeUncounted(corrupt);
-        ports.metrics().stored(counts.pending() - pendingBefore + dropped, counts.bytes() - bytesBefore);
-        if (dropped > 0) {
-            ports.metrics().dropped(DropReason.CORRUPT, dropped, 0);
-        }
-        if (!complete || !corrupt.isEmpty()) {
-            ports.duePartitions().markDue(partition);
-        }
-        if (!complete || dropped < corrupt.size()) {
-            recountLater(partition);
-        }
-        onWork.run();
+    /** Whether the counts reflect a key. A count in progress reads the other keys later, in their state at that time. */
+    private boolean isCounted(int partition, Key key) {
+        HintCount running = counting.get(partition);
+        return running == null || running.hasPassed(key);
     }
 
     private void recountLater(int partition) {
@@ -155,32 +157,6 @@ public final class Hints implements HintStore {
                 }
             });
         }
-    }
-
-    /** Returns {@code false} if the hint cannot be read or decoded. */
-    private boolean count(int partition, ReadOutcome outcome) {
-        if (!(outcome instanceof Found found)) {
-            return false;
-        }
-        try {
-            byte[] payload = found.entry().payload();
-            counts.add(partition, HintRecord.stateOf(payload), payload.length);
-            return true;
-        } catch (MalformedRecordException e) {
-            return false;
-        }
-    }
-
-    /** Returns the number of hints that the disk had space to remove. */
-    private int removeUncounted(List<Key> keys) {
-        int removed = 0;
-        for (Key key : keys) {
-            if (storage().reserve(WriteKind.RELIEF, 0) instanceof Storage.Reserved reserved) {
-                storage().remove(reserved.reservation(), KeySpace.HINT, key, IGNORE_DURABILITY);
-                removed++;
-            }
-        }
-        return removed;
     }
 
     /** A hint as currently stored. */
@@ -301,15 +277,17 @@ public final class Hints implements HintStore {
     private record Change(@Nullable StoredHint before, HintDeliveryState state, Entry entry) {}
 
     private void write(Reservation reservation, Key key, int partition, Change change, OnDurable onDurable) {
-        int bytes = change.entry.payload().length;
-        StoredHint before = change.before;
-        if (before == null) {
-            ports.metrics().stored(1, bytes);
-        } else {
-            counts.remove(partition, before.hint.state(), before.bytes());
-            ports.metrics().stored(0, bytes - before.bytes());
+        if (isCounted(partition, key)) {
+            int bytes = change.entry.payload().length;
+            StoredHint before = change.before;
+            if (before == null) {
+                ports.metrics().stored(1, bytes);
+            } else {
+                counts.remove(partition, before.hint.state(), before.bytes());
+                ports.metrics().stored(0, bytes - before.bytes());
+            }
+            counts.add(partition, change.state, bytes);
         }
-        counts.add(partition, change.state, bytes);
         storage().write(reservation, KeySpace.HINT, key, change.entry, onDurable);
         onWork.run();
     }
@@ -412,7 +390,12 @@ public final class Hints implements HintStore {
         if (!(reserveOutcome instanceof Storage.Reserved reserved)) {
             return false;
         }
-        counts.remove(partition, before.hint.state(), before.bytes());
+        if (isCounted(partition, key)) {
+            counts.remove(partition, before.hint.state(), before.bytes());
+        } else {
+            // The caller reports the removal, so the gauges must have included the hint.
+            ports.metrics().stored(1, before.bytes());
+        }
         storage().remove(reserved.reservation(), KeySpace.HINT, key, IGNORE_DURABILITY);
         return true;
     }

@@ -5,6 +5,7 @@ import io.gramme.node.base.metrics.BackgroundMetrics.Task;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.store.storage.ShardNameIndex;
+import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Ring;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,7 @@ public final class NameIndexBackfill {
     private final ClusterViews views;
     private final Background background;
     private final Timers timers;
-    private @Nullable ShardNameIndex names;
+    private @Nullable Storage storage;
     private boolean started;
     private boolean stopped;
 
@@ -33,18 +34,18 @@ public final class NameIndexBackfill {
         this.timers = timers;
     }
 
-    /** Sets the shard's name index, once the store is open. */
-    public void open(ShardNameIndex openedNames) {
-        names = openedNames;
+    /** Sets the shard's store, once it is open. */
+    public void open(Storage openedStorage) {
+        storage = openedStorage;
         onView();
     }
 
     /** Begins the fill if the store is open and the level has been reached. */
     public void onView() {
         Ring ring = views.current().ring();
-        if (!started && names != null && ring != null && ring.level().allows(FeatureLevel.COLLECTIONS)) {
+        if (!started && storage != null && ring != null && ring.level().allows(FeatureLevel.COLLECTIONS)) {
             started = true;
-            step(names);
+            step(storage);
         }
     }
 
@@ -53,17 +54,22 @@ public final class NameIndexBackfill {
         stopped = true;
     }
 
-    private void step(ShardNameIndex index) {
-        if (stopped) {
-            return;
+    private void step(Storage store) {
+        if (!stopped) {
+            store.prefetcher()
+                    .read(
+                            () -> store.names().backfill(background.stepBytes() / ENTRY_COST_BYTES),
+                            fill -> onStep(store, fill));
         }
-        ShardNameIndex.BackfillStep fill = index.backfill(background.stepBytes() / ENTRY_COST_BYTES);
+    }
+
+    private void onStep(Storage store, ShardNameIndex.BackfillStep fill) {
         if (fill.finished()) {
             return;
         }
         long costBytes = (long) fill.examined() * ENTRY_COST_BYTES;
-        if (costBytes == 0 || !background.request(Task.COMPACTION, costBytes, () -> step(index))) {
-            timers.schedule(RETRY_MILLIS, () -> step(index));
+        if (costBytes == 0 || !background.request(Task.COMPACTION, costBytes, () -> step(store))) {
+            timers.schedule(RETRY_MILLIS, () -> step(store));
         }
     }
 }

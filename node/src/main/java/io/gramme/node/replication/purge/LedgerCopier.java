@@ -10,9 +10,11 @@ import io.gramme.node.cluster.transport.TransferMessage.PageKind;
 import io.gramme.node.cluster.transport.TransferMessage.TransferPageRequest;
 import io.gramme.node.cluster.transport.TransferMessage.TreeSums;
 import io.gramme.node.cluster.transport.TransferMessage.TreeSumsRequest;
+import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -103,19 +105,19 @@ public final class LedgerCopier {
     }
 
     private void store(Job job, Page page) {
-        Key last = null;
-        for (PageEntry item : page.entries()) {
-            if (!ledger.adoptIfMissing(records, item.key(), item.versionHash(), item.record())) {
+        boolean[] adopted = {true};
+        Consumer<PageEntry> adopt = item -> adopted[0] =
+                adopted[0] && ledger.adoptIfMissing(records, item.key(), item.versionHash(), item.record());
+        List<PageEntry> items = page.entries();
+        ledger.prefetcher().forEach(items, PageEntry::key, Part.RECORD, adopt, () -> {
+            if (!adopted[0]) {
                 job.onEnd.accept(false);
-                return;
+            } else if (page.last() || items.isEmpty()) {
+                records.storage().force(() -> unlessStopped(() -> copyHorizon(job)));
+            } else {
+                request(job, items.get(items.size() - 1).key());
             }
-            last = item.key();
-        }
-        if (page.last() || last == null) {
-            records.storage().force(() -> unlessStopped(() -> copyHorizon(job)));
-        } else {
-            request(job, last);
-        }
+        });
     }
 
     /** The horizon comes last, so that it covers the entries that the owner has dropped during the copy. */

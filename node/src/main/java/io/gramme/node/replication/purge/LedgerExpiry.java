@@ -57,7 +57,12 @@ final class LedgerExpiry {
     }
 
     private void scan(@Nullable Key after) {
-        Page page = parts.ledger().scanExpired(partition, after, cutoffMillis);
+        parts.ledger()
+                .prefetcher()
+                .read(() -> parts.ledger().scanExpired(partition, after, cutoffMillis), this::onPage);
+    }
+
+    private void onPage(Page page) {
         scanned += page.scanned();
         if (page.expired().isEmpty()) {
             continueAfter(page);
@@ -109,12 +114,11 @@ final class LedgerExpiry {
                 .raise(
                         partition,
                         newestHlc,
-                        () -> runSoon(() -> {
-                            parts.ledger().removeExpired(partition, entries, cutoffMillis);
+                        () -> runSoon(() -> parts.ledger().removeExpired(entries, cutoffMillis, () -> {
                             dropped += entries.size();
                             ports.metrics().ledgerEntriesExpired(entries.size());
                             continueAfter(page);
-                        }));
+                        })));
     }
 
     private void continueAfter(Page page) {

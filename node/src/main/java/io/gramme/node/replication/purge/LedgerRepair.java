@@ -2,6 +2,7 @@ package io.gramme.node.replication.purge;
 
 import io.gramme.node.base.runtime.ScatterGather;
 import io.gramme.node.store.storage.Header;
+import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -41,8 +43,9 @@ final class LedgerRepair {
     }
 
     void onUnreadable(Key key, int partition) {
+        boolean isFirst = !damaged.containsKey(partition);
         Set<Key> keys = damaged.computeIfAbsent(partition, unused -> new LinkedHashSet<>());
-        if (keys.isEmpty()) {
+        if (isFirst) {
             ports.timers().schedule(BATCH_DELAY_MILLIS, () -> repair(partition, keys));
         }
         if (keys.size() < PurgeLedger.MAX_EXPIRED_PER_STEP) {
@@ -51,7 +54,21 @@ final class LedgerRepair {
     }
 
     private void repair(int partition, Set<Key> keys) {
-        keys.removeIf(key -> stopped.getAsBoolean() || !ledger.read(key).unreadable());
+        Consumer<Key> forgetIfReadable = key -> {
+            if (stopped.getAsBoolean() || !ledger.read(key).unreadable()) {
+                keys.remove(key);
+            }
+        };
+        ledger.prefetcher()
+                .forEach(
+                        List.copyOf(keys),
+                        key -> key,
+                        Part.RECORD,
+                        forgetIfReadable,
+                        () -> copyLedgers(partition, keys));
+    }
+
+    private void copyLedgers(int partition, Set<Key> keys) {
         Ring ring = ports.views().current().ring();
         if (keys.isEmpty() || ring == null) {
             damaged.remove(partition);
@@ -67,7 +84,13 @@ final class LedgerRepair {
                 (owner, onEnd) -> ledgerCopier.get().start(partition, owner, onEnd),
                 copied -> {
                     if (!copied.contains(false)) {
-                        requested.forEach(key -> dropIfUnreadable(partition, key));
+                        ledger.prefetcher()
+                                .forEach(
+                                        requested,
+                                        key -> key,
+                                        Part.RECORD,
+                                        key -> dropIfUnreadable(partition, key),
+                                        () -> {});
                     }
                     ports.timers().schedule(RETRY_MILLIS, () -> repair(partition, keys));
                 });
@@ -83,7 +106,7 @@ final class LedgerRepair {
                     .adoptHorizon(
                             partition,
                             header.hlc(),
-                            () -> ledger.removeExpired(partition, entry, header.expiryMillis()));
+                            () -> ledger.removeExpired(entry, header.expiryMillis(), () -> {}));
         }
     }
 }

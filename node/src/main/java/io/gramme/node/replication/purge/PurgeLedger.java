@@ -10,6 +10,8 @@ import io.gramme.node.store.storage.ChangeCause;
 import io.gramme.node.store.storage.Header;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.LedgerRead;
+import io.gramme.node.store.storage.Prefetcher;
+import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.RecordStore.LedgerLookup;
 import io.gramme.node.store.storage.Storage;
@@ -23,7 +25,6 @@ import io.gramme.node.store.storage.Storage.WriteKind;
 import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * The purge ledger of one shard: it lists purged keys so that an old copy cannot resurrect them. It is stored durably
  * in {@code KeySpace.LEDGER}, with one entry per key, and every merge consults it. An entry's index header holds the
  * version hash and newest timestamp of the purged record and the entry's expiry, so only a hit reads the log. For a
- * partition without entries, a lookup is a bit test.
+ * partition without entries, a lookup does not search the index.
  *
  * <p>While an entry is unreadable, its key accepts no merges and is not reported as absent, until {@link LedgerRepair}
  * has replaced the entry. Confined to the shard's event loop.
@@ -47,8 +48,7 @@ public final class PurgeLedger implements LedgerLookup {
     private final Partitions partitions;
     private final Clock clock;
     private final long retentionMillis;
-    private final BitSet emptinessKnown = new BitSet();
-    private final BitSet nonEmpty = new BitSet();
+
     private ObjIntConsumer<Key> onUnreadable = (key, partition) -> {};
 
     /** @param retentionMillis the minimum retention of an entry */
@@ -116,16 +116,11 @@ public final class PurgeLedger implements LedgerLookup {
 
     /** Whether a partition is known to have no entries. */
     boolean isEmpty(int partition) {
-        if (!emptinessKnown.get(partition)) {
-            if (storage.isClosed()) {
-                return false;
-            }
-            emptinessKnown.set(partition);
-            try (Cursor cursor = storage.scan(KeySpace.LEDGER, partition, null)) {
-                nonEmpty.set(partition, cursor.next() || cursor.readFailure() != null);
-            }
-        }
-        return !nonEmpty.get(partition);
+        return storage.isEmpty(KeySpace.LEDGER, partition);
+    }
+
+    Prefetcher prefetcher() {
+        return storage.prefetcher();
     }
 
     /** Builds the stored form of an entry, merged with the key's existing entry if that is readable. */
@@ -139,9 +134,7 @@ public final class PurgeLedger implements LedgerLookup {
 
     /** Stores an entry from {@link #entryOf} and consumes the reservation. */
     void store(Reservation reservation, Key key, Entry entry, OnDurable onDurable) {
-        int partition = partitions.of(key.hash());
-        emptinessKnown.set(partition);
-        nonEmpty.set(partition);
+
         storage.write(reservation, KeySpace.LEDGER, key, entry, onDurable);
     }
 
@@ -242,14 +235,17 @@ public final class PurgeLedger implements LedgerLookup {
     }
 
     /** Removes the given entries, except those that were renewed beyond the cutoff meanwhile. */
-    void removeExpired(int partition, List<Expired> entries, long cutoffMillis) {
-        for (Expired entry : entries) {
-            boolean stillExpired = storage.header(KeySpace.LEDGER, entry.key()) instanceof HeaderFound found
-                    && found.header().expiryMillis() <= cutoffMillis;
-            if (stillExpired && storage.reserve(WriteKind.RELIEF, 0) instanceof Reserved reserved) {
-                storage.remove(reserved.reservation(), KeySpace.LEDGER, entry.key(), durability -> {});
-            }
+    void removeExpired(List<Expired> entries, long cutoffMillis, Runnable onEnd) {
+        prefetcher()
+                .forEach(
+                        entries, Expired::key, Part.HEADER, entry -> removeIfExpired(entry.key(), cutoffMillis), onEnd);
+    }
+
+    private void removeIfExpired(Key key, long cutoffMillis) {
+        boolean stillExpired =
+                header(key) instanceof HeaderFound found && found.header().expiryMillis() <= cutoffMillis;
+        if (stillExpired && storage.reserve(WriteKind.RELIEF, 0) instanceof Reserved reserved) {
+            storage.remove(reserved.reservation(), KeySpace.LEDGER, key, durability -> {});
         }
-        emptinessKnown.clear(partition);
     }
 }

@@ -7,14 +7,16 @@ import io.gramme.node.cluster.transport.PurgeMessage.PurgeNotice;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgedKey;
 import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.kryo.MessageRegistry;
+import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -81,9 +83,17 @@ final class PurgeNotices {
      * @param onEnd receives the keys of which an owner held, or may hold, a purged version; possibly within this call
      */
     void send(Ring ring, int partition, Collection<Key> keys, Consumer<Set<Key>> onEnd) {
-        List<PurgedKey> entries = areAvailable(ring)
-                ? keys.stream().map(ledger::export).filter(Objects::nonNull).toList()
-                : List.of();
+        List<PurgedKey> entries = new ArrayList<>();
+        ledger.prefetcher()
+                .forEach(
+                        areAvailable(ring) ? List.copyOf(keys) : List.of(),
+                        key -> key,
+                        Part.RECORD,
+                        key -> Optional.ofNullable(ledger.export(key)).ifPresent(entries::add),
+                        () -> sendEntries(ring, partition, entries, onEnd));
+    }
+
+    private void sendEntries(Ring ring, int partition, List<PurgedKey> entries, Consumer<Set<Key>> onEnd) {
         if (entries.isEmpty()) {
             onEnd.accept(Set.of());
             return;

@@ -6,11 +6,16 @@ import io.gramme.node.cluster.membership.EpochGuard;
 import io.gramme.node.cluster.transport.Failure;
 import io.gramme.node.cluster.transport.PurgeMessage.LeftoversRequest;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeApply;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckItem;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckReply;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckRequest;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckResult;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeItem;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeItemState;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeItemStates;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeNotice;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgePrepare;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgedKey;
 import io.gramme.node.cluster.transport.PurgeMessage.WitnessReport;
 import io.gramme.node.cluster.transport.PurgeMessage.WitnessRequest;
 import io.gramme.node.cluster.transport.Refusal;
@@ -19,10 +24,17 @@ import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.Request;
 import io.gramme.node.cluster.transport.Transport;
 import io.gramme.node.cluster.transport.Transport.Responder;
+import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.ring.Epoch;
+import io.gramme.ring.Key;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -56,24 +68,18 @@ public final class PurgePeers {
     public void listen() {
         listenForChecks();
         transport.handle(WitnessRequest.class, this::onWitnessRequest);
-        transport.handle(PurgePrepare.class, (message, responder) -> {
-            PurgeReplica readyReplica = admit(message.partition(), message.epoch(), true, responder);
-            if (readyReplica != null) {
-                responder.reply(new PurgeItemStates(readyReplica.evaluate(message.items())));
-            }
-        });
-        transport.handle(PurgeApply.class, (message, responder) -> {
-            PurgeReplica readyReplica = admit(message.partition(), message.epoch(), true, responder);
-            if (readyReplica != null) {
-                readyReplica.apply(message.items(), states -> responder.reply(new PurgeItemStates(states)));
-            }
-        });
-        transport.handle(PurgeNotice.class, (message, responder) -> {
-            PurgeReplica readyReplica = admit(message.partition(), message.epoch(), false, responder);
-            if (readyReplica != null) {
-                responder.reply(new PurgeItemStates(readyReplica.onNotice(message.keys())));
-            }
-        });
+        transport.handle(
+                PurgePrepare.class,
+                (message, responder) ->
+                        serve(message, admit(message.partition(), message.epoch(), true, responder), responder));
+        transport.handle(
+                PurgeApply.class,
+                (message, responder) ->
+                        serve(message, admit(message.partition(), message.epoch(), true, responder), responder));
+        transport.handle(
+                PurgeNotice.class,
+                (message, responder) ->
+                        serve(message, admit(message.partition(), message.epoch(), false, responder), responder));
         transport.handle(LeftoversRequest.class, (message, responder) -> {
             PurgeReplica readyReplica = admit(message.partition(), message.epoch(), false, responder);
             if (readyReplica != null) {
@@ -89,11 +95,20 @@ public final class PurgePeers {
                 responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
                 return;
             }
-            PurgeReplica readyReplica = admit(message.partition(), message.epoch(), false, responder);
-            if (readyReplica != null) {
-                responder.reply(new PurgeCheckReply(readyReplica.checkPurged(message.partition(), message.items())));
-            }
+            serve(message, admit(message.partition(), message.epoch(), false, responder), responder);
         });
+    }
+
+    private void serve(Request request, @Nullable PurgeReplica admitted, Responder responder) {
+        if (admitted != null) {
+            execute(admitted, request, reply -> {
+                if (reply == null) {
+                    responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
+                } else {
+                    responder.reply(reply);
+                }
+            });
+        }
     }
 
     /** Sets the source of the reports for restored nodes. Call before use. */
@@ -138,7 +153,7 @@ public final class PurgePeers {
     /**
      * Sends a request to a ring member, or executes it locally.
      *
-     * @param onReply called once, within this call for a local request; receives {@code null} if there was no response
+     * @param onReply called once, possibly within this call; receives {@code null} if there was no response
      */
     public void send(Ring ring, int node, Request request, Consumer<@Nullable Reply> onReply) {
         Member member = ring.member(node);
@@ -146,7 +161,7 @@ public final class PurgePeers {
         if (member == null || local == null) {
             onReply.accept(null);
         } else if (node == views.current().selfIndex()) {
-            serveLocally(local, request, onReply);
+            execute(local, request, onReply);
         } else {
             transport.request(member.id(), request, TIMEOUT_MILLIS, outcome -> {
                 if (outcome instanceof Failure.Refused refused
@@ -159,23 +174,84 @@ public final class PurgePeers {
     }
 
     /** Executes a {@link LeftoversRequest} or a {@link PurgeCheckRequest} locally, if the store is open. */
-    public @Nullable Reply queryLocally(Request request) {
-        PurgeReplica local = replica;
-        if (local != null && request instanceof LeftoversRequest leftovers) {
-            return local.report(leftovers.partition(), isOwner(leftovers.partition()));
+    public void queryLocally(Request request, Consumer<@Nullable Reply> onReply) {
+        if (replica == null) {
+            onReply.accept(null);
+        } else {
+            execute(replica, request, onReply);
         }
-        return local != null && request instanceof PurgeCheckRequest check
-                ? new PurgeCheckReply(local.checkPurged(check.partition(), check.items()))
-                : null;
     }
 
-    private void serveLocally(PurgeReplica local, Request request, Consumer<@Nullable Reply> onReply) {
+    private void execute(PurgeReplica local, Request request, Consumer<@Nullable Reply> onReply) {
         if (request instanceof PurgePrepare prepare) {
-            onReply.accept(new PurgeItemStates(local.evaluate(prepare.items())));
+            new Items<PurgeItem, PurgeItemState>(local, prepare.partition(), PurgeItem::key, PurgeItemStates::new)
+                    .serve(prepare.items(), (item, done) -> done.accept(local.evaluate(item)), onReply);
         } else if (request instanceof PurgeApply apply) {
-            local.apply(apply.items(), states -> onReply.accept(new PurgeItemStates(states)));
+            new Items<PurgeItem, PurgeItemState>(local, apply.partition(), PurgeItem::key, PurgeItemStates::new)
+                    .serve(apply.items(), local::apply, onReply);
+        } else if (request instanceof PurgeNotice notice) {
+            new Items<PurgedKey, PurgeItemState>(local, notice.partition(), PurgedKey::key, PurgeItemStates::new)
+                    .serve(notice.keys(), (key, done) -> done.accept(local.onNotice(key)), onReply);
+        } else if (request instanceof PurgeCheckRequest check) {
+            new Items<PurgeCheckItem, PurgeCheckResult>(
+                            local, check.partition(), PurgeCheckItem::key, PurgeCheckReply::new)
+                    .serve(
+                            check.items(),
+                            (item, done) -> done.accept(local.checkPurged(check.partition(), item)),
+                            onReply);
+        } else if (request instanceof LeftoversRequest leftovers) {
+            onReply.accept(local.report(leftovers.partition(), isOwner(leftovers.partition())));
         } else {
-            onReply.accept(queryLocally(request));
+            onReply.accept(null);
+        }
+    }
+
+    private long ownersChangedAt(int partition) {
+        Ring ring = views.current().ring();
+        return ring == null ? 0 : ring.changedAt(partition);
+    }
+
+    /**
+     * Serves the items of one request, each once its key is cached. The request was admitted for one set of owners, so
+     * it stops without a reply if they change meanwhile.
+     */
+    private final class Items<T, R> {
+        private final PurgeReplica local;
+        private final int partition;
+        private final Function<T, Key> keyOf;
+        private final Function<List<R>, Reply> toReply;
+        private final long admittedAt;
+        private final Map<Integer, R> results = new TreeMap<>();
+        private int started;
+        private boolean allStarted;
+
+        Items(PurgeReplica local, int partition, Function<T, Key> keyOf, Function<List<R>, Reply> toReply) {
+            this.local = local;
+            this.partition = partition;
+            this.keyOf = keyOf;
+            this.toReply = toReply;
+            this.admittedAt = ownersChangedAt(partition);
+        }
+
+        void serve(List<T> items, BiConsumer<T, Consumer<R>> action, Consumer<@Nullable Reply> onReply) {
+            Runnable replyIfDone = () -> {
+                if (allStarted && results.size() == started) {
+                    onReply.accept(started == items.size() ? toReply.apply(List.copyOf(results.values())) : null);
+                }
+            };
+            Consumer<T> start = item -> {
+                if (ownersChangedAt(partition) == admittedAt) {
+                    int position = started++;
+                    action.accept(item, result -> {
+                        results.put(position, result);
+                        replyIfDone.run();
+                    });
+                }
+            };
+            local.prefetcher().forEach(items, keyOf, Part.RECORD, start, () -> {
+                allStarted = true;
+                replyIfDone.run();
+            });
         }
     }
 }

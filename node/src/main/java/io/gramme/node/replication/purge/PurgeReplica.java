@@ -20,10 +20,10 @@ import io.gramme.node.store.causality.StoredRecord;
 import io.gramme.node.store.storage.ChangeCause;
 import io.gramme.node.store.storage.Header;
 import io.gramme.node.store.storage.KeySpace;
+import io.gramme.node.store.storage.Prefetcher;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.ReplicaUse;
 import io.gramme.node.store.storage.Storage;
-import io.gramme.node.store.storage.Storage.Cursor;
 import io.gramme.node.store.storage.Storage.Entry;
 import io.gramme.node.store.storage.Storage.HeaderFound;
 import io.gramme.node.store.storage.Storage.OnDurable;
@@ -32,8 +32,6 @@ import io.gramme.node.store.storage.Storage.Reserved;
 import io.gramme.node.store.storage.Storage.Unreadable;
 import io.gramme.node.store.storage.Storage.WriteKind;
 import io.gramme.ring.Key;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
@@ -92,12 +90,12 @@ final class PurgeReplica {
         mayPurgeStrong = rule;
     }
 
-    /** Returns this node's state of each item, without changing anything. */
-    List<PurgeItemState> evaluate(List<PurgeItem> items) {
-        return items.stream().map(this::evaluate).toList();
+    Prefetcher prefetcher() {
+        return ledger.prefetcher();
     }
 
-    private PurgeItemState evaluate(PurgeItem item) {
+    /** Returns this node's state of an item, without changing anything. */
+    PurgeItemState evaluate(PurgeItem item) {
         Storage storage = records.storage();
         Storage.HeaderOutcome outcome = storage.header(KeySpace.LIVE, item.key());
         if (outcome instanceof Unreadable || !records.allows(item.key(), ReplicaUse.CONFIRM_PURGE)) {
@@ -130,39 +128,16 @@ final class PurgeReplica {
     }
 
     /**
-     * Purges each item whose version is unchanged.
+     * Purges an item if its version is unchanged.
      *
-     * @param onDone called once, after all changes are fsynced; never if the node stops first
+     * @param onDone called once, after any change is fsynced; never if the node stops first
      */
-    void apply(List<PurgeItem> items, Consumer<List<PurgeItemState>> onDone) {
-        PendingReply reply = new PendingReply(onDone);
-        for (PurgeItem item : items) {
-            PurgeItemState state = evaluate(item);
-            if (state == PurgeItemState.SAME) {
-                reply.pending++;
-                state = purgeItem(item, durability -> reply.countDown())
-                        ? PurgeItemState.PURGED
-                        : PurgeItemState.NOT_NOW;
-                reply.pending -= state == PurgeItemState.NOT_NOW ? 1 : 0;
-            }
-            reply.states.add(state);
-        }
-        reply.countDown();
-    }
-
-    private static final class PendingReply {
-        final List<PurgeItemState> states = new ArrayList<>();
-        int pending = 1;
-        private final Consumer<List<PurgeItemState>> onDone;
-
-        PendingReply(Consumer<List<PurgeItemState>> onDone) {
-            this.onDone = onDone;
-        }
-
-        void countDown() {
-            if (--pending == 0) {
-                onDone.accept(states);
-            }
+    void apply(PurgeItem item, Consumer<PurgeItemState> onDone) {
+        PurgeItemState state = evaluate(item);
+        if (state != PurgeItemState.SAME) {
+            onDone.accept(state);
+        } else if (!purgeItem(item, durability -> onDone.accept(PurgeItemState.PURGED))) {
+            onDone.accept(PurgeItemState.NOT_NOW);
         }
     }
 
@@ -233,15 +208,11 @@ final class PurgeReplica {
     }
 
     /**
-     * Removes the versions that another owner has purged, and adopts the ledger entries of the keys concerned.
+     * Removes the versions that another owner has purged, and adopts the ledger entry of their key.
      *
-     * @return for each key, {@code PURGED} if this node held no such version
+     * @return {@code PURGED} if this node held no such version
      */
-    List<PurgeItemState> onNotice(List<PurgedKey> keys) {
-        return keys.stream().map(this::onNotice).toList();
-    }
-
-    private PurgeItemState onNotice(PurgedKey purged) {
+    PurgeItemState onNotice(PurgedKey purged) {
         RecordStore.Lookup lookup = records.lookup(KeySpace.LIVE, purged.key());
         if (lookup instanceof RecordStore.Missing) {
             boolean synced = records.storage().checkDurability(KeySpace.LIVE, purged.key(), durability -> {}) != null;
@@ -273,16 +244,12 @@ final class PurgeReplica {
                         && !(lww && each.content().tombstone()));
     }
 
-    /** Returns this node's knowledge of records that may predate a purge, without changing anything. */
-    List<PurgeCheckResult> checkPurged(int partition, List<PurgeCheckItem> items) {
-        return items.stream().map(item -> checkPurged(partition, item)).toList();
-    }
-
     long horizon(int partition) {
         return horizons.newest(partition);
     }
 
-    private PurgeCheckResult checkPurged(int partition, PurgeCheckItem item) {
+    /** Returns this node's knowledge of a record that may predate a purge, without changing anything. */
+    PurgeCheckResult checkPurged(int partition, PurgeCheckItem item) {
         Storage.HeaderOutcome outcome = records.storage().header(KeySpace.LIVE, item.key());
         if (outcome instanceof Unreadable) {
             return PurgeCheckResult.NOT_NOW;
@@ -348,8 +315,6 @@ final class PurgeReplica {
     }
 
     private boolean hasEntries(KeySpace space, int partition) {
-        try (Cursor cursor = records.storage().scan(space, partition, null)) {
-            return cursor.next() || cursor.readFailure() != null;
-        }
+        return !records.storage().isEmpty(space, partition);
     }
 }

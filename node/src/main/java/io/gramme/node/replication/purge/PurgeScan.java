@@ -21,7 +21,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class PurgeScan {
     private static final int MAX_HEADERS_PER_STEP = 2_048;
-    private static final int MAX_READS_PER_STEP = 256;
+    private static final int MAX_READS_PER_STEP = 64;
+
+    /** A larger record counts as several reads. */
+    private static final int BYTES_PER_READ = 4_096;
+
     private static final int MAX_KEY_BYTES = 256 * 1024;
 
     private final RecordStore records;
@@ -54,7 +58,10 @@ final class PurgeScan {
         return this;
     }
 
-    /** Continues the scan. Returns whether a batch is ready for {@link #takeBatch}. */
+    /**
+     * Continues the scan, and returns whether a batch is ready for {@link #takeBatch}. A key is passed only after its
+     * evaluation, so the step is safe to abandon.
+     */
     boolean step() {
         int examined = 0;
         int reads = 0;
@@ -64,14 +71,15 @@ final class PurgeScan {
                     finished = true;
                     break;
                 }
-                examined++;
-                scanned++;
-                lastKey = cursor.key();
+
                 if (PurgeRules.dueAtMillis(cursor.header(), ageMillis) > nowMillis) {
                     nextDueMillis = Math.min(nextDueMillis, PurgeRules.dueAtMillis(cursor.header(), ageMillis));
                 } else {
-                    reads += evaluate(cursor);
+                    reads += evaluate(cursor) * (1 + cursor.payloadBytes() / BYTES_PER_READ);
                 }
+                examined++;
+                scanned++;
+                lastKey = cursor.key();
             }
         }
         return finished || isFull();

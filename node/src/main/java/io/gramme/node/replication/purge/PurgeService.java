@@ -251,7 +251,11 @@ public final class PurgeService {
     }
 
     private void step(Walk partitionScan) {
-        if (!partitionScan.scan.step()) {
+        records.storage().prefetcher().read(partitionScan.scan::step, isReady -> onStep(partitionScan, isReady));
+    }
+
+    private void onStep(Walk partitionScan, boolean isReady) {
+        if (!isReady) {
             schedule(YIELD_MILLIS, () -> step(partitionScan));
             return;
         }

@@ -4,7 +4,6 @@ import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.node.replication.rebalance.PartitionOwnership.State;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.ReplicaUse;
-import io.gramme.node.store.storage.Storage.Cursor;
 import io.gramme.ring.Ring;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -94,10 +93,8 @@ final class FormerOwnerCleanup {
             if (ownership.state() == State.NONE
                     || ownership.state() == State.HANDOFF_PENDING
                     || ownership.state() == State.HANDED_OFF) {
-                try (Cursor cursor = store.records().storage().scan(KeySpace.LIVE, partition, null)) {
-                    if (cursor.next()) {
-                        strays.put(partition, State.RETIRING);
-                    }
+                if (!store.records().storage().isEmpty(KeySpace.LIVE, partition)) {
+                    strays.put(partition, State.RETIRING);
                 }
             }
         });

@@ -9,14 +9,14 @@ import io.gramme.node.cluster.transport.TransferMessage.OfferReply;
 import io.gramme.node.cluster.transport.TransferMessage.PageEntry;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.storage.KeyPage;
 import io.gramme.node.store.storage.KeySpace;
+import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Storage;
-import io.gramme.node.store.storage.Storage.Cursor;
 import io.gramme.node.store.storage.Storage.Found;
 import io.gramme.ring.Key;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
@@ -50,16 +50,15 @@ final class FormerOwnerPush {
     }
 
     private void offerNextBatch() {
-        List<PageEntry> items = new ArrayList<>();
-        boolean scanComplete;
-        try (Cursor cursor = records.storage().scan(KeySpace.RETIRED, owner.partition(), lastKey)) {
-            while (items.size() < MAX_KEYS_PER_OFFER && cursor.next()) {
-                items.add(new PageEntry(cursor.key(), cursor.header().versionHash(), EMPTY_PAYLOAD));
-            }
-            scanComplete = cursor.readFailure() == null;
-        }
+        records.storage().scanPage(KeySpace.RETIRED, owner.partition(), lastKey, MAX_KEYS_PER_OFFER, this::offer);
+    }
+
+    private void offer(KeyPage page) {
+        List<PageEntry> items = page.items().stream()
+                .map(item -> new PageEntry(item.key(), item.header().versionHash(), EMPTY_PAYLOAD))
+                .toList();
         if (items.isEmpty()) {
-            onEnd.accept(scanComplete);
+            onEnd.accept(!page.failed());
             return;
         }
         owner.send(new Offer(owner.partition(), owner.epoch(), items), OfferReply.class, reply -> {
@@ -78,21 +77,18 @@ final class FormerOwnerPush {
 
     private void sendNext(Deque<Key> keys) {
         Key key = keys.poll();
-        byte[] record = null;
-        while (key != null && record == null) {
-            record = read(key);
-            key = record == null ? keys.poll() : key;
-        }
-        if (key == null || record == null) {
+        if (key == null) {
             offerNextBatch();
             return;
         }
-        Key keyToSend = key;
-        byte[] bytes = record;
-        boolean queued = ports.pacing().request(bytes.length, () -> send(keyToSend, bytes, keys));
-        if (!queued) {
-            onEnd.accept(false);
-        }
+        records.storage().prefetcher().whenCached(key, Part.RECORD, 0, () -> {
+            byte[] record = read(key);
+            if (record == null) {
+                ports.loop().execute(() -> sendNext(keys));
+            } else if (!ports.pacing().request(record.length, () -> send(key, record, keys))) {
+                onEnd.accept(false);
+            }
+        });
     }
 
     private void send(Key key, byte[] record, Deque<Key> keys) {

@@ -69,14 +69,15 @@ final class LocalShards {
 
     /** Collects a fresh report from every shard and combines them into this node's state. */
     void collectState(Consumer<MovesState> onState) {
-        ScatterGather.queryLoops(
-                ports.loops(),
-                ports.control(),
-                shard -> shards.get(shard).report(),
-                reports -> onState.accept(stateOf(reports)));
+        ports.freeBytes()
+                .accept(freeBytes -> ScatterGather.queryLoops(
+                        ports.loops(),
+                        ports.control(),
+                        shard -> shards.get(shard).report(),
+                        reports -> onState.accept(stateOf(reports, freeBytes))));
     }
 
-    private MovesState stateOf(List<ShardReport> reports) {
+    private MovesState stateOf(List<ShardReport> reports, long freeBytes) {
         List<VerifiedCopy> verified = new ArrayList<>();
         List<SourceState> owned = new ArrayList<>();
         boolean settled = true;
@@ -85,7 +86,7 @@ final class LocalShards {
             owned.addAll(report.sourceStates());
             settled &= report.settled();
         }
-        return new MovesState(epochInUse(), settled, ports.freeBytes().getAsLong(), verified, owned);
+        return new MovesState(epochInUse(), settled, freeBytes, verified, owned);
     }
 
     /**
@@ -120,8 +121,13 @@ final class LocalShards {
 
     /** Estimates the size in bytes of each partition that this node owns. */
     void estimateSizes(Consumer<Map<Integer, Long>> onSizes) {
-        ScatterGather.queryLoops(
-                ports.loops(), ports.control(), shard -> shards.get(shard).estimateSizes(), sizes -> {
+        ScatterGather.<Integer, Map<Integer, Long>>queryEach(
+                IntStream.range(0, shards.size()).boxed().toList(),
+                (index, onShardSizes) -> ports.loops()
+                        .get(index)
+                        .execute(() -> shards.get(index)
+                                .estimateSizes(sizes -> ports.control().execute(() -> onShardSizes.accept(sizes)))),
+                sizes -> {
                     Map<Integer, Long> all = new TreeMap<>();
                     sizes.forEach(all::putAll);
                     onSizes.accept(all);

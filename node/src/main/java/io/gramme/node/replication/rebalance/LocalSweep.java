@@ -1,16 +1,15 @@
 package io.gramme.node.replication.rebalance;
 
 import io.gramme.node.store.storage.ChangeCause;
+import io.gramme.node.store.storage.KeyPage;
 import io.gramme.node.store.storage.KeySpace;
+import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Storage;
-import io.gramme.node.store.storage.Storage.Cursor;
 import io.gramme.node.store.storage.Storage.Entry;
 import io.gramme.node.store.storage.Storage.Reserved;
 import io.gramme.node.store.storage.Storage.WriteKind;
 import io.gramme.ring.Key;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -20,22 +19,22 @@ import org.jspecify.annotations.Nullable;
  * even with {@code sync: interval}. Confined to the shard's event loop.
  */
 final class LocalSweep {
-    /** Limits the number of keys in a batch of small records, which runs in a single event loop task. */
+    /** Limits the number of keys in a batch of small records. */
     private static final int BYTES_PER_KEY = 1024;
-
-    private static final long NOTHING_LEFT = -1;
-    private static final long UNREADABLE = -2;
 
     private final Pacing pacing;
     private final RecordStore records;
     private final int partition;
     private final Kind kind;
     private final Consumer<Boolean> onEnd;
-    private final List<Key> keysToPrefetch = new ArrayList<>();
+
     /** The last key processed. Restarting from the beginning would rescan all removed entries for each batch. */
     private @Nullable Key lastKey;
 
-    private int stepBytes;
+    /** The removals of the current batch that are in flight, plus one until all are written. */
+    private int outstanding;
+
+    private boolean failed;
 
     /** The operation that a sweep performs. */
     enum Kind {
@@ -69,92 +68,64 @@ final class LocalSweep {
     }
 
     private void scheduleNextBatch() {
-        stepBytes = pacing.stepBytes();
-        long bytes = nextBatchBytes();
-        if (bytes == NOTHING_LEFT && lastKey != null) {
+        int stepBytes = pacing.stepBytes();
+        storage()
+                .prefetcher()
+                .read(
+                        () -> KeyPage.read(
+                                storage().scan(kind.from, partition, lastKey), stepBytes / BYTES_PER_KEY, stepBytes),
+                        this::onPage);
+    }
+
+    private void onPage(KeyPage page) {
+        boolean nothingLeft = page.items().isEmpty() && !page.failed();
+        if (nothingLeft && lastKey != null) {
             // Rescan from the beginning, because the sweep ends only when no record is left at all.
             lastKey = null;
-            bytes = nextBatchBytes();
-        }
-        if (bytes == NOTHING_LEFT) {
+            scheduleNextBatch();
+        } else if (nothingLeft) {
             // Fsync first: the role is stored in a separate cell, which must never be ahead of the log.
             storage().force(() -> onEnd.accept(true));
-        } else if (bytes == UNREADABLE || !pacing.request(bytes, this::prefetch)) {
+        } else if (page.items().isEmpty() || !pacing.request(page.payloadBytes(), () -> process(page))) {
             onEnd.accept(false);
         }
     }
 
-    /** Returns the size of the next batch, {@link #NOTHING_LEFT}, or {@link #UNREADABLE} after a disk error. */
-    private long nextBatchBytes() {
-        long bytes = 0;
-        boolean hasRecords = false;
-        keysToPrefetch.clear();
-        try (Cursor cursor = storage().scan(kind.from, partition, lastKey)) {
-            for (int keyCount = 0;
-                    keyCount < stepBytes / BYTES_PER_KEY && bytes < stepBytes && cursor.next();
-                    keyCount++) {
-                hasRecords = true;
-                bytes += cursor.payloadBytes();
-                keysToPrefetch.add(cursor.key());
-            }
-            if (!hasRecords && cursor.readFailure() != null) {
-                return UNREADABLE;
-            }
-        }
-        return hasRecords ? bytes : NOTHING_LEFT;
-    }
-
-    /** Only retiring reads live records. */
-    private void prefetch() {
-        storage()
-                .prefetcher()
-                .whenAllCached(() -> kind == Kind.RETIRE ? keysToPrefetch : List.of(), this::processBatch);
-    }
-
-    private record ScannedRecord(Key key, @Nullable Entry entry) {}
-
-    private void processBatch() {
-        List<ScannedRecord> batch = readBatch();
-        if (batch.isEmpty()) {
-            scheduleNextBatch();
-            return;
-        }
-        lastKey = batch.get(batch.size() - 1).key;
-        for (int i = 0; i < batch.size(); i++) {
-            boolean isLast = i == batch.size() - 1;
-            if (!move(batch.get(i), isLast)) {
+    private void process(KeyPage page) {
+        lastKey = page.lastKey();
+        outstanding = 1;
+        Part part = needsRecords() ? Part.RECORD : Part.HEADER;
+        storage().prefetcher().forEach(page.keys(), key -> key, part, key -> failed = failed || !move(key), () -> {
+            if (failed) {
                 onEnd.accept(false);
-                return;
+            } else {
+                countDown();
             }
-        }
+        });
     }
 
-    /** Reads the next batch of records. */
-    private List<ScannedRecord> readBatch() {
-        List<ScannedRecord> batch = new ArrayList<>();
-        long bytes = 0;
-        try (Cursor cursor = storage().scan(kind.from, partition, lastKey)) {
-            while (batch.size() < stepBytes / BYTES_PER_KEY && bytes < stepBytes && cursor.next()) {
-                boolean needsEntry = kind == Kind.RETIRE || kind == Kind.REINSTATE;
-                Entry entry = needsEntry && cursor.read() instanceof Storage.Found found ? found.entry() : null;
-                batch.add(new ScannedRecord(cursor.key(), entry));
-                bytes += cursor.payloadBytes();
-            }
+    private boolean needsRecords() {
+        return kind == Kind.RETIRE || kind == Kind.REINSTATE;
+    }
+
+    private void countDown() {
+        if (--outstanding == 0) {
+            scheduleNextBatch();
         }
-        return batch;
     }
 
     /** Processes one record. An unreadable one is dropped, because the other owners have it. */
-    private boolean move(ScannedRecord scanned, boolean isLast) {
-        Entry entry = scanned.entry;
-        if (entry != null && !(kind == Kind.RETIRE ? retire(scanned.key, entry) : reinstate(scanned.key, entry))) {
+    private boolean move(Key key) {
+        if (storage().header(kind.from, key) instanceof Storage.Absent) {
+            return true;
+        }
+        Entry entry =
+                needsRecords() && storage().read(kind.from, key) instanceof Storage.Found found ? found.entry() : null;
+        if (entry != null && !(kind == Kind.RETIRE ? retire(key, entry) : reinstate(key, entry))) {
             return false;
         }
-        return records.remove(ChangeCause.TRANSFER, kind.from, scanned.key, durability -> {
-            if (isLast) {
-                scheduleNextBatch();
-            }
-        });
+        outstanding++;
+        return records.remove(ChangeCause.TRANSFER, kind.from, key, durability -> countDown());
     }
 
     private boolean retire(Key key, Entry entry) {

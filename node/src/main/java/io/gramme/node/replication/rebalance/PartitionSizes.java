@@ -1,11 +1,16 @@
 package io.gramme.node.replication.rebalance;
 
+import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.tree.PartitionTree;
 import io.gramme.ring.Partitions;
+import java.util.Deque;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 
-/** Estimates the size of a partition. Called on the shard's event loop. */
+/** Estimates the sizes of partitions, one per task. Confined to the shard's event loop. */
 final class PartitionSizes {
     /** The number of records sampled per partition. */
     private static final int SAMPLE_SIZE = 32;
@@ -13,7 +18,34 @@ final class PartitionSizes {
     /** The number of points at which a larger partition is sampled. */
     private static final int SAMPLE_POINTS = 8;
 
-    private PartitionSizes() {}
+    private final TransferStore store;
+    private final Partitions hashSpace;
+    private final SerialExecutor loop;
+    private final Consumer<Map<Integer, Long>> onSizes;
+    private final Map<Integer, Long> sizes = new TreeMap<>();
+
+    PartitionSizes(
+            TransferStore store, Partitions hashSpace, SerialExecutor loop, Consumer<Map<Integer, Long>> onSizes) {
+        this.store = store;
+        this.hashSpace = hashSpace;
+        this.loop = loop;
+        this.onSizes = onSizes;
+    }
+
+    void estimate(Deque<Integer> remaining) {
+        Storage storage = store.records().storage();
+        Integer partition = remaining.poll();
+        if (partition == null || storage.isClosed()) {
+            onSizes.accept(sizes);
+            return;
+        }
+        PartitionTree tree = store.trees().tree(partition);
+        storage.prefetcher()
+                .read(() -> tree == null ? 0 : estimateBytes(storage, tree, hashSpace, partition), bytes -> {
+                    sizes.put(partition, bytes);
+                    loop.executeAfterIo(() -> estimate(remaining));
+                });
+    }
 
     /**
      * Returns the key count times the average size of the sampled records. The sample points are evenly spaced among

@@ -10,6 +10,7 @@ import io.gramme.node.cluster.transport.TransferMessage.TransferPageRequest;
 import io.gramme.node.cluster.transport.TransferMessage.VerifiedCopy;
 import io.gramme.node.replication.rebalance.PartitionOwnership.Cursor;
 import io.gramme.node.replication.restore.Refill;
+import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
 import io.gramme.ring.Ring;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -290,11 +292,28 @@ final class PartitionTransfer {
 
     /** The purge ledger is copied first, so that the records cannot resurrect purged keys. */
     private void onLedger(RemoteOwner source, Page page) {
-        for (PageEntry item : page.entries()) {
-            if (!dependencies.store().ledger().importEntry(item.key(), item.versionHash(), item.record())) {
-                pause(State.WAITING);
-                return;
-            }
+        TransferStore store = dependencies.store();
+        boolean[] imported = {true};
+        Consumer<PageEntry> importEntry = item ->
+                imported[0] = imported[0] && store.ledger().importEntry(item.key(), item.versionHash(), item.record());
+        store.records()
+                .storage()
+                .prefetcher()
+                .forEach(
+                        page.entries(),
+                        PageEntry::key,
+                        Part.RECORD,
+                        importEntry,
+                        () -> onLedgerImported(source, page, imported[0]));
+    }
+
+    private void onLedgerImported(RemoteOwner source, Page page, boolean complete) {
+        if (state != State.STREAMING) {
+            return;
+        }
+        if (!complete) {
+            pause(State.WAITING);
+            return;
         }
         if (page.last() || page.entries().isEmpty()) {
             fetchPage(

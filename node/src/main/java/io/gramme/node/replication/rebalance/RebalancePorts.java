@@ -7,13 +7,14 @@ import io.gramme.node.cluster.membership.ClusterViewPublisher;
 import io.gramme.node.cluster.membership.Membership;
 import io.gramme.node.cluster.transport.Transport;
 import java.util.List;
-import java.util.function.LongSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * The node-level dependencies of rebalancing.
  *
  * @param loops the shards' event loops
- * @param freeBytes the free disk space, negative if unknown
+ * @param freeBytes queries the free disk space, and passes it on in the control loop; negative if unknown
  */
 public record RebalancePorts(
         Clock clock,
@@ -23,4 +24,4 @@ public record RebalancePorts(
         Membership membership,
         ClusterViewPublisher publisher,
         List<SerialExecutor> loops,
-        LongSupplier freeBytes) {}
+        Consumer<LongConsumer> freeBytes) {}

@@ -14,6 +14,7 @@ import io.gramme.node.cluster.transport.TransferMessage.PageKind;
 import io.gramme.node.cluster.transport.TransferMessage.TransferPageRequest;
 import io.gramme.node.replication.restore.Refill;
 import io.gramme.node.store.storage.KeySpace;
+import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.node.store.storage.ReplicaUse;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
@@ -22,9 +23,11 @@ import io.gramme.ring.Region;
 import io.gramme.ring.RegionState;
 import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -166,8 +169,20 @@ final class RemoteRefill implements Refill {
     }
 
     private void onDigests(int source, Page page) {
-        int storedCount =
-                (int) page.entries().stream().takeWhile(this::isStored).count();
+        List<Boolean> stored = new ArrayList<>();
+        store.records()
+                .storage()
+                .prefetcher()
+                .forEach(
+                        page.entries(),
+                        PageEntry::key,
+                        Part.HEADER,
+                        item -> stored.add(isStored(item)),
+                        () -> onCompared(source, page, stored.contains(false) ? stored.indexOf(false) : stored.size()));
+    }
+
+    /** @param storedCount the number of leading entries that this node has already */
+    private void onCompared(int source, Page page, int storedCount) {
         long bytes = page.entries().stream()
                 .mapToLong(item -> item.key().fieldBytes())
                 .sum();

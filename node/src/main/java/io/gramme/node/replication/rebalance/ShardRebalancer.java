@@ -7,13 +7,14 @@ import io.gramme.node.cluster.transport.TransferMessage.VerifiedCopy;
 import io.gramme.node.replication.rebalance.PartitionOwnership.State;
 import io.gramme.node.replication.rebalance.ShardReport.TransferActivity;
 import io.gramme.node.replication.rebalance.TransferStatus.Progress;
-import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.tree.PartitionTree;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -331,22 +332,19 @@ public final class ShardRebalancer {
     }
 
     /** Estimates the size in bytes of each partition that this node owns. */
-    Map<Integer, Long> estimateSizes() {
-        Map<Integer, Long> sizes = new TreeMap<>();
+    void estimateSizes(Consumer<Map<Integer, Long>> onSizes) {
         TransferStore openStore = store();
         Ring ring = ports.views().current().ring();
+        if (openStore == null || ring == null) {
+            onSizes.accept(Map.of());
+            return;
+        }
+        Deque<Integer> owned = new ArrayDeque<>();
         ownerships.forEach((partition, ownership) -> {
-            if (openStore != null && ring != null && ownership.state() == State.OWNER) {
-                PartitionTree tree = openStore.trees().tree(partition);
-                Storage storage = openStore.records().storage();
-                sizes.put(
-                        partition,
-                        tree == null
-                                ? 0
-                                : PartitionSizes.estimateBytes(
-                                        storage, tree, ring.shape().partitions(), partition));
+            if (ownership.state() == State.OWNER) {
+                owned.add(partition);
             }
         });
-        return sizes;
+        new PartitionSizes(openStore, ring.shape().partitions(), ports.loop(), onSizes).estimate(owned);
     }
 }

@@ -43,9 +43,13 @@ final class SizeCollector {
     }
 
     private void pollFreeBytes(Consumer<Map<Integer, Long>> onFreeBytes) {
+        ports.freeBytes().accept(localBytes -> pollFreeBytes(localBytes, onFreeBytes));
+    }
+
+    private void pollFreeBytes(long localBytes, Consumer<Map<Integer, Long>> onFreeBytes) {
         ClusterView view = ports.publisher().current();
         Map<Integer, Long> freeBytes = new TreeMap<>();
-        freeBytes.put(view.selfIndex(), ports.freeBytes().getAsLong());
+        freeBytes.put(view.selfIndex(), localBytes);
         Ring ring = view.ring();
         if (ring == null) {
             onFreeBytes.accept(freeBytes);

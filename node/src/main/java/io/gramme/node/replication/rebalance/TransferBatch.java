@@ -5,6 +5,7 @@ import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.storage.ChangeCause;
+import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Storage.Durability;
 import io.gramme.node.store.storage.Storage.WriteKind;
@@ -42,22 +43,19 @@ final class TransferBatch {
     /** @param onDone called once on this event loop, possibly within this call */
     static void ingest(RecordStore records, List<PageEntry> items, Consumer<Result> onDone) {
         TransferBatch batch = new TransferBatch(records, onDone);
-        records.storage()
-                .prefetcher()
-                .whenAllCached(() -> items.stream().map(PageEntry::key).toList(), () -> {
-                    items.forEach(batch::ingest);
-                    batch.countDown();
-                });
+        records.storage().prefetcher().forEach(items, PageEntry::key, Part.RECORD, batch::ingest, batch::countDown);
     }
 
     /** Merges a record that was fetched by key, without checking its version hash. */
     static void ingestWithoutHash(RecordStore records, Key key, byte[] bytes, Consumer<Result> onDone) {
         TransferBatch batch = new TransferBatch(records, onDone);
-        KeyRecord record = batch.decode(bytes);
-        if (record != null) {
-            batch.merge(key, record);
-        }
-        batch.countDown();
+        records.storage().prefetcher().whenCached(key, Part.RECORD, bytes.length, () -> {
+            KeyRecord record = batch.decode(bytes);
+            if (record != null) {
+                batch.merge(key, record);
+            }
+            batch.countDown();
+        });
     }
 
     private void ingest(PageEntry item) {

@@ -18,20 +18,23 @@ import io.gramme.node.cluster.transport.Transport.Responder;
 import io.gramme.node.replication.rebalance.PartitionOwnership.State;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.storage.KeyPage;
 import io.gramme.node.store.storage.KeySpace;
-import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.node.store.storage.ReplicaUse;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Cursor;
 import io.gramme.node.store.storage.Storage.HeaderFound;
 import io.gramme.node.store.tree.PartitionTree;
 import io.gramme.ring.Epoch;
-import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
 import io.gramme.ring.Ring;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -101,7 +104,7 @@ final class TransferServer {
             return;
         }
         if (request.kind() != PageKind.RECORDS) {
-            sendPage(openStore, request, responder);
+            sendPage(request, responder, bytes -> {});
             return;
         }
         TransferPageRequest capped = new TransferPageRequest(
@@ -116,16 +119,14 @@ final class TransferServer {
                                 ? RemoteRefill.MAX_PAGE_BYTES
                                 : ports.pacing().stepBytes()));
         long estimatedBytes = estimatePageBytes(openStore, capped);
-        boolean queued = whenReady(estimatedBytes, capped, () -> {
-            // The ring may have changed meanwhile.
-            TransferStore current = admit(request.partition(), request.epoch(), responder);
-            if (current != null) {
-                long extraBytes = sendPage(current, capped, responder) - estimatedBytes;
-                if (extraBytes > 0) {
-                    ports.pacing().request(extraBytes, () -> {});
-                }
-            }
-        });
+        boolean queued = ports.pacing()
+                .request(
+                        estimatedBytes,
+                        () -> sendPage(capped, responder, bytes -> {
+                            if (bytes > estimatedBytes) {
+                                ports.pacing().request(bytes - estimatedBytes, () -> {});
+                            }
+                        }));
         if (!queued) {
             responder.refuse(new NotServed(Reason.NOT_READY));
         }
@@ -136,32 +137,6 @@ final class TransferServer {
         return ring.members().byId(responder.from()).stream().anyMatch(member -> !ring.isLocal(member.index()));
     }
 
-    /** Waits for the budget, and then for the records of the page to be in the page cache. */
-    private boolean whenReady(long bytes, TransferPageRequest request, Runnable respond) {
-        return ports.pacing().request(bytes, () -> {
-            TransferStore openStore = store.get();
-            if (openStore == null) {
-                respond.run();
-            } else {
-                Storage storage = openStore.records().storage();
-                storage.prefetcher().whenAllCached(() -> keysToPrefetch(storage, request), respond);
-            }
-        });
-    }
-
-    private static List<Key> keysToPrefetch(Storage storage, TransferPageRequest request) {
-        List<Key> keys = new ArrayList<>();
-        long bytes = 0;
-        try (Cursor cursor = storage.scan(KeySpace.LIVE, request.partition(), request.after())) {
-            // The stored form is slightly larger than the one that is sent.
-            while (keys.size() < TransferMessage.MAX_ENTRIES && bytes < request.maxBytes() && cursor.next()) {
-                keys.add(cursor.key());
-                bytes += Math.max(0, cursor.payloadBytes() - RecordStore.MARKER_BYTES);
-            }
-        }
-        return keys;
-    }
-
     /** Estimates the size of a page of records: a full page, unless the partition is smaller. */
     private static long estimatePageBytes(TransferStore openStore, TransferPageRequest request) {
         PartitionTree tree = openStore.trees().tree(request.partition());
@@ -170,23 +145,46 @@ final class TransferServer {
                 : Math.min(request.maxBytes(), SMALL_RECORD_BYTES * (1 + tree.keyCount()));
     }
 
-    /** Responds with a page and returns the size of its records. */
-    private long sendPage(TransferStore openStore, TransferPageRequest request, Responder responder) {
+    /** Responds with a page, and then passes on the size of its records. */
+    private void sendPage(TransferPageRequest request, Responder responder, LongConsumer onSent) {
+        TransferStore openStore = admit(request.partition(), request.epoch(), responder);
+        if (openStore == null) {
+            return;
+        }
         Partitions partitions = Invariants.checkNotNull(ports.views().current().ring(), "admitted")
                 .shape()
                 .partitions();
-        Page page = readPage(openStore.records().storage(), partitions, request);
-        if (page == null) {
-            responder.refuse(new NotServed(Reason.NOT_READY));
-            return 0;
-        }
-        responder.reply(page);
-        return page.entries().stream().mapToLong(item -> item.record().length).sum();
+        Storage storage = openStore.records().storage();
+        storage.prefetcher().read(() -> readPage(storage, partitions, request), page -> {
+            // The ring may have changed during a wait for the disk.
+            if (admit(request.partition(), request.epoch(), responder) == null) {
+                return;
+            }
+            if (page == null) {
+                responder.refuse(new NotServed(Reason.NOT_READY));
+            } else {
+                responder.reply(page);
+                onSent.accept(page.entries().stream()
+                        .mapToLong(item -> item.record().length)
+                        .sum());
+            }
+        });
     }
 
     /** Reads a page. Returns {@code null} if a disk error interrupts the scan. */
     private static @Nullable Page readPage(Storage storage, Partitions partitions, TransferPageRequest request) {
         KeySpace space = request.kind() == PageKind.LEDGER ? KeySpace.LEDGER : KeySpace.LIVE;
+        if (request.kind() != PageKind.DIGESTS) {
+            storage.prefetcher()
+                    .readAhead(
+                            space,
+                            Part.RECORD,
+                            () -> KeyPage.read(
+                                            storage.scan(space, request.partition(), request.after()),
+                                            TransferMessage.MAX_ENTRIES,
+                                            request.maxBytes())
+                                    .keys());
+        }
         List<PageEntry> items = new ArrayList<>();
         long bytes = 0;
         boolean oneLeaf = request.leaf() != TransferPageRequest.ALL_LEAVES;
@@ -236,15 +234,22 @@ final class TransferServer {
         if (openStore == null) {
             return;
         }
+        Storage storage = openStore.records().storage();
+        List<PageEntry> items = offer.entries();
         List<Integer> missing = new ArrayList<>();
-        for (int i = 0; i < offer.entries().size(); i++) {
-            PageEntry item = offer.entries().get(i);
-            boolean same = openStore.records().storage().header(KeySpace.LIVE, item.key()) instanceof HeaderFound found
+        Consumer<Integer> check = position -> {
+            PageEntry item = items.get(position);
+            boolean same = storage.header(KeySpace.LIVE, item.key()) instanceof HeaderFound found
                     && found.header().versionHash() == item.versionHash();
             if (!same) {
-                missing.add(i);
+                missing.add(position);
             }
-        }
-        responder.reply(new OfferReply(missing));
+        };
+        List<Integer> positions = IntStream.range(0, items.size()).boxed().toList();
+        storage.prefetcher().forEach(positions, position -> items.get(position).key(), Part.HEADER, check, () -> {
+            if (admit(offer.partition(), offer.epoch(), responder) != null) {
+                responder.reply(new OfferReply(missing));
+            }
+        });
     }
 }

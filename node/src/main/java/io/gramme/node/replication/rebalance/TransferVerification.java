@@ -14,6 +14,8 @@ import io.gramme.node.cluster.transport.TransferMessage.TransferPageRequest;
 import io.gramme.node.cluster.transport.TransferMessage.TreeSums;
 import io.gramme.node.cluster.transport.TransferMessage.TreeSumsRequest;
 import io.gramme.node.store.storage.KeySpace;
+import io.gramme.node.store.storage.Prefetcher;
+import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.HeaderFound;
 import io.gramme.node.store.tree.MerkleSums;
@@ -221,18 +223,37 @@ final class TransferVerification {
     private void requestKeys(int leaf, @Nullable Key after) {
         TransferPageRequest request =
                 new TransferPageRequest(peer.partition(), peer.epoch(), PageKind.DIGESTS, leaf, after, PAGE_BYTES);
-        peer.send(request, Page.class, this.<Page>onReplyIfActive(page -> {
-            for (PageEntry item : page.entries()) {
-                if (filter.test(item.key()) && !isStored(item)) {
-                    addDiffering(item);
-                }
-            }
-            if (page.last() || page.entries().isEmpty()) {
-                nextLeaf();
-            } else {
-                requestKeys(leaf, page.entries().get(page.entries().size() - 1).key());
-            }
-        }));
+        peer.send(
+                request,
+                Page.class,
+                this.<Page>onReplyIfActive(page -> prefetcher()
+                        .forEach(
+                                page.entries(),
+                                PageEntry::key,
+                                Part.HEADER,
+                                this::compare,
+                                () -> onCompared(leaf, page))));
+    }
+
+    private Prefetcher prefetcher() {
+        return store.records().storage().prefetcher();
+    }
+
+    private void compare(PageEntry item) {
+        if (filter.test(item.key()) && !isStored(item)) {
+            addDiffering(item);
+        }
+    }
+
+    private void onCompared(int leaf, Page page) {
+        if (finished) {
+            return;
+        }
+        if (page.last() || page.entries().isEmpty()) {
+            nextLeaf();
+        } else {
+            requestKeys(leaf, page.entries().get(page.entries().size() - 1).key());
+        }
     }
 
     private void addDiffering(PageEntry item) {
@@ -262,14 +283,20 @@ final class TransferVerification {
             return;
         }
         PageEntry item = differingKeys.poll();
-        while (item != null && isStored(item)) {
-            item = differingKeys.poll();
-        }
         if (item == null) {
             finish();
             return;
         }
-        Key key = item.key();
+        prefetcher().whenCached(item.key(), Part.HEADER, 0, () -> {
+            if (finished || isStored(item)) {
+                ports.loop().execute(this::fetchNext);
+            } else {
+                fetch(item.key());
+            }
+        });
+    }
+
+    private void fetch(Key key) {
         ReplicaRead read =
                 new ReplicaRead(peer.partition(), ReplicaSetVersion.exactly(peer.epoch()), ReadMode.FULL, key);
         peer.send(read, ReadRecord.class, this.<ReadRecord>onReplyIfActive(reply -> merge(key, reply)));

@@ -19,6 +19,7 @@ import java.util.List;
 final class IncomingRecords {
     private static final int WINDOW_RECORDS = 128;
     private static final int WINDOW_BYTES = 256 << 10;
+    private static final int RECORDS_PER_TASK = 64;
     private static final int STORE_TIMEOUT_MILLIS = 5_000;
     static final long MAX_QUEUED_BYTES = 32 << 20;
 
@@ -84,7 +85,7 @@ final class IncomingRecords {
         if (!scheduled && hasWork()) {
             scheduled = true;
             ports.timers().schedule(0, () -> {
-                for (int i = 0; i < BatchedReader.KEYS_PER_BATCH && hasWork(); i++) {
+                for (int i = 0; i < RECORDS_PER_TASK && hasWork(); i++) {
                     storeNext();
                 }
                 scheduled = false;

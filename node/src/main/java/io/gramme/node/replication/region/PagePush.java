@@ -15,6 +15,7 @@ import io.gramme.node.replication.repair.PartitionContents.Interrupted;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.RecordOutline;
+import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.ring.Key;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -33,10 +34,11 @@ final class PagePush {
     private static final int SMALL_RECORD_BYTES = 128;
 
     private static final int KEY_FRAME_BYTES = 5;
+    private static final int HASHES_PER_TASK = 64;
 
     private final PushRound round;
     private final PartitionContents contents;
-    private final BatchedReader reader;
+
     private final Deque<Push> differing;
     private final Runnable onEnd;
     private final Deque<Candidate> toOffer = new ArrayDeque<>();
@@ -46,7 +48,7 @@ final class PagePush {
     PagePush(PushRound round, List<Push> keys, Runnable onEnd) {
         this.round = round;
         this.contents = round.dependencies.contents();
-        this.reader = new BatchedReader(round.dependencies.ports().timers(), contents.prefetcher(), round::isFinished);
+
         this.differing = new ArrayDeque<>(keys);
         this.onEnd = onEnd;
     }
@@ -59,19 +61,38 @@ final class PagePush {
         if (round.isFinished()) {
             return;
         }
-        try {
-            for (int i = 0; i < BatchedReader.KEYS_PER_BATCH && !differing.isEmpty(); i++) {
-                classify(differing.remove());
+        contents.read(
+                this::classifyNext,
+                allClassified -> {
+                    if (allClassified && !round.isFinished()) {
+                        processNextBatch();
+                    } else {
+                        round.dependencies.ports().timers().schedule(0, this::start);
+                    }
+                },
+                interrupted -> round.end(EndReason.FAILED));
+    }
+
+    private boolean classifyNext() throws Interrupted {
+        for (int i = 0; i < HASHES_PER_TASK && !differing.isEmpty(); i++) {
+            classify(differing.element());
+            differing.remove();
+        }
+        return differing.isEmpty();
+    }
+
+    /** Applies an action to each candidate once its record is cached, unless the round ends first. */
+    private void forEachCached(List<Candidate> batch, Consumer<Candidate> action, Runnable onDone) {
+        Consumer<Candidate> unlessFinished = candidate -> {
+            if (!round.isFinished()) {
+                action.accept(candidate);
             }
-        } catch (Interrupted e) {
-            round.end(EndReason.FAILED);
-            return;
-        }
-        if (differing.isEmpty()) {
-            processNextBatch();
-        } else {
-            round.dependencies.ports().timers().schedule(0, this::start);
-        }
+        };
+        contents.prefetcher().forEach(batch, Candidate::key, Part.RECORD, unlessFinished, () -> {
+            if (!round.isFinished()) {
+                onDone.run();
+            }
+        });
     }
 
     private void classify(Push push) throws Interrupted {
@@ -126,7 +147,7 @@ final class PagePush {
                 outlines.add(new KeyedRecord(candidate.key(), bytes));
             }
         };
-        reader.forEachPrefetched(batch, Candidate::key, addOutline, () -> {
+        forEachCached(batch, addOutline, () -> {
             if (offered.isEmpty()) {
                 processNextBatch();
                 return;
@@ -156,7 +177,7 @@ final class PagePush {
 
     private void send(List<Candidate> batch) {
         Batch outgoing = new Batch();
-        reader.forEachPrefetched(batch, Candidate::key, outgoing::add, () -> {
+        forEachCached(batch, outgoing::add, () -> {
             if (outgoing.records.isEmpty()) {
                 processNextBatch();
                 return;

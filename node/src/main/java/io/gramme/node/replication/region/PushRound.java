@@ -24,7 +24,6 @@ import io.gramme.node.replication.repair.ExchangeEffect;
 import io.gramme.node.replication.repair.ExchangeEffect.PushRecords;
 import io.gramme.node.replication.repair.ExchangeEffect.RequestKeyList;
 import io.gramme.node.replication.repair.PartitionContents;
-import io.gramme.node.replication.repair.PartitionContents.Interrupted;
 import io.gramme.node.replication.repair.WireSize;
 import io.gramme.node.store.tree.MerkleSums;
 import io.gramme.ring.Epoch;
@@ -153,13 +152,15 @@ final class PushRound {
     }
 
     private void onKeys(ExchangeCore core, RequestKeyList page, KeyList remote) {
-        try {
-            KeyList local =
-                    dependencies.contents.keys(parameters.partition, page.leaves(), page.resumes(), page.after());
-            run(core, core.onKeys(local, remote));
-        } catch (Interrupted e) {
-            end(EndReason.FAILED);
-        }
+        PartitionContents contents = dependencies.contents;
+        contents.read(
+                () -> contents.keys(parameters.partition, page.leaves(), page.resumes(), page.after()),
+                local -> {
+                    if (!isFinished()) {
+                        run(core, core.onKeys(local, remote));
+                    }
+                },
+                interrupted -> end(EndReason.FAILED));
     }
 
     private void confirm() {

@@ -19,10 +19,10 @@ import io.gramme.node.cluster.transport.RoundMessage.RoundRequest;
 import io.gramme.node.cluster.transport.TransferMessage.OfferReply;
 import io.gramme.node.cluster.transport.Transport.Responder;
 import io.gramme.node.replication.repair.PartitionContents;
-import io.gramme.node.replication.repair.PartitionContents.Interrupted;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordOutline;
 import io.gramme.node.store.storage.KeySpace;
+import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.ring.Member;
 import io.gramme.ring.RegionState;
@@ -133,17 +133,16 @@ final class PushRoundService {
     }
 
     private static void onCompare(PartitionContents contents, AntiEntropyRequest request, Responder responder) {
-        try {
-            if (request instanceof LeavesRequest leaves && contents.hasLeaves(leaves.leaves())) {
-                responder.reply(new TreeNodes(
-                        contents.leaves(leaves.partition(), leaves.leaves()).encode()));
-            } else if (request instanceof LeafKeysRequest keys && contents.hasLeaves(keys.leaves())) {
-                responder.reply(contents.keys(keys.partition(), keys.leaves(), keys.resume(), keys.afterHash()));
-            } else {
-                responder.refuse(new NotServed(Reason.MALFORMED));
-            }
-        } catch (Interrupted e) {
-            responder.refuse(new NotServed(Reason.NOT_READY));
+        if (request instanceof LeavesRequest leaves && contents.hasLeaves(leaves.leaves())) {
+            responder.reply(new TreeNodes(
+                    contents.leaves(leaves.partition(), leaves.leaves()).encode()));
+        } else if (request instanceof LeafKeysRequest keys && contents.hasLeaves(keys.leaves())) {
+            contents.read(
+                    () -> contents.keys(keys.partition(), keys.leaves(), keys.resume(), keys.afterHash()),
+                    responder::reply,
+                    interrupted -> responder.refuse(new NotServed(Reason.NOT_READY)));
+        } else {
+            responder.refuse(new NotServed(Reason.MALFORMED));
         }
     }
 
@@ -155,10 +154,13 @@ final class PushRoundService {
                 needed.add(position);
             }
         };
-        new BatchedReader(ports.timers(), openStore.contents().prefetcher(), () -> store == null)
-                .forEachPrefetched(
+        openStore
+                .contents()
+                .prefetcher()
+                .forEach(
                         IntStream.range(0, outlines.size()).boxed().toList(),
                         position -> outlines.get(position).key(),
+                        Part.RECORD,
                         check,
                         () -> responder.reply(new OfferReply(needed)));
     }

@@ -16,7 +16,6 @@ import io.gramme.node.replication.restore.RegionPushes;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.MerkleTrees;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.Storage.Cursor;
 import io.gramme.node.store.storage.Storage.Entry;
 import io.gramme.ring.Partitions;
 import io.gramme.ring.Region;
@@ -275,10 +274,9 @@ public final class ShardRegions implements RelayLog, RegionPushes {
      */
     private void markUndelivered(RecordStore records) {
         for (int partition : links.isEmpty() ? new int[0] : partitions) {
-            try (Cursor hints = records.storage().scan(KeySpace.HINT, partition, null)) {
-                if (hints.next() || services.hasUnpushedData().test(partition)) {
-                    links.forEach((region, link) -> link.backlog.mark(partition, savedSinceMillis(region)));
-                }
+            if (!records.storage().isEmpty(KeySpace.HINT, partition)
+                    || services.hasUnpushedData().test(partition)) {
+                links.forEach((region, link) -> link.backlog.mark(partition, savedSinceMillis(region)));
             }
         }
     }

@@ -188,12 +188,10 @@ final class ExchangeOperation {
                 fail("unexpected response");
                 return;
             }
-            try {
-                KeyList local = contents.keys(parameters.partition, query.leaves(), query.resumes(), query.after());
-                run(core.onKeys(local, remote));
-            } catch (Interrupted e) {
-                fail("this node's index cannot be read: " + e.getMessage());
-            }
+            contents.read(
+                    () -> contents.keys(parameters.partition, query.leaves(), query.resumes(), query.after()),
+                    local -> run(core.onKeys(local, remote)),
+                    this::onInterrupted);
         });
     }
 
@@ -289,6 +287,10 @@ final class ExchangeOperation {
             return "timed out";
         }
         return failure instanceof Failure.Overloaded ? "too many requests are queued for the peer" : "unreachable";
+    }
+
+    void onInterrupted(Interrupted cause) {
+        fail("this node's index cannot be read: " + cause.getMessage());
     }
 
     void fail(String reason) {

@@ -130,17 +130,7 @@ final class ExchangeService {
     }
 
     private void onRecords(RecordsRequest request, Responder responder) {
-        PartitionContents toPrefetch = admit(request, responder);
-        if (toPrefetch != null) {
-            toPrefetch
-                    .prefetcher()
-                    .whenAllCached(
-                            () -> toPrefetch.keysToPrefetch(request.partition(), request.keyHashes()),
-                            () -> respond(
-                                    request,
-                                    responder,
-                                    admitted -> admitted.records(request.partition(), request.keyHashes())));
-        }
+        respond(request, responder, admitted -> admitted.records(request.partition(), request.keyHashes()));
     }
 
     private void respond(AntiEntropyRequest request, Responder responder, ReplyBuilder respond) {
@@ -150,11 +140,15 @@ final class ExchangeService {
             return;
         }
         peerExchanges.onRequest(request.partition(), sender.index(), nowNanos());
-        try {
-            send(respond.reply(admitted), responder);
-        } catch (Interrupted e) {
-            responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
-        }
+        admitted.read(
+                () -> respond.reply(admitted),
+                reply -> {
+                    // The ring may have changed during a wait for the disk.
+                    if (admit(request, responder) != null) {
+                        send(reply, responder);
+                    }
+                },
+                interrupted -> responder.refuse(new NotServed(Refusal.Reason.NOT_READY)));
     }
 
     /** Returns the data to serve a request from, or {@code null} if the request was rejected. */

@@ -5,6 +5,7 @@ import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.storage.ChangeCause;
+import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.RecordStore.AlreadyStored;
 import io.gramme.node.store.storage.RecordStore.MergeResult;
@@ -35,12 +36,7 @@ final class MergeOperation {
     }
 
     void start() {
-        records.storage()
-                .prefetcher()
-                .whenAllCached(() -> incoming.stream().map(KeyedRecord::key).toList(), () -> {
-                    incoming.forEach(this::merge);
-                    countDown();
-                });
+        records.storage().prefetcher().forEach(incoming, KeyedRecord::key, Part.RECORD, this::merge, this::countDown);
     }
 
     private void merge(KeyedRecord item) {

@@ -10,6 +10,7 @@ import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.MerkleTrees;
 import io.gramme.node.store.storage.Prefetcher;
+import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Cursor;
@@ -21,6 +22,7 @@ import io.gramme.ring.Partitions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,6 +84,27 @@ public final class PartitionContents {
         }
     }
 
+    /** Calls of the methods that scan the index. */
+    @FunctionalInterface
+    public interface Reads<T> {
+        T get() throws Interrupted;
+    }
+
+    /** Like {@link Prefetcher#read}, for reads that index damage may interrupt. */
+    public <T> void read(Reads<T> reads, Consumer<T> onResult, Consumer<Interrupted> onInterrupted) {
+        prefetcher()
+                .<Runnable>read(
+                        () -> {
+                            try {
+                                T result = reads.get();
+                                return () -> onResult.accept(result);
+                            } catch (Interrupted e) {
+                                return () -> onInterrupted.accept(e);
+                            }
+                        },
+                        Runnable::run);
+    }
+
     /**
      * Returns the first {@link #PAGE_KEYS} keys of the given leaves, strictly after a key hash if {@code resumes} is
      * set. A page ends between two hashes, unless more keys share one hash than fit in a message, which requires
@@ -126,6 +149,7 @@ public final class PartitionContents {
 
     /** Returns the records with the given key hashes, up to the size limit of a response. */
     RecordList records(int partition, long[] keyHashes) throws Interrupted {
+        prefetcher().readAhead(KeySpace.LIVE, Part.RECORD, () -> keysToPrefetch(partition, keyHashes));
         List<KeyedRecord> records = new ArrayList<>();
         long bytes = 0;
         int unreadable = 0;
@@ -151,7 +175,7 @@ public final class PartitionContents {
     }
 
     /** The keys that {@link #records} is going to read, as far as the index is readable. */
-    List<Key> keysToPrefetch(int partition, long[] keyHashes) {
+    private List<Key> keysToPrefetch(int partition, long[] keyHashes) {
         List<Key> keys = new ArrayList<>();
         long bytes = 0;
         for (int i = 0; i < keyHashes.length && bytes < AntiEntropyMessage.MAX_RECORD_BYTES; i++) {

@@ -9,6 +9,7 @@ import io.gramme.node.cluster.transport.ReplicaSetVersion;
 import io.gramme.node.replication.repair.KeyDifferences.Push;
 import io.gramme.node.replication.repair.PartitionContents.Candidate;
 import io.gramme.node.replication.repair.PartitionContents.Interrupted;
+import io.gramme.node.store.storage.Prefetcher.Part;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -34,72 +35,66 @@ final class PushOperation {
     }
 
     void start() {
+        exchange.contents.read(this::findNextKeys, found -> sendNextBatch(), exchange::onInterrupted);
+    }
+
+    private void sendNextBatch() {
         List<Candidate> batch = new ArrayList<>();
         long bytes = 0;
-        try {
-            while (batch.size() < MAX_BATCH && (!ready.isEmpty() || findNextKeys())) {
-                Candidate next = ready.element();
-                if (!batch.isEmpty() && bytes + next.payloadBytes() > MAX_BATCH_BYTES) {
-                    break;
-                }
-                batch.add(ready.remove());
-                bytes += next.payloadBytes();
+        while (batch.size() < MAX_BATCH && !ready.isEmpty()) {
+            Candidate next = ready.element();
+            if (!batch.isEmpty() && bytes + next.payloadBytes() > MAX_BATCH_BYTES) {
+                break;
             }
-        } catch (Interrupted e) {
-            exchange.fail("this node's index cannot be read: " + e.getMessage());
-            return;
+            batch.add(ready.remove());
+            bytes += next.payloadBytes();
         }
         if (batch.isEmpty()) {
             exchange.onPushed(changed, notPushed);
         } else {
-            exchange.whenGranted(bytes, () -> prefetch(batch));
+            exchange.whenGranted(bytes, () -> send(batch));
         }
     }
 
     /** Looks up the next keys that the peer lacks. Returns {@code false} if none are left. */
     private boolean findNextKeys() throws Interrupted {
-        while (ready.isEmpty() && !remaining.isEmpty()) {
-            Push push = remaining.remove();
+        while (ready.size() < MAX_BATCH && !remaining.isEmpty()) {
+            Push push = remaining.element();
             for (Candidate candidate : exchange.contents.keysOf(exchange.parameters.partition(), push.keyHash())) {
                 if (!push.peerHas(candidate.versionHash())) {
                     ready.add(candidate);
                 }
             }
+            remaining.remove();
         }
         return !ready.isEmpty();
     }
 
-    private void prefetch(List<Candidate> batch) {
-        exchange.contents
-                .prefetcher()
-                .whenAllCached(() -> batch.stream().map(Candidate::key).toList(), () -> {
-                    if (!exchange.isFinished()) {
-                        send(batch);
-                    }
-                });
-    }
-
     private void send(List<Candidate> batch) {
         outstanding = 1;
-        for (Candidate candidate : batch) {
-            byte[] encoded = exchange.contents.readEncoded(candidate.key());
-            if (encoded == null) {
-                notPushed += exchange.contents.isAbsent(candidate.key()) ? 0 : 1;
-                continue;
-            }
-            outstanding++;
-            ReplicaWrite write = new ReplicaWrite(
-                    exchange.parameters.partition(),
-                    ReplicaSetVersion.exactly(exchange.parameters.epoch()),
-                    WriteKind.ANTI_ENTROPY,
-                    NO_HINTS,
-                    0,
-                    false,
-                    candidate.key(),
-                    encoded);
-            exchange.send(write, this::onAck);
+        exchange.contents.prefetcher().forEach(batch, Candidate::key, Part.RECORD, this::send, this::countDown);
+    }
+
+    private void send(Candidate candidate) {
+        if (exchange.isFinished()) {
+            return;
         }
-        countDown();
+        byte[] encoded = exchange.contents.readEncoded(candidate.key());
+        if (encoded == null) {
+            notPushed += exchange.contents.isAbsent(candidate.key()) ? 0 : 1;
+            return;
+        }
+        outstanding++;
+        ReplicaWrite write = new ReplicaWrite(
+                exchange.parameters.partition(),
+                ReplicaSetVersion.exactly(exchange.parameters.epoch()),
+                WriteKind.ANTI_ENTROPY,
+                NO_HINTS,
+                0,
+                false,
+                candidate.key(),
+                encoded);
+        exchange.send(write, this::onAck);
     }
 
     private void onAck(PeerOutcome reply) {

@@ -11,6 +11,7 @@ import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.storage.ChangeCause;
 import io.gramme.node.store.storage.KeySpace;
+import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Storage.HeaderFound;
 import io.gramme.ring.Key;
@@ -101,7 +102,11 @@ final class RecordRepair {
 
     private void countDown() {
         if (--outstanding == 0 && !abandoned) {
-            onEnd.accept(restore());
+            records.storage().prefetcher().whenCached(key, Part.RECORD, 0, () -> {
+                if (!abandoned) {
+                    onEnd.accept(restore());
+                }
+            });
         }
     }
 

@@ -3,6 +3,7 @@ package io.gramme.node.replication.repair;
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.MerkleTrees;
+import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Cursor;
@@ -14,6 +15,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * indicates a bug and damage a disk fault.
  */
 public final class Scrubber {
-    /** Limits on the leaves and keys checked per event loop task. A single leaf may exceed the key limit. */
+    /** Limits on the leaves and keys checked per event loop task. The last leaf may exceed the key limit. */
     private static final int LEAVES_PER_STEP = 64;
 
     private static final int KEYS_PER_STEP = 512;
@@ -123,13 +126,18 @@ public final class Scrubber {
     }
 
     private void checkSuspect(ScrubTarget store, TreeCheck treeCheck) {
-        treeCheck.checkLeaves(store, listener);
-        if (treeCheck.leaf < store.partitions.leaves()) {
-            schedule(MIN_STEP_MILLIS, () -> checkSuspect(store, treeCheck));
-        } else {
-            reportDrift(treeCheck);
-            schedule(MIN_STEP_MILLIS, this::nextSuspect);
-        }
+        read(store, () -> treeCheck.checkLeaves(store, listener), nextLeaf -> {
+            if (nextLeaf < store.partitions.leaves()) {
+                schedule(MIN_STEP_MILLIS, () -> checkSuspect(store, treeCheck));
+            } else {
+                reportDrift(treeCheck);
+                schedule(MIN_STEP_MILLIS, this::nextSuspect);
+            }
+        });
+    }
+
+    private <T> void read(ScrubTarget store, Supplier<T> reads, Consumer<T> onResult) {
+        store.storage.prefetcher().read(reads, result -> unlessStopped(() -> onResult.accept(result)));
     }
 
     private void reportDrift(TreeCheck treeCheck) {
@@ -174,24 +182,19 @@ public final class Scrubber {
         TreeCheck treeCheck = currentCheck == null ? new TreeCheck(partitions[partitionIndex]) : currentCheck;
         currentCheck = treeCheck;
         int first = treeCheck.leaf;
-        treeCheck.checkLeaves(store, listener);
-        read(store, new LeafRange(treeCheck, first, treeCheck.leaf), null);
+        read(
+                store,
+                () -> treeCheck.checkLeaves(store, listener),
+                end -> readRecords(store, new LeafRange(treeCheck.partition, first, end), new Position(first, null)));
     }
 
     /** A range of leaves whose records are being read. */
-    private static final class LeafRange {
-        private final int partition;
-        private final int first;
-        private final int end;
-        private int leaf;
+    private record LeafRange(int partition, int first, int end) {}
 
-        LeafRange(TreeCheck treeCheck, int first, int end) {
-            this.partition = treeCheck.partition;
-            this.first = first;
-            this.leaf = first;
-            this.end = end;
-        }
-    }
+    /** @param after the key to resume after, or {@code null} to start at the beginning of the leaf */
+    private record Position(int leaf, @Nullable Key after) {}
+
+    private record Batch(List<Key> keys, long bytes, Position next) {}
 
     /** The progress of checking one partition's Merkle tree. */
     private static final class TreeCheck {
@@ -204,8 +207,8 @@ public final class Scrubber {
             this.partition = partition;
         }
 
-        /** Compares the next leaves with the index and advances past them. */
-        void checkLeaves(ScrubTarget store, Listener listener) {
+        /** Compares the next leaves with the index and returns the first unchecked one. Safe to abandon. */
+        int checkLeaves(ScrubTarget store, Listener listener) {
             PartitionTree tree = store.trees.tree(partition);
             int keys = 0;
             int last = Math.min(store.partitions.leaves(), leaf + LEAVES_PER_STEP);
@@ -216,6 +219,9 @@ public final class Scrubber {
                 }
                 switch (store.trees.checkLeaf(partition, leaf)) {
                     case MATCHED -> {}
+                    case UNFINISHED -> {
+                        return leaf;
+                    }
                     case CORRECTED -> driftedLeaves++;
                     case UNREADABLE -> reportDamageOnce(listener);
                 }
@@ -225,6 +231,7 @@ public final class Scrubber {
             if (leaf == store.partitions.leaves() && !store.trees.checkInnerNodes(partition)) {
                 driftedLeaves++;
             }
+            return leaf;
         }
 
         /** Reports index damage only once, because every leaf of the partition may hit the same bad page. */
@@ -237,54 +244,47 @@ public final class Scrubber {
     }
 
     /** Reads the records of a range of leaves in small batches, then continues with the next range. */
-    private void read(ScrubTarget store, LeafRange range, @Nullable Key after) {
-        List<Key> batch = new ArrayList<>();
-        Key resumeAfter = collectKeys(store, range, after, batch);
-        if (batch.isEmpty()) {
-            finishRange(store, range);
-            return;
-        }
-        long bytes = batch.stream().mapToLong(key -> bytesOf(store, key)).sum();
-        Runnable readBatch = () -> {
-            batch.forEach(key -> read(store, range.partition, key));
-            schedule(MIN_STEP_MILLIS, () -> read(store, range, resumeAfter));
-        };
-        whenGranted(bytes, () -> store.storage.prefetcher().whenAllCached(() -> batch, () -> unlessStopped(readBatch)));
+    private void readRecords(ScrubTarget store, LeafRange range, Position position) {
+        read(store, () -> collectKeys(store, range, position), batch -> {
+            if (batch.keys.isEmpty()) {
+                finishRange(store, range);
+                return;
+            }
+            Consumer<Key> check = key -> unlessStopped(() -> read(store, range.partition, key));
+            Runnable next = () -> schedule(MIN_STEP_MILLIS, () -> readRecords(store, range, batch.next));
+            whenGranted(
+                    batch.bytes,
+                    () -> store.storage.prefetcher().forEach(batch.keys, key -> key, Part.RECORD, check, next));
+        });
     }
 
-    private static long bytesOf(ScrubTarget store, Key key) {
-        return store.storage.header(KeySpace.LIVE, key) instanceof Storage.HeaderFound found ? found.payloadBytes() : 0;
-    }
-
-    /**
-     * Collects the next keys to read. Returns the key to resume after within the current leaf, or {@code null} to start
-     * at its beginning.
-     */
-    private static @Nullable Key collectKeys(ScrubTarget store, LeafRange range, @Nullable Key after, List<Key> batch) {
+    private static Batch collectKeys(ScrubTarget store, LeafRange range, Position position) {
+        List<Key> keys = new ArrayList<>();
         long bytes = 0;
-        Key resumeAfter = after;
-        while (range.leaf < range.end) {
-            int occupied = store.trees.nextOccupied(range.partition, range.leaf, range.end);
-            if (occupied > range.leaf) {
-                range.leaf = occupied;
+        int leaf = position.leaf;
+        Key resumeAfter = position.after;
+        while (leaf < range.end) {
+            int occupied = store.trees.nextOccupied(range.partition, leaf, range.end);
+            if (occupied > leaf) {
+                leaf = occupied;
                 resumeAfter = null;
                 continue;
             }
             try (Cursor cursor = resumeAfter == null
-                    ? store.storage.scanLeaf(range.partition, range.leaf)
+                    ? store.storage.scanLeaf(range.partition, leaf)
                     : store.storage.scan(KeySpace.LIVE, range.partition, resumeAfter)) {
-                while (cursor.next() && store.partitions.leaf(cursor.key().hash()) <= range.leaf) {
-                    if (batch.size() >= RECORDS_PER_STEP || bytes >= BYTES_PER_STEP) {
-                        return batch.get(batch.size() - 1);
+                while (cursor.next() && store.partitions.leaf(cursor.key().hash()) <= leaf) {
+                    if (keys.size() >= RECORDS_PER_STEP || bytes >= BYTES_PER_STEP) {
+                        return new Batch(keys, bytes, new Position(leaf, keys.get(keys.size() - 1)));
                     }
-                    batch.add(cursor.key());
+                    keys.add(cursor.key());
                     bytes += cursor.payloadBytes();
                 }
             }
-            range.leaf++;
+            leaf++;
             resumeAfter = null;
         }
-        return null;
+        return new Batch(keys, bytes, new Position(leaf, null));
     }
 
     private void whenGranted(long bytes, Runnable onGranted) {

@@ -17,11 +17,8 @@ import org.jspecify.annotations.Nullable;
 record KeySpaceRecords(RecordStore records, KeySpace space) implements PurgedRecordCheck.Subject {
     /** Whether a partition certainly has no records in any of the spaces that are checked. */
     static boolean hasNoRecords(RecordStore records, int partition) {
-        return Stream.of(KeySpace.LIVE, KeySpace.RETIRED, KeySpace.HINT).noneMatch(space -> {
-            try (Storage.Cursor cursor = records.storage().scan(space, partition, null)) {
-                return cursor.next() || cursor.readFailure() != null;
-            }
-        });
+        return Stream.of(KeySpace.LIVE, KeySpace.RETIRED, KeySpace.HINT)
+                .allMatch(space -> records.storage().isEmpty(space, partition));
     }
 
     @Override

@@ -19,9 +19,10 @@ import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.Sibling;
 import io.gramme.node.store.causality.VersionVector;
+import io.gramme.node.store.storage.KeyPage;
 import io.gramme.node.store.storage.KeySpace;
+import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.node.store.storage.Storage;
-import io.gramme.node.store.storage.Storage.Cursor;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.util.ArrayList;
@@ -101,21 +102,32 @@ public final class PurgedRecordCheck {
     }
 
     private void checkNextPage() {
-        List<PurgeCheckItem> items = new ArrayList<>();
-        try (Cursor cursor = subject.storage().scan(subject.space(), partition, lastKey)) {
-            while (items.size() < MAX_KEYS && cursor.next()) {
-                lastKey = cursor.key();
-                items.add(new PurgeCheckItem(
-                        cursor.key(),
-                        cursor.header().versionHash(),
-                        cursor.header().hlc(),
-                        new byte[0]));
-            }
-            if (cursor.readFailure() != null) {
-                onEnd.accept(false);
-                return;
-            }
+        subject.storage()
+                .scanPage(subject.space(), partition, lastKey, MAX_KEYS, page -> unlessStopped(() -> check(page)));
+    }
+
+    /** Applies an action to each item once its record is cached. */
+    private <T> void forEachCached(List<T> items, Function<T, Key> keyOf, Consumer<T> action, Runnable next) {
+        subject.storage()
+                .prefetcher()
+                .forEach(
+                        items,
+                        keyOf,
+                        Part.RECORD,
+                        item -> unlessStopped(() -> action.accept(item)),
+                        () -> unlessStopped(next));
+    }
+
+    private void check(KeyPage page) {
+        if (page.failed()) {
+            onEnd.accept(false);
+            return;
         }
+        lastKey = page.lastKey();
+        List<PurgeCheckItem> items = page.items().stream()
+                .map(item -> new PurgeCheckItem(
+                        item.key(), item.header().versionHash(), item.header().hlc(), new byte[0]))
+                .toList();
         if (items.isEmpty()) {
             onEnd.accept(!skippedRecord);
         } else if (!ports.background()
@@ -169,18 +181,26 @@ public final class PurgedRecordCheck {
 
     private void onHashResults(List<PurgeCheckItem> items, List<List<PurgeCheckResult>> resultsByItem) {
         List<PurgeCheckItem> toQuarantine = new ArrayList<>();
-        List<PurgeCheckItem> undecided = new ArrayList<>();
+        List<PurgeCheckItem> differing = new ArrayList<>();
         for (int i = 0; i < items.size(); i++) {
             List<PurgeCheckResult> results = resultsByItem.get(i);
             if (!results.contains(PurgeCheckResult.KNOWN) && results.contains(PurgeCheckResult.OTHER)) {
-                KeyRecord record = read(items.get(i).key());
-                if (record != null) {
-                    undecided.add(withDots(items.get(i), record));
-                }
+                differing.add(items.get(i));
             } else if (mayBePurged(results)) {
                 toQuarantine.add(items.get(i));
             }
         }
+        List<PurgeCheckItem> undecided = new ArrayList<>();
+        Consumer<PurgeCheckItem> addDots = item -> {
+            KeyRecord record = read(item.key());
+            if (record != null) {
+                undecided.add(withDots(item, record));
+            }
+        };
+        forEachCached(differing, PurgeCheckItem::key, addDots, () -> compareDots(undecided, toQuarantine));
+    }
+
+    private void compareDots(List<PurgeCheckItem> undecided, List<PurgeCheckItem> toQuarantine) {
         if (undecided.isEmpty()) {
             quarantine(toQuarantine);
             return;
@@ -223,17 +243,19 @@ public final class PurgedRecordCheck {
 
     private void quarantine(List<PurgeCheckItem> items) {
         List<KeyedRecord> records = new ArrayList<>();
-        for (PurgeCheckItem item : items) {
+        Consumer<PurgeCheckItem> add = item -> {
             KeyRecord record = read(item.key());
             if (record != null && isUnchanged(item)) {
                 records.add(new KeyedRecord(item.key(), RecordCodec.encode(record)));
             }
-        }
-        if (records.isEmpty()) {
-            checkNextPage();
-            return;
-        }
-        ports.quarantine().store(partition, records, () -> unlessStopped(() -> removeRecords(records)));
+        };
+        forEachCached(items, PurgeCheckItem::key, add, () -> {
+            if (records.isEmpty()) {
+                checkNextPage();
+            } else {
+                ports.quarantine().store(partition, records, () -> unlessStopped(() -> removeRecords(records)));
+            }
+        });
     }
 
     /** A write may have replaced the record while the owners were queried. The verdict does not apply to that write. */
@@ -243,17 +265,21 @@ public final class PurgedRecordCheck {
     }
 
     private void removeRecords(List<KeyedRecord> records) {
-        for (KeyedRecord record : records) {
+        boolean[] removed = {true};
+        Consumer<KeyedRecord> remove = record -> {
             KeyRecord current = read(record.key());
             // A record that was written meanwhile is new, and stays.
             boolean same = current != null && Arrays.equals(RecordCodec.encode(current), record.record());
-            if (same && !subject.remove(partition, record.key())) {
+            removed[0] = removed[0] && (!same || subject.remove(partition, record.key()));
+        };
+        forEachCached(records, KeyedRecord::key, remove, () -> {
+            if (!removed[0]) {
                 onEnd.accept(false);
                 return;
             }
-        }
-        ports.metrics().quarantined(records.size());
-        // Otherwise a crash could keep the regained trust and lose the removals.
-        subject.storage().force(() -> unlessStopped(this::checkNextPage));
+            ports.metrics().quarantined(records.size());
+            // Otherwise a crash could keep the regained trust and lose the removals.
+            subject.storage().force(() -> unlessStopped(this::checkNextPage));
+        });
     }
 }

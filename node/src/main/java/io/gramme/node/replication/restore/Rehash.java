@@ -4,11 +4,13 @@ import io.gramme.node.base.background.Background;
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
 import io.gramme.node.store.storage.ChangeCause;
 import io.gramme.node.store.storage.KeySpace;
+import io.gramme.node.store.storage.Prefetcher;
+import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.RecordStore.Present;
-import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
-import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -45,32 +47,31 @@ final class Rehash implements RestoredDiskCheck.Check {
         if (stopped.getAsBoolean()) {
             return;
         }
-        List<Key> keys = new ArrayList<>();
-        Key oldest = null;
-        long oldestTimestamp = Long.MAX_VALUE;
-        try (Storage.Cursor cursor = records.storage().scan(KeySpace.LIVE, partition, after)) {
-            while (keys.size() < PAGE_KEYS && cursor.next()) {
-                keys.add(cursor.key());
-                if (oldest == null || cursor.header().hlc() < oldestTimestamp) {
-                    oldest = cursor.key();
-                    oldestTimestamp = cursor.header().hlc();
-                }
-            }
-            if (cursor.readFailure() != null) {
-                onEnd.accept(false);
+        records.storage().scanPage(KeySpace.LIVE, partition, after, PAGE_KEYS, page -> {
+            if (page.failed() || page.items().isEmpty()) {
+                onEnd.accept(!page.failed());
                 return;
             }
-        }
-        if (oldest == null) {
-            onEnd.accept(true);
-            return;
-        }
-        Key last = keys.get(keys.size() - 1);
-        boolean hashIsValid =
-                !(records.lookup(KeySpace.LIVE, oldest) instanceof Present present) || records.hasCurrentHash(present);
-        if (!hashIsValid) {
-            keys.forEach(this::rewrite);
-        }
+            Key oldest = Collections.min(
+                            page.items(),
+                            Comparator.comparingLong(item -> item.header().hlc()))
+                    .key();
+            Prefetcher prefetcher = records.storage().prefetcher();
+            prefetcher.whenCached(oldest, Part.RECORD, 0, () -> {
+                boolean hashIsValid = !(records.lookup(KeySpace.LIVE, oldest) instanceof Present present)
+                        || records.hasCurrentHash(present);
+                List<Key> keys = hashIsValid ? List.of() : page.keys();
+                prefetcher.forEach(
+                        keys,
+                        key -> key,
+                        Part.RECORD,
+                        this::rewrite,
+                        () -> continueAfter(partition, page.lastKey(), onEnd));
+            });
+        });
+    }
+
+    private void continueAfter(int partition, @Nullable Key last, Consumer<Boolean> onEnd) {
         if (!background.request(Task.REPAIR, PAGE_KEYS, () -> rehashPage(partition, last, onEnd))) {
             onEnd.accept(false);
         }

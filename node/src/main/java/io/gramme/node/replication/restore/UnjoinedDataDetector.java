@@ -48,17 +48,11 @@ public final class UnjoinedDataDetector {
     private boolean hasRecords(Storage storage, int shard, Ring ring) {
         Shards sharding = new Shards(loops.size());
         for (int partition = 0; partition < ring.shape().partitions().count(); partition++) {
-            if (sharding.of(partition) == shard && hasRecords(storage, partition)) {
+            if (sharding.of(partition) == shard && !storage.isEmpty(KeySpace.LIVE, partition)) {
                 return true;
             }
         }
         return false;
-    }
-
-    private static boolean hasRecords(Storage storage, int partition) {
-        try (Storage.Cursor cursor = storage.scan(KeySpace.LIVE, partition, null)) {
-            return cursor.next();
-        }
     }
 
     private void onChecked(boolean hasData) {

@@ -1,6 +1,5 @@
 package io.gramme.node.store.storage;
 
-import io.gramme.node.base.runtime.FileRange;
 import io.gramme.node.base.runtime.Invariants;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -32,6 +31,7 @@ public final class IndexGroup implements AutoCloseable {
     private @Nullable RunBuild flush;
     private final List<RunBuild> merges = new ArrayList<>();
     private long nextRunNumber;
+    private LoadedRanges loadedRanges = LoadedRanges.NONE;
 
     private IndexGroup(RunStore store, MergePolicy policy) {
         this.store = store;
@@ -92,19 +92,10 @@ public final class IndexGroup implements AutoCloseable {
         return IndexLookup.Missing.MISSING;
     }
 
-    /** The first page that {@link #get} would have to read from the disk, or {@code null} if there is none. */
-    public @Nullable FileRange firstUncachedPage(byte[] key) {
-        if (delta.get(key) != null || (frozen != null && frozen.get(key) != null)) {
-            return null;
-        }
-        for (int i = runs.size() - 1; i >= 0; i--) {
-            IndexRun run = runs.get(i).run;
-            FileRange page = run.uncachedPage(key);
-            if (page != null || i == 0 || !(run.get(key) instanceof IndexLookup.Missing)) {
-                return page;
-            }
-        }
-        return null;
+    /** Makes the present and future runs consult the ranges before they access a page. */
+    public void readThrough(LoadedRanges ranges) {
+        loadedRanges = ranges;
+        runs.forEach(shared -> shared.run.readThrough(ranges));
     }
 
     /** Makes an entry (or a removal, {@link IndexEntry#removal}) the newest for its key. The key is copied. */
@@ -122,7 +113,7 @@ public final class IndexGroup implements AutoCloseable {
     }
 
     /** Like {@link #scan}, but returns removals too, so that the caller can bound its work. */
-    IndexCursor scanWithRemovals(byte[] from, byte[] to, boolean descending) {
+    public IndexCursor scanWithRemovals(byte[] from, byte[] to, boolean descending) {
         if (!descending) {
             return new MergedIndexCursor(sources(from, to), false);
         }
@@ -285,6 +276,9 @@ public final class IndexGroup implements AutoCloseable {
     public List<String> install(RunBuild build) {
         Invariants.check(build.isDone(), "run %s is not finished", build.name());
         IndexRun built = build.builtRun();
+        if (built != null) {
+            built.readThrough(loadedRanges);
+        }
         if (build == flush) {
             flush = null;
             frozen = null;

@@ -1,6 +1,5 @@
 package io.gramme.node.store.storage;
 
-import io.gramme.node.base.runtime.FileRange;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,10 +22,8 @@ public interface IndexRun extends AutoCloseable {
     /** Looks up a key. Returns {@link IndexLookup.Damaged} if a page that may hold it is damaged. */
     IndexLookup get(byte[] key);
 
-    /** The page that {@link #get} needs for a key if it is not in the page cache; otherwise {@code null}. */
-    default @Nullable FileRange uncachedPage(byte[] key) {
-        return null;
-    }
+    /** Makes this instance consult the ranges before it accesses a page. */
+    default void readThrough(LoadedRanges ranges) {}
 
     /** Scans entries and removals from {@code from} (inclusive) to {@code to} (exclusive; {@code null} for the end). */
     IndexCursor scan(byte[] from, byte @Nullable [] to);

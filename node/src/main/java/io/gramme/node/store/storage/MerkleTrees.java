@@ -12,13 +12,16 @@ public interface MerkleTrees {
     @Nullable
     PartitionTree tree(int partition);
 
-    /** Recomputes one leaf from the committed keys and corrects it if it differs. */
+    /**
+     * Recomputes one leaf from the committed keys and corrects it if it differs. Each call does a bounded amount of work,
+     * and is safe to abandon within {@link Prefetcher#read}.
+     */
     CheckResult checkLeaf(int partition, int leaf);
 
     /**
      * The first leaf at or after {@code leaf} that has a committed key according to the index or the tree, or
-     * {@code end} if there is none. A leaf whose index is unreadable counts as occupied. This lets callers skip most
-     * leaves of a sparse partition.
+     * {@code end} if there is none. A leaf whose index is unreadable counts as occupied, and so may one
+     * with removals. This lets callers skip most leaves of a sparse partition.
      *
      * @param end exclusive
      */
@@ -30,6 +33,8 @@ public interface MerkleTrees {
     /** The result of checking a leaf. */
     enum CheckResult {
         MATCHED,
+        /** The leaf is large; the next call continues the check. */
+        UNFINISHED,
         /** The leaf differed from the store and was corrected. */
         CORRECTED,
         /** The leaf's part of the index is unreadable. Nothing was changed. */

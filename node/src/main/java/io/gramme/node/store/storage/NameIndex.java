@@ -110,12 +110,14 @@ public final class NameIndex {
 
     /**
      * Names the next plain keys in hash order. Reading a live entry and adding its name happen in one call, so a
-     * concurrent delete cannot leave a stale name behind. Must not be called once the index is complete or damaged.
+     * concurrent delete cannot leave a stale name behind. Must not be called once the index is complete or damaged. It
+     * keeps its progress if {@link Prefetcher#read} abandons it.
      *
      * @return the number of entries examined
      */
     public int backfill(int maxEntries) {
         state = State.FILLING;
+        progressUnwritten = true;
         boolean resumed = nextHash != 0;
         int examined = 0;
         byte[] from = IndexKey.hashBound(partitions, KeySpace.LIVE, nextHash);
@@ -136,7 +138,6 @@ public final class NameIndex {
             state = step == IndexCursor.Step.END ? State.COMPLETE : state;
             damage = step == IndexCursor.Step.DAMAGED ? cursor.damage() : null;
         }
-        progressUnwritten = true;
         if (resumed || examined > 0) {
             putProgress();
         }

@@ -2,58 +2,87 @@ package io.gramme.node.store.storage;
 
 import io.gramme.ring.Key;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps disk reads of live records off the event loop. A caller that is about to read a key waits here until the data
- * is in the page cache, and then uses the synchronous {@link Storage} as usual. This affects only timing: a read that
- * was not prefetched, or whose data was evicted again, blocks the loop but is still correct.
+ * Keeps disk reads and long scans off the event loop (decision 58). {@link Storage} is synchronous, and every use of it
+ * goes through one of three calls:
  *
- * <p>Any state may change during the wait, so a task must make its checks afterwards. Tasks run on the shard's event
- * loop, possibly within the call, and never once the store is closed. Confined to that loop.
+ * <ul>
+ *   <li>{@link #whenCached} for one key. The task may read and write that key in every key space, and so may the later
+ *       steps of the same request.
+ *   <li>{@link #forEach} for a list of keys, with the same rights for each.
+ *   <li>{@link #read} for scans, and for anything else whose keys are not known in advance.
+ * </ul>
+ *
+ * <p>This affects only timing. A read outside these calls may block the loop, which fails the simulator, but its result
+ * is correct.
+ *
+ * <p>Any state may change during a wait, so a task must make its checks afterwards. Tasks run on the shard's event
+ * loop, possibly within the call. Those that are waiting when the store closes never run. Confined to that loop.
  */
 public interface Prefetcher {
     /** For a store that never waits for a disk. */
-    Prefetcher NONE = new Prefetcher() {
-        @Override
-        public boolean mustWait(Key key, Part part) {
-            return false;
-        }
-
-        @Override
-        public void whenCached(Key key, Part part, int retainedBytes, Runnable task) {
-            task.run();
-        }
-
-        @Override
-        public void whenAllCached(Supplier<List<Key>> keys, Runnable task) {
-            task.run();
-        }
-    };
+    Prefetcher NONE = new Prefetcher() {};
 
     /** What the caller is going to read. */
     enum Part {
-        /** Only the index entry. */
+        /** Only the key's index entries, which is enough to overwrite or remove it. */
         HEADER,
-        /** The index entry and the record, or the key's hint if it has no live record. */
+        /** The index entries and the records. */
         RECORD
     }
 
     /** Whether to call {@link #whenCached}, because the read would block or earlier tasks are waiting for this key. */
-    boolean mustWait(Key key, Part part);
+    default boolean mustWait(Key key, Part part) {
+        return false;
+    }
+
+    /** Whether so much is waiting for the disk that a peer's request should be rejected if it has to wait. */
+    default boolean isFull() {
+        return false;
+    }
 
     /**
      * Runs a task once the key can be read without blocking. The tasks of one key run in the order of these calls.
      *
      * @param retainedBytes the size of the data that the task keeps on the heap while it waits
      */
-    void whenCached(Key key, Part part, int retainedBytes, Runnable task);
+    default void whenCached(Key key, Part part, int retainedBytes, Runnable task) {
+        task.run();
+    }
 
     /**
-     * Runs a scan or background work once its records are cached. Only a few are read at a time, to leave the disk to
-     * clients.
+     * Applies an action to each item in order, once its key can be read without blocking, and then runs {@code onEnd}.
+     * Other tasks may run between two items.
+     */
+    default <T> void forEach(List<T> items, Function<T, Key> keyOf, Part part, Consumer<T> action, Runnable onEnd) {
+        items.forEach(action);
+        onEnd.run();
+    }
+
+    /**
+     * Calls {@code reads} until it completes without waiting, and passes its result on in the same event loop task.
+     *
+     * <p>A storage call that needs the disk, or a cursor that has passed many removals, abandons the attempt with an
+     * unchecked exception. The next attempt finds the data in memory and does not pass those removals again. The result
+     * is therefore what one uninterrupted call would return at that moment.
+     *
+     * @param reads must bound the number of keys that it visits, close its cursors, and be safe to abandon at any
+     *     storage call. It must not write
+     */
+    default <T extends @Nullable Object> void read(Supplier<T> reads, Consumer<T> onResult) {
+        onResult.accept(reads.get());
+    }
+
+    /**
+     * Announces, within {@link #read}, the keys that the attempt is going to read, so that they are loaded
+     * concurrently and not in one attempt each.
      *
      * @param keys called within this call, and only if reads have recently missed the page cache
      */
-    void whenAllCached(Supplier<List<Key>> keys, Runnable task);
+    default void readAhead(KeySpace space, Part part, Supplier<List<Key>> keys) {}
 }

@@ -1,6 +1,7 @@
 package io.gramme.node.store.storage;
 
 import io.gramme.ring.Key;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +28,7 @@ public interface Storage {
     /** The newest applied header, without touching the value. */
     HeaderOutcome header(KeySpace space, Key key);
 
-    /** Lets callers wait for the disk without blocking the loop, before they read. */
+    /** The calls within which callers read and write, so that the loop does not wait for the disk. */
     default Prefetcher prefetcher() {
         return Prefetcher.NONE;
     }
@@ -112,6 +113,20 @@ public interface Storage {
 
     /** The keys of one anti-entropy leaf of a partition (LIVE space), in (hash, bucket, key) order. */
     Cursor scanLeaf(int partition, int leaf);
+
+    /** Reads the next keys of a {@link #scan} through {@link Prefetcher#read}. */
+    default void scanPage(KeySpace space, int partition, @Nullable Key after, int maxKeys, Consumer<KeyPage> onPage) {
+        prefetcher().read(() -> KeyPage.read(scan(space, partition, after), maxKeys, Long.MAX_VALUE), onPage);
+    }
+
+    /**
+     * Whether a partition certainly has no keys in a space. It needs no disk access. A key may count until its removal is
+     * committed, and a purge ledger until the next start.
+     */
+    default boolean isEmpty(KeySpace space, int partition) {
+        KeyPage first = KeyPage.read(scan(space, partition, null), 1, Long.MAX_VALUE);
+        return first.items().isEmpty() && !first.failed();
+    }
 
     /** The purpose of a reservation. */
     enum WriteKind {

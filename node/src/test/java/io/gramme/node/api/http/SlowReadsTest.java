@@ -61,12 +61,13 @@ class SlowReadsTest {
         cluster.nodes().heal();
 
         long maxMillis = 0;
-        for (int probes = 0; cache.blockingMisses() < 30; probes++) {
+        for (int probes = 0; cache.prefetchedMisses() < 30; probes++) {
             assertThat(probes).as("probes before the hints were read").isLessThan(20_000);
             maxMillis = Math.max(maxMillis, elapsedMillis(() -> cluster.data(0).get("/v1/locate/chat/room7")));
             cluster.run(Duration.ofMillis(5));
         }
 
         assertThat(maxMillis).isLessThan(150);
+        assertThat(cache.blockingMisses()).isLessThanOrEqualTo(1);
     }
 }

@@ -112,12 +112,12 @@ class PurgeReplicaTest {
     }
 
     private PurgeItemState evaluate(PurgeItem item) {
-        return replica.evaluate(List.of(item)).get(0);
+        return replica.evaluate(item);
     }
 
     private List<PurgeItemState> apply(PurgeItem item) {
         List<PurgeItemState> results = new ArrayList<>();
-        replica.apply(List.of(item), results::addAll);
+        replica.apply(item, results::add);
         awaitSync();
         return results;
     }
@@ -279,7 +279,7 @@ class PurgeReplicaTest {
                 ledger.scanExpired(PARTITION, null, clock.wallMillis()).expired();
         assertThat(expired).extracting(PurgeLedger.Expired::key).containsExactly(KEY);
         assertThat(expired.get(0).hlc()).isEqualTo(tombstone().hlc());
-        ledger.removeExpired(PARTITION, expired, clock.wallMillis());
+        ledger.removeExpired(expired, clock.wallMillis(), () -> {});
         awaitSync();
         assertThat(ledger.isEmpty(PARTITION)).isTrue();
         assertThat(ledger.lookup(KEY)).isEqualTo(LedgerRead.MISSING);

@@ -10,7 +10,6 @@ import java.util.List;
 
 /** Reads a real file. Thread-safe, because reads are positional. Mapped views are unmapped on close. */
 final class NioReadFile implements ReadFile {
-    private static final int PREFETCH_CHUNK_BYTES = 64 << 10;
 
     private final String path;
     private final FileChannel channel;
@@ -52,18 +51,6 @@ final class NioReadFile implements ReadFile {
     @Override
     public boolean isCached(long position, int length) {
         return residency.isCached(position, length);
-    }
-
-    @Override
-    public void prefetch(long position, int length) {
-        ByteBuffer discarded = ByteBuffer.allocate(Math.min(length, PREFETCH_CHUNK_BYTES));
-        try {
-            for (int offset = 0; offset < length; offset += PREFETCH_CHUNK_BYTES) {
-                read(position + offset, discarded.clear().limit(Math.min(PREFETCH_CHUNK_BYTES, length - offset)));
-            }
-        } catch (IOException ignored) {
-            // The read that follows reports it, unless the file has been deleted.
-        }
     }
 
     @Override

@@ -4,7 +4,9 @@ import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.base.runtime.Timers;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
+import io.vertx.core.internal.ContextInternal;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -32,6 +34,18 @@ public final class EventLoop implements SerialExecutor, Timers {
     @Override
     public void execute(Runnable task) {
         submit(() -> run(task));
+    }
+
+    /** Netty runs many queued tasks before it polls its sockets, but takes scheduled ones only after a poll. */
+    @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // the task reports its own failure
+    public void executeAfterIo(Runnable task) {
+        ContextInternal internal = (ContextInternal) context;
+        try {
+            internal.nettyEventLoop().schedule(() -> internal.dispatch(ignored -> run(task)), 0, TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException e) {
+            // The process is shutting down.
+        }
     }
 
     private void submit(Runnable action) {

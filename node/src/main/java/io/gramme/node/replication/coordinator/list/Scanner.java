@@ -17,6 +17,7 @@ import io.gramme.ring.Ring;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,13 +54,14 @@ public final class Scanner {
             responder.refuse(
                     new NotServed(Refusal.Reason.OVERLOADED, shard.ports.gate().retryAfterMillis()));
         } else {
-            ScanPage page = scan(scan);
-            shard.ports.gate().leave(RequestOrigin.REPLICA);
-            if (page == null) {
-                responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
-            } else {
-                responder.reply(new ScanReply(page.encode()));
-            }
+            scan(scan, page -> {
+                shard.ports.gate().leave(RequestOrigin.REPLICA);
+                if (page == null) {
+                    responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
+                } else {
+                    responder.reply(new ScanReply(page.encode()));
+                }
+            });
         }
     }
 
@@ -70,11 +72,14 @@ public final class Scanner {
     }
 
     /**
-     * Scans a range. Returns {@code null}, never an empty page, if this node does not own the partition, cannot read
-     * it, or may be missing keys.
+     * Scans a range. The callback may run within this call. It receives {@code null}, never an empty page, if this node
+     * does not own the partition, cannot read it, or may be missing keys.
      */
-    @Nullable
-    public ScanPage scan(Scan scan) {
+    public void scan(Scan scan, Consumer<@Nullable ScanPage> onPage) {
+        shard.prefetcher().<@Nullable ScanPage>read(() -> scanNow(scan), onPage);
+    }
+
+    private @Nullable ScanPage scanNow(Scan scan) {
         ShardStore store = shard.store();
         if (store == null
                 || store.records().storage().isClosed()

@@ -4,15 +4,17 @@ import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.transport.AdminMessage.ScanNames;
 import io.gramme.node.cluster.transport.AdminMessage.ScanReply;
 import io.gramme.node.cluster.transport.Reply;
+import io.gramme.node.cluster.transport.Transport.Responder;
 import io.gramme.node.replication.coordinator.replica.ReplicaService;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
 import io.gramme.node.store.storage.KeyNames;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.NameCursor;
 import io.gramme.node.store.storage.NameRange;
+import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.node.store.storage.ReplicaUse;
 import io.gramme.node.store.storage.Storage;
-import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.util.List;
 import java.util.function.Consumer;
@@ -45,14 +47,24 @@ public final class NameScanner {
                 .transport()
                 .handle(
                         ScanNames.class,
-                        (scan, responder) -> afterPrefetch(
-                                scan,
-                                () -> replicas.servePartition(
-                                        scan.partition(), scan.replicaSetVersion(), responder, () -> reply(scan))));
+                        (scan, responder) -> replicas.runIfAdmitted(
+                                scan.partition(),
+                                scan.replicaSetVersion(),
+                                responder,
+                                () -> serve(scan, replicas, responder)));
     }
 
-    private @Nullable Reply reply(ScanNames scan) {
-        Result result = scanNow(scan);
+    private void serve(ScanNames scan, ReplicaService replicas, Responder responder) {
+        if (!shard.refuseIfDiskIsBehind(responder)) {
+            // The request is admitted again, because the ring may have changed during a wait for the disk.
+            scan(
+                    scan,
+                    result -> replicas.servePartition(
+                            scan.partition(), scan.replicaSetVersion(), responder, () -> reply(scan, result)));
+        }
+    }
+
+    private static @Nullable Reply reply(ScanNames scan, Result result) {
         if (result instanceof Scan completed) {
             return new ScanReply(completed.page().encode(rangeOf(scan)));
         }
@@ -61,24 +73,22 @@ public final class NameScanner {
 
     /** Scans for this node's coordinator. The callback may run within the call, and never runs after a shutdown. */
     void scan(ScanNames scan, Consumer<Result> onResult) {
-        afterPrefetch(scan, () -> onResult.accept(scanNow(scan)));
+        shard.prefetcher().read(() -> scanNow(scan), onResult);
     }
 
     private static NameRange rangeOf(ScanNames scan) {
         return new NameRange(scan.from(), scan.to(), scan.reverse());
     }
 
-    private void afterPrefetch(ScanNames scan, Runnable task) {
-        shard.prefetcher().whenAllCached(() -> keysToPrefetch(scan), task);
-    }
-
-    private List<Key> keysToPrefetch(ScanNames scan) {
-        Storage storage = trustedStorage(scan.partition());
-        try (NameCursor cursor = storage == null ? null : open(storage, scan)) {
-            return storage == null || cursor == null
-                    ? List.of()
-                    : pageScan(storage, scan).keysToPrefetch(cursor);
-        }
+    private void readAhead(Storage storage, ScanNames scan, Part part) {
+        storage.prefetcher().readAhead(KeySpace.LIVE, part, () -> {
+            try (NameCursor cursor = open(storage, scan)) {
+                PageScan page = pageScan(storage, scan);
+                return cursor == null
+                        ? List.of()
+                        : part == Part.HEADER ? page.keysToLookUp(cursor) : page.keysToPrefetch(cursor);
+            }
+        });
     }
 
     private Result scanNow(ScanNames scan) {
@@ -89,6 +99,8 @@ public final class NameScanner {
         if (KeyNames.isPlain(scan.from()) && !storage.names().hasIndexedPlainKeys(scan.partition())) {
             return Declined.NOT_INDEXED;
         }
+        readAhead(storage, scan, Part.HEADER);
+        readAhead(storage, scan, Part.RECORD);
         try (NameCursor cursor = open(storage, scan)) {
             NamePage page = cursor == null ? null : pageScan(storage, scan).run(cursor);
             return page == null ? Declined.UNAVAILABLE : new Scan(page);

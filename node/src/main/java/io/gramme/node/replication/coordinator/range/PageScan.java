@@ -28,9 +28,6 @@ final class PageScan {
     /** A larger record might not fit in a message with its page, and is left to an ordinary read. */
     private static final int MAX_RECORD_BYTES = 16 << 20;
 
-    /** Ends a scan whose records turn out not to be cached. The prefetcher notices that, and loads the next page. */
-    private static final long MAX_NANOS = 20_000_000;
-
     private static final int LOOKUP_WORK = 6;
     private static final int JUMP_WORK = 64;
 
@@ -38,9 +35,9 @@ final class PageScan {
     private final NameRange range;
     private final int limit;
     private final boolean withRecords;
-    private final Clock clock;
+
     private final long nowMillis;
-    private final long deadlineNanos;
+
     private final List<Entry> entries = new ArrayList<>();
     private final KeyNames.Decoder decoder = new KeyNames.Decoder();
     private int work;
@@ -51,9 +48,8 @@ final class PageScan {
         this.range = range;
         this.limit = limit;
         this.withRecords = withRecords;
-        this.clock = clock;
+
         this.nowMillis = clock.wallMillis();
-        this.deadlineNanos = clock.monotonicNanos() + MAX_NANOS;
     }
 
     /** Returns {@code null} if the index is unreadable, because the missing keys would appear to be deleted. */
@@ -107,8 +103,7 @@ final class PageScan {
         boolean visible = found.header().isVisibleAt(nowMillis);
         boolean readsRecord = withRecords || !visible;
         long addedBytes = name.length + (readsRecord ? found.payloadBytes() : 0L);
-        if (bytes > 0
-                && (bytes + addedBytes > MAX_BYTES || (readsRecord && clock.monotonicNanos() - deadlineNanos > 0))) {
+        if (bytes > 0 && bytes + addedBytes > MAX_BYTES) {
             return Outcome.FULL;
         }
         bytes += addedBytes;
@@ -152,6 +147,26 @@ final class PageScan {
         }
     }
 
+    /** The first keys that {@link #run} is going to look up, for the prefetcher. */
+    List<Key> keysToLookUp(NameCursor cursor) {
+        List<Key> keys = new ArrayList<>();
+        while (work < MAX_WORK && keys.size() < limit) {
+            NameCursor.Step step = cursor.next();
+            if (step == NameCursor.Step.END || step == NameCursor.Step.DAMAGED) {
+                break;
+            }
+            work += workOf(step);
+            if (step == NameCursor.Step.NAME) {
+                keys.add(decoder.key(cursor.name()));
+            }
+        }
+        return keys;
+    }
+
+    private static int workOf(NameCursor.Step step) {
+        return step == NameCursor.Step.NAME ? LOOKUP_WORK : step == NameCursor.Step.JUMPED ? JUMP_WORK : 1;
+    }
+
     /**
      * The keys whose records {@link #run} may read, for the prefetcher. Keys that may have expired do not count towards
      * the limit, because they will probably not enter the page.
@@ -164,7 +179,7 @@ final class PageScan {
             if (step == NameCursor.Step.END || step == NameCursor.Step.DAMAGED) {
                 break;
             }
-            work += step == NameCursor.Step.NAME ? LOOKUP_WORK : step == NameCursor.Step.JUMPED ? JUMP_WORK : 1;
+            work += workOf(step);
             Key key = step == NameCursor.Step.NAME ? decoder.key(cursor.name()) : null;
             if (key != null && storage.header(KeySpace.LIVE, key) instanceof Storage.HeaderFound found) {
                 boolean visibleByHeader = found.header().isVisibleAt(nowMillis);

@@ -184,7 +184,7 @@ public final class VersionSearch {
         if (remainingMillis <= 0) {
             onReply.accept(Optional.empty());
         } else if (node == route.view().selfIndex()) {
-            onReply.accept(Optional.ofNullable(shard.purgeQueries().execute(request)));
+            shard.purgeQueries().execute(request, reply -> onReply.accept(Optional.ofNullable(reply)));
         } else {
             shard.send(
                     ring,

@@ -28,6 +28,7 @@ import io.gramme.node.store.causality.StrongState;
 import io.gramme.node.store.document.DocumentRenderer;
 import io.gramme.node.store.document.EntryCounts;
 import io.gramme.node.store.storage.KeySpace;
+import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.ReplicaUse;
 import io.gramme.node.store.storage.Storage;
@@ -74,12 +75,14 @@ public final class Explainer {
     }
 
     private void onExplain(Explain explain, Responder responder) {
-        KeyReplicaState state = replicaState(explain.partition(), explain.key());
-        if (state == null) {
-            responder.refuse(new Refusal.NotServed(Refusal.Reason.NOT_READY));
-        } else {
-            responder.reply(new ExplainReply(KeyReplicaStateCodec.encode(state)));
-        }
+        shard.prefetcher().whenCached(explain.key(), Part.RECORD, 0, () -> {
+            KeyReplicaState state = replicaState(explain.partition(), explain.key());
+            if (state == null) {
+                responder.refuse(new Refusal.NotServed(Refusal.Reason.NOT_READY));
+            } else {
+                responder.reply(new ExplainReply(KeyReplicaStateCodec.encode(state)));
+            }
+        });
     }
 
     private @Nullable KeyReplicaState replicaState(int partition, Key key) {
@@ -195,7 +198,9 @@ public final class Explainer {
             onExplained.accept(null);
             return;
         }
-        new ExplainQuery(route, key, onExplained).start(Math.min(budgetMillis, shard.settings.replicaTimeoutMillis()));
+        int timeoutMillis = Math.min(budgetMillis, shard.settings.replicaTimeoutMillis());
+        shard.prefetcher()
+                .whenCached(key, Part.RECORD, 0, () -> new ExplainQuery(route, key, onExplained).start(timeoutMillis));
     }
 
     /** One query in flight. Every node responds or fails within the time budget. */

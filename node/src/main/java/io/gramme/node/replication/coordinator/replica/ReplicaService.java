@@ -194,11 +194,11 @@ public final class ReplicaService {
     }
 
     void onWrite(ReplicaWrite write, Responder responder) {
-        if (shard.prefetcher().mustWait(write.key(), Part.RECORD)) {
+        if (!shard.prefetcher().mustWait(write.key(), Part.RECORD)) {
+            serveWrite(write, responder);
+        } else if (!shard.refuseIfDiskIsBehind(responder)) {
             shard.prefetcher()
                     .whenCached(write.key(), Part.RECORD, write.record().length, () -> serveWrite(write, responder));
-        } else {
-            serveWrite(write, responder);
         }
     }
 
@@ -297,6 +297,9 @@ public final class ReplicaService {
     private void onRead(ReplicaRead read, boolean durable, Responder responder) {
         if (!shard.prefetcher().mustWait(read.key(), Part.RECORD)) {
             serveRead(read, durable, responder);
+            return;
+        }
+        if (shard.refuseIfDiskIsBehind(responder)) {
             return;
         }
         // Replicas nearly always agree, and then the index entry is enough to confirm the coordinator's copy.

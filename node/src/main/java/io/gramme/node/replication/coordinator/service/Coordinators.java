@@ -122,11 +122,7 @@ public final class Coordinators implements Coordinator {
 
         @Override
         public void scan(Scan scan, Consumer<@Nullable ScanPage> onPage) {
-            onShard(
-                    shardMapping.of(scan.partition()),
-                    (shard, range, onDone) -> onDone.accept(shard.scan(range)),
-                    scan,
-                    onPage);
+            onShard(shardMapping.of(scan.partition()), ShardCoordinator::scan, scan, onPage);
         }
     }
 

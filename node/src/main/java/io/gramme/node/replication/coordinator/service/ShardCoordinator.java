@@ -122,10 +122,9 @@ public final class ShardCoordinator {
         explainer.explain(key, budgetMillis, onExplained);
     }
 
-    /** Scans a range of a partition of this shard; returns {@code null} if it is not owned or not readable. */
-    @Nullable
-    ScanPage scan(Scan scan) {
-        return scanner.scan(scan);
+    /** Scans a range of a partition of this shard; the page is {@code null} if it is not owned or not readable. */
+    void scan(Scan scan, Consumer<@Nullable ScanPage> onPage) {
+        scanner.scan(scan, onPage);
     }
 
     /** Reads a range of names in a partition of this shard, as part of a listing. */

@@ -123,6 +123,9 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
             coordinate(request, responder);
             return;
         }
+        if (shard.refuseIfDiskIsBehind(responder)) {
+            return;
+        }
         shard.prefetcher().whenCached(request.key(), Part.RECORD, forward.body().length, () -> {
             if (responder.deadlineNanos() - shard.nowNanos() > 0) {
                 coordinate(request, responder);

@@ -12,6 +12,7 @@ import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.Request;
 import io.gramme.node.cluster.transport.TraceMessage.Traced;
 import io.gramme.node.cluster.transport.Transport;
+import io.gramme.node.cluster.transport.Transport.Responder;
 import io.gramme.node.cluster.transport.WireLimits;
 import io.gramme.node.cluster.transport.kryo.MessageRegistry;
 import io.gramme.node.replication.coordinator.CoordinatorSettings;
@@ -105,6 +106,16 @@ public final class Shard {
     /** Every request for a key waits here first, before it checks the ring or any other state. */
     public Prefetcher prefetcher() {
         return prefetcher;
+    }
+
+    /** Rejects a peer's request that would have to wait for the disk, if too many are waiting. Returns whether it did. */
+    public boolean refuseIfDiskIsBehind(Responder responder) {
+        if (!prefetcher.isFull()) {
+            return false;
+        }
+        responder.refuse(
+                new Refusal.NotServed(Refusal.Reason.OVERLOADED, ports.gate().retryAfterMillis()));
+        return true;
     }
 
     /** Decides for which purposes this node's copies may be used. */

@@ -147,9 +147,8 @@ public final class Engine {
                 settings.partitions(),
                 new ShardStorage.Components(
                         log, segmentReader, ownedGroups, context::onIndexDamage, context.writeAllowance()),
-                ports.meter(),
                 loop,
-                ports.readers());
+                ports);
         List<GroupMaintenance> shardMaintenance = ownedGroups.stream()
                 .map(group -> new GroupMaintenance(
                         group, log, context, recovered.manifest().groups().get(group.number)))

@@ -1,17 +1,20 @@
 package io.gramme.node.store.storage.engine;
 
-import io.gramme.node.base.runtime.FileRange;
 import io.gramme.node.store.storage.IndexEntry;
 import io.gramme.node.store.storage.IndexGroup;
 import io.gramme.node.store.storage.IndexKey;
 import io.gramme.node.store.storage.IndexLookup;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.NameIndex;
 import io.gramme.node.store.storage.RunBuild;
+import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.log.LogPosition;
+import io.gramme.node.store.tree.PartitionTree;
 import io.gramme.ring.Partitions;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +34,9 @@ final class GroupStore {
     private final LiveBytes liveBytes;
     private final TreeMap<byte[], PendingWrite> pending = new TreeMap<>(IndexKey::compare);
     private final IndexEntryCache cache = new IndexEntryCache();
+    private final KeyCounts counts;
+    private RecentKeys recentKeys = new RecentKeys();
+    private BiConsumer<byte[], IndexEntry> onReplaced = (indexKey, entry) -> {};
     private long sequence;
     private int firstReleasedSegment = Integer.MAX_VALUE;
 
@@ -39,8 +45,29 @@ final class GroupStore {
         this.index = index;
         this.trees = trees;
         this.names = new NameIndex(index, partitions);
+        this.counts = new KeyCounts(index, number, partitions);
         this.liveBytes = state.liveBytes().copy();
         this.sequence = state.sequence();
+    }
+
+    /** Routes this group's reads through its shard's prefetcher. Call it once, after recovery. */
+    void readThrough(ShardPrefetcher prefetcher) {
+        index.readThrough(prefetcher);
+        recentKeys = prefetcher.recentKeys();
+        onReplaced = prefetcher::onReplaced;
+    }
+
+    /** See {@link Storage#isEmpty}. */
+    boolean isEmpty(KeySpace space, int partition) {
+        PartitionTree tree = trees.tree(partition);
+        boolean noneCommitted =
+                space == KeySpace.LIVE ? tree == null || tree.keyCount() == 0 : counts.isZero(space, partition);
+        return noneCommitted
+                && (pending.isEmpty()
+                        || pending.subMap(
+                                        IndexKey.partitionBound(space, partition),
+                                        IndexKey.partitionBound(space, partition + 1))
+                                .isEmpty());
     }
 
     IndexGroup index() {
@@ -97,6 +124,9 @@ final class GroupStore {
                 write.entry == null
                         ? IndexEntry.removal(segment, offset, write.frameBytes)
                         : IndexEntry.live(segment, offset, write.frameBytes, write.entry.header()));
+        if (write.entry != null && recentKeys.isEnabled()) {
+            recentKeys.putRecord(write.indexKey, new Storage.Found(write.entry));
+        }
         if (pending.get(write.indexKey) == write) {
             pending.remove(write.indexKey);
         }
@@ -109,18 +139,17 @@ final class GroupStore {
 
     /** Looks up a key in the index, through the cache of recent entries. */
     IndexLookup lookup(byte[] indexKey) {
-        IndexLookup result = cache.get(indexKey);
+        IndexLookup result = recentKeys.lookup(indexKey);
+        if (result != null) {
+            return result;
+        }
+        result = cache.get(indexKey);
         if (result == null) {
             result = index.get(indexKey);
             cache.onLookup(indexKey, result);
         }
+        recentKeys.put(indexKey, result);
         return result;
-    }
-
-    /** The first index page that {@link #lookup} would have to read from the disk, or {@code null}. */
-    @Nullable
-    FileRange firstUncachedPage(byte[] indexKey) {
-        return cache.get(indexKey) == null ? index.firstUncachedPage(indexKey) : null;
     }
 
     /**
@@ -134,7 +163,9 @@ final class GroupStore {
         if (old == null || !pointsTo(old, source)) {
             return false;
         }
+        Storage.ReadOutcome record = recentKeys.record(indexKey);
         replace(indexKey, found, old.movedTo(LogPosition.segment(target), LogPosition.offset(target)));
+        recentKeys.putRecord(indexKey, record);
         return true;
     }
 
@@ -165,6 +196,11 @@ final class GroupStore {
         names.onReplaced(indexKey, found, entry);
         index.put(indexKey, entry);
         cache.onReplaced(indexKey, entry);
+        counts.onReplaced(indexKey, found, entry);
+        if (recentKeys.isEnabled()) {
+            recentKeys.put(indexKey, IndexLookup.of(entry));
+        }
+        onReplaced.accept(indexKey, entry);
     }
 
     static @Nullable IndexEntry entryOf(IndexLookup found) {

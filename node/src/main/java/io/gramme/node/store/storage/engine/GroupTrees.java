@@ -16,6 +16,9 @@ import io.gramme.node.store.tree.TreeKey;
 import io.gramme.ring.Partitions;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -25,11 +28,34 @@ import org.jspecify.annotations.Nullable;
  * the group's event loop.
  */
 final class GroupTrees {
+    static final int MAX_ENTRIES_PER_CHECK = 1_024;
+    private static final int MAX_REMOVALS_PER_SEARCH = 32;
     private static final String NAME = "trees";
 
     private final Partitions partitions;
     private final TreeArena arena;
     private final TreeKey key;
+
+    /** The unfinished checks, by partition and leaf. Commits keep their sums current. */
+    private final Map<List<Integer>, LeafCheck> checks = new HashMap<>();
+
+    /** The sum and count of a leaf's keys before a position. */
+    private final class LeafCheck {
+        byte[] position;
+        long sum;
+        int count;
+
+        LeafCheck(byte[] position) {
+            this.position = position;
+        }
+
+        void add(byte[] indexKey, IndexEntry entry, int sign) {
+            if (!entry.removed()) {
+                sum += sign * key.hash(IndexKey.hash(indexKey), entry.header().versionHash());
+                count += sign;
+            }
+        }
+    }
 
     GroupTrees(Partitions partitions, TreeKey key) {
         this.partitions = partitions;
@@ -51,6 +77,15 @@ final class GroupTrees {
         int leaf = IndexKey.leaf(indexKey);
         long hash = IndexKey.hash(indexKey);
         long newHash = entry.header().versionHash();
+        LeafCheck check = checks.isEmpty() ? null : checks.get(List.of(IndexKey.partition(indexKey), leaf));
+        if (check != null && old instanceof IndexLookup.Damaged) {
+            checks.values().remove(check);
+        } else if (check != null && IndexKey.compare(indexKey, check.position) < 0) {
+            check.add(indexKey, entry, 1);
+            if (old instanceof IndexLookup.Hit hit) {
+                check.add(indexKey, hit.entry(), -1);
+            }
+        }
         if (old instanceof IndexLookup.Hit hit) {
             long oldHash = hit.entry().header().versionHash();
             if (entry.removed()) {
@@ -65,26 +100,28 @@ final class GroupTrees {
 
     /** See {@link MerkleTrees#checkLeaf}. */
     MerkleTrees.CheckResult checkLeaf(int partition, int leaf, IndexGroup index) {
-        byte[] from = IndexKey.leafBound(KeySpace.LIVE, partition, leaf);
+        List<Integer> id = List.of(partition, leaf);
+        LeafCheck check =
+                checks.computeIfAbsent(id, unused -> new LeafCheck(IndexKey.leafBound(KeySpace.LIVE, partition, leaf)));
         byte[] to = IndexKey.leafBound(KeySpace.LIVE, partition, leaf + 1);
-        long sum = 0;
-        int count = 0;
-        try (IndexCursor cursor = index.scan(from, to)) {
+        try (IndexCursor cursor = index.scanWithRemovals(check.position, to, false)) {
             IndexCursor.Step step = cursor.next();
-            while (step == IndexCursor.Step.ENTRY) {
-                sum += key.hash(
-                        IndexKey.hash(cursor.key()), cursor.entry().header().versionHash());
-                count++;
-                step = cursor.next();
+            for (int examined = 0; step == IndexCursor.Step.ENTRY; step = cursor.next()) {
+                if (examined++ == MAX_ENTRIES_PER_CHECK) {
+                    return MerkleTrees.CheckResult.UNFINISHED;
+                }
+                check.add(cursor.key(), cursor.entry(), 1);
+                check.position = IndexKey.after(cursor.key());
             }
+            checks.remove(id);
             if (step == IndexCursor.Step.DAMAGED) {
                 return MerkleTrees.CheckResult.UNREADABLE;
             }
         }
-        if (count == 0 && arena.find(partition) == null) {
+        if (check.count == 0 && arena.find(partition) == null) {
             return MerkleTrees.CheckResult.MATCHED;
         }
-        return arena.tree(partition).correctLeaf(leaf, sum, count)
+        return arena.tree(partition).correctLeaf(leaf, check.sum, check.count)
                 ? MerkleTrees.CheckResult.MATCHED
                 : MerkleTrees.CheckResult.CORRECTED;
     }
@@ -98,8 +135,16 @@ final class GroupTrees {
         }
         byte[] from = IndexKey.leafBound(KeySpace.LIVE, partition, leaf);
         byte[] to = IndexKey.leafBound(KeySpace.LIVE, partition, nextInTree);
-        try (IndexCursor cursor = index.scan(from, to)) {
-            return switch (cursor.next()) {
+        try (IndexCursor cursor = index.scanWithRemovals(from, to, false)) {
+            IndexCursor.Step step = cursor.next();
+            for (int i = 0;
+                    i < MAX_REMOVALS_PER_SEARCH
+                            && step == IndexCursor.Step.ENTRY
+                            && cursor.entry().removed();
+                    i++) {
+                step = cursor.next();
+            }
+            return switch (step) {
                 case ENTRY -> IndexKey.leaf(cursor.key());
                 case END -> nextInTree;
                 case DAMAGED -> leaf;

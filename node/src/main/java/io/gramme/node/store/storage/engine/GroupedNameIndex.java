@@ -54,16 +54,20 @@ final class GroupedNameIndex implements ShardNameIndex {
     @Override
     public BackfillStep backfill(int maxEntries) {
         int examined = 0;
-        // Lists work without names, so the fill must not take the space that clients' writes need.
-        boolean hasSpace = !shard.log().diskSpace().isNearlyFull();
-        for (GroupStore group : shard.ownedGroups()) {
-            if (hasSpace && needsFill(group) && examined < maxEntries && !isBehindWithFlushes(group)) {
-                examined += group.names().backfill(maxEntries - examined);
-                reportDamage(group);
+        // An abandoned call has added names too, so the flush cannot depend on the result.
+        try {
+            // Lists work without names, so the fill must not take the space that clients' writes need.
+            boolean hasSpace = !shard.log().diskSpace().isNearlyFull();
+            for (GroupStore group : shard.ownedGroups()) {
+                if (hasSpace && needsFill(group) && examined < maxEntries && !isBehindWithFlushes(group)) {
+                    examined += group.names().backfill(maxEntries - examined);
+                    reportDamage(group);
+                }
             }
-        }
-        if (examined > 0) {
-            maintenance.forEach(GroupMaintenance::flushIfDue);
+        } finally {
+            if (!shard.isClosed()) {
+                maintenance.forEach(GroupMaintenance::flushIfDue);
+            }
         }
         return new BackfillStep(examined, shard.ownedGroups().stream().noneMatch(this::needsFill));
     }

@@ -35,7 +35,7 @@ final class OverlayCursor implements Storage.Cursor {
         this.group = group;
         this.space = space;
         this.pendingKeys = group.pendingBetween(from, to);
-        this.index = group.index().scan(from, to);
+        this.index = shard.scanIndex(group, from, to);
     }
 
     @Override

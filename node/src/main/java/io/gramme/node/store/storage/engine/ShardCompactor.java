@@ -3,13 +3,13 @@ package io.gramme.node.store.storage.engine;
 import io.gramme.node.store.storage.IndexEntry;
 import io.gramme.node.store.storage.IndexKey;
 import io.gramme.node.store.storage.IndexLookup;
+import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.node.store.storage.Storage.Durability;
 import io.gramme.node.store.storage.Storage.RefusalReason;
 import io.gramme.node.store.storage.Storage.WriteKind;
 import io.gramme.node.store.storage.log.CommitCallback;
 import io.gramme.node.store.storage.log.Frame;
 import io.gramme.node.store.storage.log.ShardLog;
-import io.gramme.ring.Partitions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -111,14 +111,20 @@ final class ShardCompactor {
 
         void run(List<Frame> frames) {
             ShardLog log = storage.log();
-            if (log.refusalReason(WriteKind.RELIEF, 0) == RefusalReason.STOPPED) {
-                return;
-            }
             List<Frame> deferred = new ArrayList<>(0);
-            for (Frame frame : frames) {
+            List<Frame> owned =
+                    frames.stream().filter(frame -> groupOf(frame) != null).toList();
+            Consumer<Frame> move = frame -> {
                 if (!tryMove(log, frame)) {
                     deferred.add(frame);
                 }
+            };
+            storage.prefetcher().forEach(owned, Frame::key, Part.HEADER, move, () -> onAttempted(log, deferred));
+        }
+
+        private void onAttempted(ShardLog log, List<Frame> deferred) {
+            if (log.refusalReason(WriteKind.RELIEF, 0) == RefusalReason.STOPPED) {
+                return;
             }
             if (deferred.isEmpty()) {
                 allSent = true;
@@ -132,13 +138,12 @@ final class ShardCompactor {
 
         /** Returns {@code false} if the frame is live but cannot be copied now. */
         private boolean tryMove(ShardLog log, Frame frame) {
-            Partitions partitions = storage.partitions();
-            GroupStore group = ownedGroup(partitions.of(frame.key().hash()));
-            if (group == null) {
+            GroupStore group = groupOf(frame);
+            if (group == null || log.refusalReason(WriteKind.RELIEF, 0) == RefusalReason.STOPPED) {
                 return true;
             }
-            byte[] indexKey = IndexKey.of(partitions, frame.keySpace(), frame.key());
-            IndexLookup found = group.index().get(indexKey);
+            byte[] indexKey = IndexKey.of(storage.partitions(), frame.keySpace(), frame.key());
+            IndexLookup found = group.lookup(indexKey);
             if (found instanceof IndexLookup.Damaged damaged) {
                 // The frame may be live, and the rebuild of the index needs it.
                 context.onIndexDamage(group.number, damaged.damage());
@@ -157,8 +162,10 @@ final class ShardCompactor {
             return true;
         }
 
-        private @Nullable GroupStore ownedGroup(int partition) {
-            int number = IndexGroups.ofPartition(partition);
+        /** Returns {@code null} for a frame of another shard. */
+        private @Nullable GroupStore groupOf(Frame frame) {
+            int number =
+                    IndexGroups.ofPartition(storage.partitions().of(frame.key().hash()));
             for (GroupStore group : groups) {
                 if (group.number == number) {
                     return group;

@@ -1,168 +1,233 @@
 package io.gramme.node.store.storage.engine;
 
+import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.FileRange;
+import io.gramme.node.base.runtime.Files;
+import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.base.runtime.SerialExecutor;
+import io.gramme.node.store.storage.IndexCursor;
+import io.gramme.node.store.storage.IndexEntry;
+import io.gramme.node.store.storage.IndexGroup;
+import io.gramme.node.store.storage.KeySpace;
+import io.gramme.node.store.storage.LoadedRanges;
 import io.gramme.node.store.storage.Prefetcher;
 import io.gramme.ring.Key;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One shard's {@link Prefetcher}. Confined to the shard's event loop.
  *
- * <p>Checking whether data is cached costs a system call, so a shard whose data fits in memory does not check. A
- * slow read makes it probe the next few keys, and each probe that finds uncached data keeps it probing for longer. A
- * read is also slow if its thread was preempted, so each round of probes that finds nothing doubles the number of slow
- * reads that start the next.
+ * <p>Every call is a series of attempts. An attempt runs ordinary storage code, which consults {@link #find} before it
+ * touches a file. If the range is not in the page cache, the attempt is abandoned, a reader thread loads the range into
+ * a buffer, and the next attempt locates everything again from the current index. A written range never changes, so it
+ * is harmless if compaction or a merge deletes its file meanwhile.
  *
- * <p>A key may need several disk reads: index pages first, then the record. After each, the key is located again from
- * the current index. The reader threads get only a file range and return nothing, so it is harmless if compaction or a
- * merge deletes the file meanwhile.
- *
- * <p>When too much is waiting, further tasks run at once and block the loop, which slows down the senders.
+ * <p>A check costs a system call. Cursors always make it, once per page, but lookups and record reads only while the
+ * shard is probing. A slow read makes it probe the next few keys, and each miss keeps it probing for much longer. A read
+ * is also slow if its thread was preempted, so each round of probes that finds nothing doubles the number of slow reads
+ * that start the next.
  */
-final class ShardPrefetcher implements Prefetcher {
-    /** The limit of {@link #load}. */
-    static final int MAX_LOAD = 2048;
+final class ShardPrefetcher implements Prefetcher, LoadedRanges {
+    /** The {@link #load} at which peers' requests are rejected. At twice as much, tasks block the loop. */
+    static final int MAX_LOAD = 4096;
 
-    static final int PROBES_AFTER_MISS = 1 << 10;
+    static final int PROBES_AFTER_MISS = 1 << 16;
     static final int READS_PER_BATCH = 8;
+    static final int ITEMS_PER_TASK = 64;
 
+    private static final long MAX_TASK_NANOS = 500_000;
     private static final int BYTES_PER_LOAD = 16 << 10;
     private static final long SLOW_READ_NANOS = 100_000;
     private static final int PROBES_AFTER_SLOW_READ = 256;
     private static final int MAX_SLOW_READS = 32;
-    /** Ends the wait if data is evicted as fast as it is read. */
-    private static final int MAX_READS_PER_TASK = 8;
+    private static final List<KeySpace> SPACES = List.of(KeySpace.values());
 
-    private final Locator locator;
-    private final SerialExecutor loop;
-    private final Executor readers;
-    private final Map<Key, Deque<Waiter>> waiting = new HashMap<>();
-    /** The disk reads in flight, plus the waiting tasks weighted by their size. */
-    private int load;
+    private final KeyReader keyReader;
+    private final Ports ports;
+    private final RecentKeys recentKeys = new RecentKeys();
+    private final Map<Key, Deque<KeyTask>> waiting = new HashMap<>();
+
+    /** The waiting reads whose scans must learn of commits. */
+    private final List<PendingRead> yieldedReads = new ArrayList<>();
+
+    /** The read whose attempt or callback is running. */
+    private @Nullable PendingRead current;
+
+    private boolean attempting;
+
+    /** The waiting tasks, weighted by the bytes that they hold. */
+    private long load;
 
     private int remainingProbes;
     private int slowReads;
     private int slowReadsNeeded = 1;
     private boolean closed;
 
-    /** Finds the data that a read of a key would wait for. */
+    /** Reads a key and discards the result. */
     @FunctionalInterface
-    interface Locator {
-        /** The first uncached range that the read needs, or {@code null} if there is none. */
-        @Nullable
-        FileRange firstUncachedRange(Key key, Part part);
+    interface KeyReader {
+        void read(KeySpace space, Key key, Part part);
     }
 
-    private static final class Waiter {
-        final Part part;
-        final int weight;
-        final Runnable task;
-        int reads;
+    /** @param alwaysProbes see {@link Files#hasSmallCache} */
+    record Ports(Clock clock, SerialExecutor loop, Executor readers, boolean alwaysProbes) {}
 
-        @Nullable
-        FileRange lastRead;
-
-        Waiter(Part part, int weight, Runnable task) {
-            this.part = part;
-            this.weight = weight;
-            this.task = task;
-        }
+    ShardPrefetcher(KeyReader keyReader, Ports ports) {
+        this.keyReader = keyReader;
+        this.ports = ports;
+        recentKeys.setEnabled(ports.alwaysProbes());
     }
 
-    ShardPrefetcher(Locator locator, SerialExecutor loop, Executor readers) {
-        this.locator = locator;
-        this.loop = loop;
-        this.readers = readers;
+    RecentKeys recentKeys() {
+        return recentKeys;
     }
 
     /** Receives the duration of each synchronous read. */
     void onRead(long nanos) {
-        if (nanos >= SLOW_READ_NANOS && remainingProbes == 0 && ++slowReads >= slowReadsNeeded) {
-            remainingProbes = PROBES_AFTER_SLOW_READ;
+        if (nanos >= SLOW_READ_NANOS && !isProbing() && ++slowReads >= slowReadsNeeded) {
+            probeNext(PROBES_AFTER_SLOW_READ);
             slowReads = 0;
             slowReadsNeeded = Math.min(2 * slowReadsNeeded, MAX_SLOW_READS);
         }
     }
 
-    @Override
-    public boolean mustWait(Key key, Part part) {
-        if (!waiting.isEmpty() && waiting.containsKey(key)) {
-            return true;
+    private boolean isProbing() {
+        return recentKeys.isEnabled();
+    }
+
+    private void probeNext(int probes) {
+        remainingProbes = probes;
+        if (isProbing() != (probes > 0 || ports.alwaysProbes())) {
+            recentKeys.setEnabled(probes > 0);
         }
-        if (remainingProbes == 0 || closed) {
-            return false;
-        }
-        boolean missed = locator.firstUncachedRange(key, part) != null;
-        remainingProbes = missed ? PROBES_AFTER_MISS : remainingProbes - 1;
-        slowReadsNeeded = missed ? 1 : slowReadsNeeded;
-        return missed;
     }
 
     @Override
-    public void whenCached(Key key, Part part, int heldBytes, Runnable task) {
-        Deque<Waiter> queue = waiting.computeIfAbsent(key, unused -> new ArrayDeque<>(2));
-        Waiter waiter = new Waiter(part, 1 + heldBytes / BYTES_PER_LOAD, task);
-        queue.add(waiter);
-        load += waiter.weight;
-        if (queue.size() == 1 || load >= MAX_LOAD) {
-            advance(key, queue);
+    public @Nullable ByteBuffer find(Files.ReadFile file, long position, int length, boolean isScan)
+            throws IOException {
+        if (current == null) {
+            return null;
+        }
+        FileRange range = new FileRange(file, position, length);
+        ByteBuffer bytes = current.find(range);
+        if (bytes == null && attempting && (isScan || isProbing()) && load < 2 * MAX_LOAD) {
+            current.requireCached(range);
+        }
+        return bytes;
+    }
+
+    /** Opens a scan of live entries, which yields on long runs of removals if it is part of an attempt. */
+    IndexCursor scan(IndexGroup index, byte[] from, byte[] to) {
+        return attempting && current != null ? current.scan(index, from, to) : index.scan(from, to);
+    }
+
+    /** Receives each change of a logged index entry. */
+    void onReplaced(byte[] indexKey, IndexEntry entry) {
+        for (int i = 0; i < yieldedReads.size(); i++) {
+            yieldedReads.get(i).onReplaced(indexKey, entry);
         }
     }
 
-    /** Runs a key's tasks in order, until one has to wait for a disk read. */
-    private void advance(Key key, Deque<Waiter> queue) {
-        boolean overloaded = load >= MAX_LOAD;
-        while (!closed && !queue.isEmpty()) {
-            Waiter first = queue.element();
-            FileRange range = overloaded || first.reads == MAX_READS_PER_TASK
-                    ? null
-                    : locator.firstUncachedRange(key, first.part);
-            // A range that is still uncached after it was read is unreadable, which the task will detect.
-            if (range != null && !range.equals(first.lastRead)) {
-                read(range, first, () -> {
-                    if (queue.peek() == first) {
-                        advance(key, queue);
-                    }
-                });
-                return;
-            }
-            queue.remove();
-            load -= first.weight;
-            if (queue.isEmpty()) {
-                waiting.remove(key, queue);
-            }
-            first.task.run();
-        }
-    }
-
-    private void read(FileRange range, Waiter waiter, Runnable onRead) {
-        waiter.reads++;
-        waiter.lastRead = range;
-        load++;
-        readers.execute(() -> {
-            range.prefetch();
-            loop.execute(() -> {
-                load--;
-                onRead.run();
-            });
-        });
+    void checkMayWrite() {
+        Invariants.check(!attempting, "a read that may be repeated must not write");
     }
 
     @Override
-    public void whenAllCached(Supplier<List<Key>> keys, Runnable task) {
-        if (remainingProbes == 0 || closed) {
+    public boolean mustWait(Key key, Part part) {
+        return (!waiting.isEmpty() && waiting.containsKey(key)) || isUncached(key, part);
+    }
+
+    private boolean isUncached(Key key, Part part) {
+        return isProbing() && !closed && !attempt(new PendingRead(), () -> readKeys(List.of(key), part));
+    }
+
+    private void readKeys(List<Key> keys, Part part) {
+        PendingRead read = Invariants.checkNotNull(current, "an attempt is running");
+        read.readEach(keys, key -> read.readEach(SPACES, space -> keyReader.read(space, key, part)));
+    }
+
+    @Override
+    public boolean isFull() {
+        return load >= MAX_LOAD;
+    }
+
+    @Override
+    public void whenCached(Key key, Part part, int retainedBytes, Runnable task) {
+        if (!isProbing() && !closed && !waiting.containsKey(key)) {
             task.run();
-        } else {
-            new Batch(keys.get().iterator(), task).startReads();
+            return;
+        }
+        new KeyTask(key, part, 1 + retainedBytes / BYTES_PER_LOAD, task).enqueue();
+    }
+
+    @Override
+    public <T> void forEach(List<T> items, Function<T, Key> keyOf, Part part, Consumer<T> action, Runnable onEnd) {
+        new Batch<>(items, keyOf, part, action, onEnd).proceed();
+    }
+
+    @Override
+    public <T extends @Nullable Object> void read(Supplier<T> reads, Consumer<T> onResult) {
+        List<T> result = new ArrayList<>(1);
+        run(new PendingRead(), () -> result.add(reads.get()), () -> onResult.accept(result.get(0)));
+    }
+
+    @Override
+    public void readAhead(KeySpace space, Part part, Supplier<List<Key>> keys) {
+        if (attempting && current != null && isProbing()) {
+            current.readEach(keys.get(), key -> keyReader.read(space, key, part));
+        }
+    }
+
+    /** Returns whether the reads completed. */
+    private boolean attempt(PendingRead read, Runnable reads) {
+        Invariants.check(!attempting, "a read that may be repeated must not start another");
+        if (isProbing()) {
+            probeNext(Math.max(0, remainingProbes - 1));
+            recentKeys.age(ports.clock().monotonicNanos());
+        }
+        PendingRead outer = current;
+        current = read;
+        attempting = true;
+        read.beginAttempt();
+        try {
+            reads.run();
+            return true;
+        } catch (PendingRead.Abandoned abandoned) {
+            if (!read.missing().isEmpty()) {
+                probeNext(PROBES_AFTER_MISS);
+                slowReadsNeeded = 1;
+            }
+            return false;
+        } finally {
+            attempting = false;
+            current = outer;
+        }
+    }
+
+    private void run(PendingRead read, Runnable reads, Runnable onDone) {
+        if (!attempt(read, reads)) {
+            new Wait(read, () -> run(read, reads, onDone)).begin();
+            return;
+        }
+        PendingRead outer = current;
+        current = read;
+        try {
+            onDone.run();
+        } finally {
+            current = outer;
         }
     }
 
@@ -172,37 +237,156 @@ final class ShardPrefetcher implements Prefetcher {
         waiting.clear();
     }
 
-    private final class Batch {
-        private final Iterator<Key> keys;
-        private final Runnable task;
+    /** The time between two attempts. It loads a few ranges at a time, to leave the disk to others. */
+    private final class Wait {
+        private final PendingRead read;
+        private final Runnable retry;
+        private final Iterator<FileRange> ranges;
+        private final long weight;
         private int inFlight;
-        private boolean startingReads;
 
-        Batch(Iterator<Key> keys, Runnable task) {
-            this.keys = keys;
+        Wait(PendingRead read, Runnable retry) {
+            this.read = read;
+            this.retry = retry;
+            this.ranges = read.missing().iterator();
+            this.weight = 1 + read.heldBytes() / BYTES_PER_LOAD;
+        }
+
+        void begin() {
+            load += weight;
+            if (read.hasYielded()) {
+                yieldedReads.add(read);
+            }
+            if (ranges.hasNext()) {
+                loadMore();
+            } else {
+                ports.loop().executeAfterIo(this::end);
+            }
+        }
+
+        private void loadMore() {
+            for (; inFlight < READS_PER_BATCH && ranges.hasNext() && !closed; inFlight++) {
+                FileRange range = ranges.next();
+                ports.readers().execute(() -> {
+                    PendingRead.Loaded loaded = PendingRead.Loaded.from(range);
+                    ports.loop().execute(() -> onLoaded(range, loaded));
+                });
+            }
+        }
+
+        private void onLoaded(FileRange range, PendingRead.Loaded loaded) {
+            read.onLoaded(range, loaded);
+            inFlight--;
+            loadMore();
+            if (inFlight == 0) {
+                end();
+            }
+        }
+
+        private void end() {
+            load -= weight;
+            yieldedReads.remove(read);
+            if (!closed) {
+                retry.run();
+            }
+        }
+    }
+
+    /** A task in the queue of its key. Only the first task of a queue reads. */
+    private final class KeyTask {
+        private final Key key;
+        private final Part part;
+        private final int weight;
+        private final Runnable task;
+
+        KeyTask(Key key, Part part, int weight, Runnable task) {
+            this.key = key;
+            this.part = part;
+            this.weight = weight;
             this.task = task;
         }
 
-        void startReads() {
-            startingReads = true;
-            while (inFlight < READS_PER_BATCH && keys.hasNext()) {
-                Key key = keys.next();
-                if (mustWait(key, Part.RECORD)) {
-                    inFlight++;
-                    whenCached(key, Part.RECORD, 0, this::onCached);
-                }
-            }
-            startingReads = false;
-            if (inFlight == 0) {
-                task.run();
+        void enqueue() {
+            Deque<KeyTask> queue = waiting.computeIfAbsent(key, unused -> new ArrayDeque<>(2));
+            queue.add(this);
+            load += weight;
+            if (queue.size() == 1) {
+                run(new PendingRead(), this::read, () -> runQueue(queue));
             }
         }
 
-        private void onCached() {
-            inFlight--;
-            if (!startingReads) {
-                startReads();
+        private void read() {
+            if (!closed) {
+                readKeys(List.of(key), part);
             }
+        }
+
+        /** Runs this task and those behind it, until one needs more than has been loaded. */
+        private void runQueue(Deque<KeyTask> queue) {
+            PendingRead loaded = Invariants.checkNotNull(current, "a read has completed");
+            while (!closed) {
+                KeyTask first = queue.remove();
+                KeyTask next = queue.peek();
+                load -= first.weight;
+                if (next == null) {
+                    waiting.remove(key);
+                }
+                first.task.run();
+                if (next == null) {
+                    return;
+                }
+                if (!attempt(loaded, next::read)) {
+                    new Wait(loaded, () -> run(loaded, next::read, () -> runQueue(queue))).begin();
+                    return;
+                }
+            }
+        }
+    }
+
+    /** The progress of {@link #forEach}. */
+    private final class Batch<T> {
+        private final List<T> items;
+        private final Function<T, Key> keyOf;
+        private final Part part;
+        private final Consumer<T> action;
+        private final Runnable onEnd;
+        private int next;
+
+        Batch(List<T> items, Function<T, Key> keyOf, Part part, Consumer<T> action, Runnable onEnd) {
+            this.items = items;
+            this.keyOf = keyOf;
+            this.part = part;
+            this.action = action;
+            this.onEnd = onEnd;
+        }
+
+        void proceed() {
+            long startNanos = ports.clock().monotonicNanos();
+            for (int done = 0; next < items.size() && !closed; done++) {
+                if (done == ITEMS_PER_TASK
+                        || (done > 0 && ports.clock().monotonicNanos() - startNanos > MAX_TASK_NANOS)) {
+                    ports.loop().executeAfterIo(this::proceed);
+                    return;
+                }
+                if (isUncached(keyOf.apply(items.get(next)), part)) {
+                    awaitNextKeys();
+                    return;
+                }
+                action.accept(items.get(next++));
+            }
+            if (!closed) {
+                onEnd.run();
+            }
+        }
+
+        private void awaitNextKeys() {
+            List<Key> keys = items.subList(next, Math.min(items.size(), next + READS_PER_BATCH)).stream()
+                    .map(keyOf)
+                    .toList();
+            run(new PendingRead(), () -> readKeys(keys, part), () -> {
+                action.accept(items.get(next++));
+                proceed();
+            });
         }
     }
 }

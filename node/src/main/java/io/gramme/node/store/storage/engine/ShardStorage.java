@@ -2,10 +2,10 @@ package io.gramme.node.store.storage.engine;
 
 import io.gramme.node.base.metrics.StorageMetrics;
 import io.gramme.node.base.runtime.Clock;
-import io.gramme.node.base.runtime.FileRange;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.store.storage.Header;
+import io.gramme.node.store.storage.IndexCursor;
 import io.gramme.node.store.storage.IndexDamage;
 import io.gramme.node.store.storage.IndexEntry;
 import io.gramme.node.store.storage.IndexKey;
@@ -67,21 +67,25 @@ final class ShardStorage implements Storage, MerkleTrees {
         }
     }
 
-    ShardStorage(
-            Partitions partitions, Components components, EngineMeter meter, SerialExecutor loop, Executor readers) {
+    ShardStorage(Partitions partitions, Components components, SerialExecutor loop, EnginePorts ports) {
         this.allowance = components.allowance();
         this.partitions = partitions;
-        this.clock = meter.clock();
-        this.metrics = meter.metrics().get();
-        this.prefetcher = new ShardPrefetcher(this::firstUncachedRange, loop, read -> {
+        this.clock = ports.meter().clock();
+        this.metrics = ports.meter().metrics().get();
+        Executor readers = read -> {
             metrics().prefetched();
-            readers.execute(read);
-        });
+            ports.readers().execute(read);
+        };
+        this.prefetcher = new ShardPrefetcher(
+                this::touch,
+                new ShardPrefetcher.Ports(clock, loop, readers, ports.files().hasSmallCache()));
         this.log = components.log();
         this.segmentReader = components.segmentReader();
         this.damageListener = components.damageListener();
         this.ownedGroups = components.ownedGroups();
         ownedGroups.forEach(group -> groups[group.number] = group);
+        ownedGroups.forEach(group -> group.readThrough(prefetcher));
+        segmentReader.readThrough(prefetcher);
     }
 
     ShardLog log() {
@@ -176,25 +180,35 @@ final class ShardStorage implements Storage, MerkleTrees {
         return closed;
     }
 
-    private @Nullable FileRange firstUncachedRange(Key key, Prefetcher.Part part) {
-        return firstUncachedRange(KeySpace.LIVE, key, part);
+    @Override
+    public boolean isEmpty(KeySpace space, int partition) {
+        return !closed && group(partition).isEmpty(space, partition);
     }
 
-    private @Nullable FileRange firstUncachedRange(KeySpace space, Key key, Prefetcher.Part part) {
+    IndexCursor scanIndex(GroupStore group, byte[] from, byte[] to) {
+        return prefetcher.scan(group.index(), from, to);
+    }
+
+    /** Makes the file accesses that reading or committing a key would make. Damage is left for the read to report. */
+    private void touch(KeySpace space, Key key, Prefetcher.Part part) {
         GroupStore group = groups[IndexGroups.ofPartition(partitions.of(key.hash()))];
         byte[] indexKey = IndexKey.of(partitions, space, key);
-        if (group == null || group.pending(indexKey) != null) {
-            return null;
+        if (group != null
+                && group.lookup(indexKey) instanceof IndexLookup.Hit hit
+                && part == Prefetcher.Part.RECORD
+                && group.pending(indexKey) == null) {
+            readRecord(indexKey, hit.entry(), space, key, null);
         }
-        FileRange page = group.firstUncachedPage(indexKey);
-        if (page != null || part == Prefetcher.Part.HEADER) {
-            return page;
+    }
+
+    private ReadOutcome readRecord(byte[] indexKey, IndexEntry entry, KeySpace space, Key key, byte @Nullable [] into) {
+        RecentKeys recentKeys = prefetcher.recentKeys();
+        ReadOutcome outcome = recentKeys.record(indexKey);
+        if (outcome == null) {
+            outcome = segmentReader.read(entry, space, key, recentKeys.isEnabled() ? null : into);
+            recentKeys.putRecord(indexKey, outcome);
         }
-        if (group.lookup(indexKey) instanceof IndexLookup.Hit hit) {
-            return segmentReader.uncachedRange(hit.entry());
-        }
-        // A fallback node has no live record, and its requests read the hint instead.
-        return space == KeySpace.LIVE ? firstUncachedRange(KeySpace.HINT, key, part) : null;
+        return outcome;
     }
 
     /** Closes the index. Every later read is reported as unreadable. */
@@ -233,7 +247,7 @@ final class ShardStorage implements Storage, MerkleTrees {
         if (!(found instanceof IndexLookup.Hit hit)) {
             return Absent.ABSENT;
         }
-        ReadOutcome outcome = segmentReader.read(hit.entry(), space, key, into);
+        ReadOutcome outcome = readRecord(indexKey, hit.entry(), space, key, into);
         if (outcome instanceof Unreadable) {
             metrics.unreadable();
         }
@@ -253,7 +267,9 @@ final class ShardStorage implements Storage, MerkleTrees {
                     ? Absent.ABSENT
                     : new HeaderFound(pending.entry.header(), pending.entry.payload().length);
         }
+        long startNanos = clock.monotonicNanos();
         IndexLookup found = group.lookup(indexKey);
+        prefetcher.onRead(clock.monotonicNanos() - startNanos);
         if (found instanceof IndexLookup.Hit hit) {
             return new HeaderFound(hit.entry().header(), payloadBytes(hit.entry(), key));
         }
@@ -272,6 +288,7 @@ final class ShardStorage implements Storage, MerkleTrees {
 
     @Override
     public ReserveOutcome reserve(WriteKind kind, int payloadBytes) {
+        prefetcher.checkMayWrite();
         RefusalReason refusal = log.refusalReason(kind, payloadBytes);
         if (refusal != null) {
             countRefusal(refusal);

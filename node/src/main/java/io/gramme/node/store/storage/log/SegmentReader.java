@@ -1,9 +1,9 @@
 package io.gramme.node.store.storage.log;
 
-import io.gramme.node.base.runtime.FileRange;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.store.storage.IndexEntry;
 import io.gramme.node.store.storage.KeySpace;
+import io.gramme.node.store.storage.LoadedRanges;
 import io.gramme.node.store.storage.Storage.Copied;
 import io.gramme.node.store.storage.Storage.Entry;
 import io.gramme.node.store.storage.Storage.Found;
@@ -29,6 +29,7 @@ public final class SegmentReader {
     private final CRC32C crc = new CRC32C();
     private Files.@Nullable ReadFile[] files = new Files.ReadFile[16];
     private int firstSegment = 1;
+    private LoadedRanges loadedRanges = LoadedRanges.NONE;
 
     /** Makes a segment available for reading. */
     public void add(int segment, Files.ReadFile file) {
@@ -58,12 +59,9 @@ public final class SegmentReader {
         return index >= 0 && index < files.length ? files[index] : null;
     }
 
-    /** The range that {@link #read} needs if it is not in the page cache; otherwise {@code null}. */
-    public @Nullable FileRange uncachedRange(IndexEntry entry) {
-        Files.ReadFile file = file(entry.segment());
-        return file == null
-                ? null
-                : FileRange.ifUncached(file, entry.offset(), entry.length() + FrameFormat.SOURCE_BYTES);
+    /** Makes this reader consult the ranges before it reads a file. */
+    public void readThrough(LoadedRanges ranges) {
+        loadedRanges = ranges;
     }
 
     /**
@@ -77,11 +75,14 @@ public final class SegmentReader {
             return unreadable(entry, "the segment is missing");
         }
         int maxBytes = entry.length() + FrameFormat.SOURCE_BYTES;
-        ByteBuffer buffer = maxBytes <= BUFFER_BYTES ? readBuffer : ByteBuffer.allocate(maxBytes);
+        ByteBuffer buffer;
         try {
-            buffer.clear().limit(maxBytes);
-            file.read(entry.offset(), buffer);
-            buffer.flip();
+            buffer = loadedRanges.find(file, entry.offset(), maxBytes, false);
+            if (buffer == null) {
+                buffer = maxBytes <= BUFFER_BYTES ? readBuffer : ByteBuffer.allocate(maxBytes);
+                file.read(entry.offset(), buffer.clear().limit(maxBytes));
+                buffer.flip();
+            }
         } catch (IOException e) {
             return unreadable(entry, String.valueOf(e.getMessage()));
         }

@@ -1,6 +1,5 @@
 package io.gramme.node.store.storage.mapdb;
 
-import io.gramme.node.base.runtime.FileRange;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.store.storage.IndexCursor;
@@ -9,6 +8,7 @@ import io.gramme.node.store.storage.IndexEntry;
 import io.gramme.node.store.storage.IndexKey;
 import io.gramme.node.store.storage.IndexLookup;
 import io.gramme.node.store.storage.IndexRun;
+import io.gramme.node.store.storage.LoadedRanges;
 import io.gramme.node.store.storage.RunRemovals;
 import java.io.IOException;
 import java.util.Collections;
@@ -78,6 +78,7 @@ final class MapDbRun implements IndexRun {
             return IndexLookup.Missing.MISSING;
         }
         searchKey.pointTo(key);
+        volume.beginSearch(false);
         try {
             IndexEntry entry = table.get(searchKey);
             ReadVolume.checkReadFault();
@@ -92,15 +93,8 @@ final class MapDbRun implements IndexRun {
     }
 
     @Override
-    public @Nullable FileRange uncachedPage(byte[] key) {
-        Invariants.check(!closed, "run %s is closed", name);
-        if (isFilteredOut(key)) {
-            return null;
-        }
-        searchKey.pointTo(key);
-        int searchResult = Collections.binarySearch(side.firstKeys(), searchKey, RunKey::compareTo);
-        long page = searchResult >= 0 ? searchResult : Math.max(0, -searchResult - 2);
-        return FileRange.ifUncached(pagesFile, page << RunFormat.PAGE_SHIFT, RunFormat.PAGE_BYTES);
+    public void readThrough(LoadedRanges ranges) {
+        volume.readThrough(ranges);
     }
 
     private boolean isFilteredOut(byte[] from, byte[] to) {
@@ -180,8 +174,10 @@ final class MapDbRun implements IndexRun {
             }
             try {
                 if (entries == null) {
+                    volume.beginSearch(true);
                     entries = seek.get();
                 }
+                volume.continueScan();
                 boolean more = entries.hasNext();
                 current = more ? entries.next() : null;
                 ReadVolume.checkReadFault();

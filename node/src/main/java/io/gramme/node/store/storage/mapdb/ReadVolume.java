@@ -2,6 +2,7 @@ package io.gramme.node.store.storage.mapdb;
 
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.store.storage.IndexDamage;
+import io.gramme.node.store.storage.LoadedRanges;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -30,6 +31,14 @@ final class ReadVolume extends RunVolume {
     private final boolean[] verified;
     private boolean opening = true;
     private int lastAccessedPage;
+    private LoadedRanges loadedRanges = LoadedRanges.NONE;
+    private boolean scanning;
+
+    /** The page that the current search has entered, or -1. */
+    private int currentPage = -1;
+
+    /** That page, if a reader thread has loaded it. */
+    private DataInput2.@Nullable ByteBuffer loadedPage;
 
     /** @param file contains exactly the pages that the side file lists */
     ReadVolume(String name, Files.ReadFile file, SideFile side) throws IOException {
@@ -55,19 +64,37 @@ final class ReadVolume extends RunVolume {
         opening = false;
     }
 
+    void readThrough(LoadedRanges ranges) {
+        loadedRanges = ranges;
+    }
+
+    /** Call before each lookup and seek, because the current page may have left the page cache since the last. */
+    void beginSearch(boolean isScan) {
+        scanning = isScan;
+        currentPage = -1;
+    }
+
+    /** Call before each step of a cursor, which may follow a lookup. */
+    void continueScan() {
+        scanning = true;
+    }
+
     /** Verifies a page by reading it from the file, not the mapping. Returns {@code null} if it is intact. */
     @Nullable
     IndexDamage verify(int page) {
         ByteBuffer bytes = ByteBuffer.allocate(RunFormat.PAGE_BYTES);
         try {
-            int read = file.read((long) page << RunFormat.PAGE_SHIFT, bytes);
-            if (read == RunFormat.PAGE_BYTES && RunFormat.crc(bytes.flip()) == side.pageChecksums()[page]) {
-                return null;
-            }
-            return damageOf(page, "checksum");
+            file.read((long) page << RunFormat.PAGE_SHIFT, bytes);
+            return verify(page, bytes.flip());
         } catch (IOException e) {
             return damageOf(page, String.valueOf(e.getMessage()));
         }
+    }
+
+    private @Nullable IndexDamage verify(int page, ByteBuffer bytes) {
+        return bytes.limit() == RunFormat.PAGE_BYTES && RunFormat.crc(bytes) == side.pageChecksums()[page]
+                ? null
+                : damageOf(page, "checksum");
     }
 
     @Override
@@ -89,18 +116,22 @@ final class ReadVolume extends RunVolume {
         if (opening) {
             return 0;
         }
-        ensureVerified(offset);
-        return slices[(int) (offset >>> SLICE_SHIFT)].getInt((int) (offset & SLICE_MASK));
+        DataInput2.ByteBuffer input = inputAt(offset);
+        return input.buf.getInt(input.pos);
     }
 
     @Override
     public DataInput2 getDataInput(long offset, int size) {
-        if (opening) {
-            return placeholderInput();
+        return opening ? placeholderInput() : inputAt(offset);
+    }
+
+    private DataInput2.ByteBuffer inputAt(long offset) {
+        int page = (int) (offset >>> RunFormat.PAGE_SHIFT);
+        if (page != currentPage || page < 0) {
+            enter(page);
         }
-        ensureVerified(offset);
-        DataInput2.ByteBuffer input = inputs[(int) (offset >>> SLICE_SHIFT)];
-        input.pos = (int) (offset & SLICE_MASK);
+        DataInput2.ByteBuffer input = loadedPage == null ? inputs[(int) (offset >>> SLICE_SHIFT)] : loadedPage;
+        input.pos = (int) (offset & (loadedPage == null ? SLICE_MASK : RunFormat.PAGE_BYTES - 1));
         return input;
     }
 
@@ -114,18 +145,29 @@ final class ReadVolume extends RunVolume {
         return true;
     }
 
-    private void ensureVerified(long offset) {
-        int page = (int) (offset >>> RunFormat.PAGE_SHIFT);
+    private void enter(int page) {
         // An offset read from an unreadable page may be out of range, so check it before recording the page.
         boolean isVerified = verified[page];
         lastAccessedPage = page;
-        if (!isVerified) {
-            IndexDamage damage = verify(page);
+        long position = (long) page << RunFormat.PAGE_SHIFT;
+        ByteBuffer bytes;
+        try {
+            bytes = loadedRanges.find(file, position, RunFormat.PAGE_BYTES, scanning);
+        } catch (IOException e) {
+            throw new DamagedPageException(damageOf(page, String.valueOf(e.getMessage())));
+        }
+        if (bytes == null) {
+            file.onMappedRead(position, RunFormat.PAGE_BYTES);
+        }
+        if (!isVerified || (bytes != null && bytes.limit() < RunFormat.PAGE_BYTES)) {
+            IndexDamage damage = bytes == null ? verify(page) : verify(page, bytes.duplicate());
             if (damage != null) {
                 throw new DamagedPageException(damage);
             }
             verified[page] = true;
         }
+        currentPage = page;
+        loadedPage = bytes == null ? null : new DataInput2.ByteBuffer(bytes, 0);
     }
 
     /**
@@ -141,6 +183,7 @@ final class ReadVolume extends RunVolume {
     /** Handles a failed read of a verified page. Every page is verified again before its next use. */
     IndexDamage onReadFault() {
         Arrays.fill(verified, false);
+        currentPage = -1;
         IndexDamage damage = verify(lastAccessedPage);
         return damage == null ? damageOf(lastAccessedPage, "the disk could not read it") : damage;
     }

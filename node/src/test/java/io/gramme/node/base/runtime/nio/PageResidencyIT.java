@@ -1,6 +1,7 @@
 package io.gramme.node.base.runtime.nio;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gramme.node.base.runtime.Files;
 import java.io.IOException;
@@ -37,13 +38,13 @@ class PageResidencyIT {
     }
 
     @Test
-    void prefetchingAClosedFileDoesNothing() throws IOException {
+    void loadingFromAClosedFileFails() throws IOException {
         Files files = new NioFiles(directory);
         files.create("file").close();
         Files.ReadFile file = files.open("file");
         file.close();
 
-        file.prefetch(0, 100);
+        assertThatThrownBy(() -> file.load(0, 100)).isInstanceOf(IOException.class);
 
         assertThat(file.isCached(0, 100)).isTrue();
     }

@@ -42,6 +42,14 @@ public interface DiskLatency {
         return 0;
     }
 
+    /** Whether the cache is limited from the start of each process, so that no read may wait on an event loop. */
+    default boolean isCacheAlwaysSmall() {
+        return false;
+    }
+
+    /** Reports a read that waited for the disk and was not a reader thread's load. */
+    default void onBlockingMiss(String path) {}
+
     /** The kind of access. */
     enum Access {
         READ,

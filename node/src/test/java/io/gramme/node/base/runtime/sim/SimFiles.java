@@ -183,6 +183,11 @@ public final class SimFiles implements Files {
     }
 
     @Override
+    public boolean hasSmallCache() {
+        return latency.isCacheAlwaysSmall();
+    }
+
+    @Override
     public boolean canCreateFile() {
         return !outOfInodes;
     }

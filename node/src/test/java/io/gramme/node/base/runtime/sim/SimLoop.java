@@ -34,6 +34,7 @@ public final class SimLoop {
     private long steps;
     private long eventCounter;
     private boolean stepping;
+    private String eventName = "";
 
     /** A loop on which every executor dispatches its tasks without delay. */
     public SimLoop() {
@@ -71,6 +72,11 @@ public final class SimLoop {
     /** A unique number of the running event, or of the last one. */
     public long eventId() {
         return eventCounter;
+    }
+
+    /** The owner of the running event; empty outside the events of the queue. */
+    public String eventName() {
+        return eventName;
     }
 
     /** Events run so far. */
@@ -152,9 +158,11 @@ public final class SimLoop {
         observer.onEvent(nowNanos, event.sequence, event.name);
         stepping = true;
         eventCounter++;
+        eventName = event.name;
         try {
             event.task.run();
         } finally {
+            eventName = "";
             stepping = false;
             spentNanos = 0;
         }

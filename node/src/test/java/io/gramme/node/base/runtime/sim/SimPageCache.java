@@ -6,7 +6,7 @@ import java.util.Map;
 
 /**
  * The page cache of a simulated disk, which evicts the least recently read pages. It decides only how long a read
- * takes, not what it returns. Written pages are not cached, and reads through a mapping are free.
+ * takes, not what it returns. Written pages are not cached.
  */
 public final class SimPageCache {
     private static final int PAGE_BYTES = 4096;
@@ -24,7 +24,7 @@ public final class SimPageCache {
         this.latency = latency;
     }
 
-    /** The ordinary reads of the log that waited for the disk. */
+    /** The ordinary and mapped reads that waited for the disk. */
     public int blockingMisses() {
         return blockingMisses;
     }
@@ -56,8 +56,12 @@ public final class SimPageCache {
         }
         if (!isCached(inode, position, length)) {
             latency.onAccess(Access.UNCACHED_READ, path, length);
-            prefetchedMisses += prefetch ? 1 : 0;
-            blockingMisses += !prefetch && path.startsWith("log/") ? 1 : 0;
+            if (prefetch) {
+                prefetchedMisses++;
+            } else {
+                blockingMisses++;
+                latency.onBlockingMiss(path);
+            }
         }
         for (long pageNumber = position / PAGE_BYTES; pageNumber * PAGE_BYTES < position + length; pageNumber++) {
             Page page = new Page(inode, pageNumber);

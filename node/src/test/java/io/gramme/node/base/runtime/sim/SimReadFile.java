@@ -39,10 +39,20 @@ final class SimReadFile implements ReadFile {
     }
 
     @Override
-    public void prefetch(long position, int length) {
-        if (!closed) {
-            files.pageCache().read(path, inode.id, position, length, true);
+    public ByteBuffer load(long position, int length) throws IOException {
+        if (closed) {
+            throw new IOException(path + " is closed");
         }
+        files.beforeRead(path, position, length);
+        files.pageCache().read(path, inode.id, position, length, true);
+        ByteBuffer bytes = ByteBuffer.allocate(length);
+        inode.visible.read(position, bytes);
+        return bytes.flip();
+    }
+
+    @Override
+    public void onMappedRead(long position, int length) {
+        files.pageCache().read(path, inode.id, position, length, false);
     }
 
     @Override

@@ -49,7 +49,7 @@ class PrefetchTest {
 
     @Test
     void probesOnlyAfterASlowReadAndStopsWhenAllIsCached() {
-        for (int i = 0; i < ShardPrefetcher.PROBES_AFTER_MISS; i++) {
+        for (int i = 0; i < 256; i++) {
             prefetcher.mustWait(key("key0"), Part.RECORD);
         }
         assertThat(prefetcher.mustWait(key("key1"), Part.RECORD)).isFalse();
@@ -67,12 +67,8 @@ class PrefetchTest {
     void slowReadsOfCachedDataStartProbesLessAndLessOften() {
         int[] probes = {0};
         ShardPrefetcher preempted = new ShardPrefetcher(
-                (key, part) -> {
-                    probes[0]++;
-                    return null;
-                },
-                Runnable::run,
-                Runnable::run);
+                (space, key, part) -> probes[0] += space == KeySpace.LIVE ? 1 : 0,
+                new ShardPrefetcher.Ports(clock, Runnable::run, Runnable::run, false));
         int reads = 100_000;
         for (int i = 0; i < reads; i++) {
             preempted.mustWait(key("key0"), Part.RECORD);
@@ -85,6 +81,8 @@ class PrefetchTest {
     void aPrefetchedReadWaitsForNeitherTheIndexNorTheLog() {
         fixture.close();
         EngineFixture restarted = open(fixture.files);
+        fixture.files.pageCache().evictAll();
+        restarted.get("key0");
         fixture.files.pageCache().evictAll();
 
         restarted.engine.storage(0).prefetcher().whenCached(key("key1"), Part.RECORD, 0, () -> {
@@ -132,19 +130,19 @@ class PrefetchTest {
     }
 
     @Test
-    void runsTasksInOrderWithoutWaitingWhenTooManyBytesAreQueued() {
-        for (int i = 0; i < 31; i++) {
-            String name = "task" + i;
+    void reportsThatItIsFullAndKeepsTasksWaitingInOrder() {
+        List<String> tasks = IntStream.range(0, 63).mapToObj(i -> "task" + i).toList();
+        for (String name : tasks) {
+            assertThat(prefetcher.isFull()).isFalse();
             prefetcher.whenCached(key("key1"), Part.RECORD, 1 << 20, () -> completed.add(name));
         }
+        assertThat(prefetcher.isFull()).isTrue();
         assertThat(completed).isEmpty();
 
-        prefetcher.whenCached(key("key1"), Part.RECORD, 1 << 20, () -> completed.add("task31"));
-
-        List<String> allTasks = IntStream.range(0, 32).mapToObj(i -> "task" + i).toList();
-        assertThat(completed).isEqualTo(allTasks);
         finishReads();
-        assertThat(completed).isEqualTo(allTasks);
+
+        assertThat(completed).isEqualTo(tasks);
+        assertThat(prefetcher.isFull()).isFalse();
     }
 
     @Test
@@ -165,13 +163,15 @@ class PrefetchTest {
 
     @Test
     void aBatchReadsAFewRecordsAtATime() {
-        List<Key> keys = IntStream.range(0, KEYS).mapToObj(i -> key("key" + i)).toList();
+        List<Key> keys = IntStream.range(1, KEYS).mapToObj(i -> key("key" + i)).toList();
 
-        prefetcher.whenAllCached(() -> keys, () -> completed.add("batch"));
+        List<Key> visited = new ArrayList<>();
+        prefetcher.forEach(keys, key -> key, Part.RECORD, visited::add, () -> completed.add("batch"));
 
         assertThat(fixture.pendingReads).hasSize(ShardPrefetcher.READS_PER_BATCH);
         finishReads();
         assertThat(completed).containsExactly("batch");
+        assertThat(visited).isEqualTo(keys);
         assertThat(keys).noneMatch(key -> prefetcher.mustWait(key, Part.RECORD));
     }
 
