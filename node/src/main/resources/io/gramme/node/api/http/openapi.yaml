@@ -2291,7 +2291,7 @@ components:
     Ttl: {schema: {type: string}, description: "The `ttl` with which a write keeps the key's expiry time, such as `1799500ms`; with siblings, that of the last to expire, or of the one that `sibling` selects. Absent if that value never expires or has its bucket's default TTL, which restarts with every write."}
   responses:
     Throttle:
-      description: The limit in effect, the limit that applies after a restart, and the rate that client latency allows now.
+      description: The limit in effect, the limit that applies after a restart, and the current share of transfers, repair and hints.
       content: {application/json: {schema: {type: object, properties: {limitBytesPerSecond: {type: integer, format: int64}, configuredBytesPerSecond: {type: integer, format: int64}, allowedBytesPerSecond: {type: integer, format: int64}}}}}
     Value:
       description: The stored value, or the siblings document if the client accepts only that type.
