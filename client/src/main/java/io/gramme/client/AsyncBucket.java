@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * @param <V> the value type
  */
 public final class AsyncBucket<K, V> {
-    private static final int MAX_UPDATE_TRIES = 5;
     static final String NULL_OPTIONS = "options are null: use defaults()";
     static final String NULL_QUERY = "the query is null: use KeyQuery.all() to select every key";
 
@@ -252,64 +251,17 @@ public final class AsyncBucket<K, V> {
      * that the class of a {@linkplain Codec#json(Class) JSON codec} lacks, and its expiry time, unless the options set
      * a TTL. A bucket's default TTL restarts, as with every write. The content type is that of the codec.
      *
+     * <p>In a merge bucket, the update works like {@link Documents#update(Object, Supplier, UnaryOperator,
+     * WriteOptions)}: it writes only the changed fields, and starts again if the document has changed. That needs nodes
+     * of release 0.5.0.
+     *
      * @param initial supplies the value to change if the key has none
      * @param change computes the new value; may be called more than once and must not return {@code null}
-     * @param options the options of the writes; must not have a request id, because the tries' values may differ
+     * @param options the options of the writes; must not have a request id or a condition, because the tries differ
      * @return the value that was written
      */
     public CompletableFuture<V> update(K key, Supplier<V> initial, UnaryOperator<V> change, WriteOptions options) {
-        if (requireNonNull(options, NULL_OPTIONS).requestId() != null) {
-            throw new IllegalArgumentException("an update takes no request id: it may write more than once");
-        }
-        requireNonNull(initial, "initial is null");
-        requireNonNull(change, "change is null");
-        return update(
-                key, (siblings, response) -> changed(siblings, response, initial, change), options, MAX_UPDATE_TRIES);
-    }
-
-    private CompletableFuture<V> update(
-            K key,
-            BiFunction<Siblings<V>, FinalResponse, Replacement<V>> change,
-            WriteOptions options,
-            int remainingTries) {
-        return read(key, ReadOptions.defaults(), change)
-                .thenCompose(replacement -> replace(fullKey(key), replacement, options)
-                        .handle((written, failure) -> {
-                            if (failure == null) {
-                                return CompletableFuture.completedFuture(replacement.value);
-                            }
-                            return Bucket.cause(failure) instanceof ConflictException conflict
-                                            && conflict.outcome() == Outcome.NONE
-                                            && remainingTries > 1
-                                    ? update(key, change, options, remainingTries - 1)
-                                    : CompletableFuture.<V>failedFuture(Bucket.cause(failure));
-                        })
-                        .thenCompose(next -> next));
-    }
-
-    /** A value to write, and the versions that it replaces. */
-    private record Replacement<V>(V value, ReplacedVersions replaced) {}
-
-    private Replacement<V> changed(
-            Siblings<V> siblings, FinalResponse response, Supplier<V> initial, UnaryOperator<V> change) {
-        ReplacedVersions replaced =
-                ReplacedVersions.of(response, calls.requests().wire().nanos());
-        V oldValue = resolve(siblings).map(Versioned::value).orElseGet(initial);
-        V newValue = requireNonNull(
-                change.apply(oldValue), "the change function returned null: to remove the value, delete the key");
-        return new Replacement<>(newValue, replaced);
-    }
-
-    private CompletableFuture<WriteResult> replace(Key key, Replacement<V> replacement, WriteOptions options) {
-        ReplacedVersions replaced = replacement.replaced;
-        byte[] body = values instanceof StructuredCodec<V> structured
-                ? structured.encodeReplacing(replacement.value, replaced.values())
-                : values.encode(replacement.value);
-        KvCall call = call(key).context("Gramme-Context", replaced.context()).options(options, newRequestId());
-        replaced.metadataHeaders().forEach(call::header);
-        WriteOptions withExpiry =
-                replaced.withRemainingTtl(options, calls.requests().wire().nanos());
-        return write("put", key, call.put(body, values.contentType(), withExpiry));
+        return new BucketUpdate<>(this, key, initial, change, options).start();
     }
 
     /** Lists one page of plain keys. An empty page is not necessarily the last: check {@link KeyPage#next()}. */
@@ -465,6 +417,10 @@ public final class AsyncBucket<K, V> {
 
     KvCall call(Key key) {
         return new KvCall(calls.requests().settings().commonHeaders(), key);
+    }
+
+    long nowNanos() {
+        return calls.requests().wire().nanos();
     }
 
     String newRequestId() {

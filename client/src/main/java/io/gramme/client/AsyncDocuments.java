@@ -168,6 +168,7 @@ public final class AsyncDocuments<K, V> {
                         fullKey,
                         call(fullKey, options)
                                 .context("Gramme-Context", context)
+                                .parameter("siblings", options.rejectSiblings() && !context.isNone() ? "reject" : null)
                                 .patch(form, options)));
     }
 

@@ -2,8 +2,10 @@ package io.gramme.client;
 
 import static java.util.Objects.requireNonNull;
 
+import io.gramme.client.transport.RawAnswer;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -15,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DocumentUpdate<K, V> {
     static final int MAX_TRIES = 100;
+    private static final Set<String> UNSUPPORTED_PATCH = Set.of("invalid-patch", "older-members");
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(2), Duration.ofMillis(200));
 
     private final CompletableFuture<Optional<V>> result = new CompletableFuture<>();
@@ -24,7 +27,10 @@ final class DocumentUpdate<K, V> {
     private final UnaryOperator<V> change;
     private final WriteOptions options;
 
-    private record Read<V>(Optional<Versioned<V>> document, byte[] json) {}
+    /** Whether the update must restart TTLs and accept values as a put does. Set before the first request. */
+    private volatile boolean replacesPut;
+
+    private record Read<V>(Optional<Versioned<V>> document, FinalResponse response, long nanos) {}
 
     /** @param initial {@code null} if an absent document stays absent */
     DocumentUpdate(
@@ -49,6 +55,18 @@ final class DocumentUpdate<K, V> {
         return result;
     }
 
+    /** Continues a {@link BucketUpdate} after its read. */
+    CompletableFuture<Optional<V>> startInPlaceOfPut(Siblings<V> siblings, FinalResponse response) {
+        replacesPut = true;
+        write(readOf(siblings, response)).whenComplete((value, failure) -> onWriteEnded(1, value, failure));
+        return result;
+    }
+
+    private Read<V> readOf(Siblings<V> siblings, FinalResponse response) {
+        return new Read<>(
+                documents.resolve(siblings), response, documents.bucket().nowNanos());
+    }
+
     private void attempt(int tryNumber) {
         if (result.isDone()) {
             return;
@@ -62,8 +80,7 @@ final class DocumentUpdate<K, V> {
                         regions == null
                                 ? ReadOptions.defaults()
                                 : ReadOptions.defaults().withRegions(regions),
-                        (siblings, response) -> new Read<>(
-                                documents.resolve(siblings), response.raw().body()))
+                        this::readOf)
                 // The inner future separates an exception of the change function from a rejection of the write.
                 .thenAccept(
                         read -> write(read).whenComplete((value, failure) -> onWriteEnded(tryNumber, value, failure))));
@@ -81,13 +98,47 @@ final class DocumentUpdate<K, V> {
         // The function may modify its argument.
         byte[] before = documents.bucket().encodeValue(current.value());
         V changed = apply(current.value());
-        EncodedPatch patch =
-                JsonDiff.patch(read.json, before, documents.bucket().encodeValue(changed));
-        return patch.equals(EncodedPatch.EMPTY) && !options.renewsTtl()
-                ? CompletableFuture.completedFuture(Optional.of(changed))
-                : documents
-                        .send(key, patch, Context.none(), options.ifMatch(current.etag()))
-                        .thenApply(written -> Optional.of(changed));
+        WriteOptions conditional = options.ifMatch(current.etag());
+        CompletableFuture<?> written = replacesPut
+                ? patchOrPut(read, before, changed, conditional)
+                : patch(diff(read, before, changed), conditional);
+        return written.thenApply(ignored -> Optional.of(changed));
+    }
+
+    private EncodedPatch diff(Read<V> read, byte[] before, V changed) {
+        return JsonDiff.patch(
+                read.response.raw().body(), before, documents.bucket().encodeValue(changed));
+    }
+
+    private CompletableFuture<Void> patch(EncodedPatch patch, WriteOptions conditional) {
+        return patch.equals(EncodedPatch.EMPTY) && !conditional.renewsTtl()
+                ? CompletableFuture.completedFuture(null)
+                : documents.send(key, patch, Context.none(), conditional).thenAccept(written -> {});
+    }
+
+    /**
+     * Puts the whole value only if no patch can express the change: a value is not JSON, the change has too many fields,
+     * or the cluster's feature level lacks renewals.
+     */
+    private CompletableFuture<Void> patchOrPut(Read<V> read, byte[] before, V changed, WriteOptions conditional) {
+        Supplier<CompletableFuture<Void>> put = () -> BucketUpdate.put(
+                        documents.bucket(), key, changed, ReplacedVersions.of(read.response, read.nanos), conditional)
+                .thenAccept(written -> {});
+        EncodedPatch patch;
+        try {
+            patch = diff(read, before, changed);
+        } catch (RuntimeException notJson) {
+            return put.get();
+        }
+        RawAnswer raw = read.response.raw();
+        boolean hasBucketTtl = raw.header("gramme-expires") != null && ReplacedVersions.parseTtl(raw) == null;
+        return patch(patch, hasBucketTtl || options.ttl() != null ? conditional.renewingTtl() : conditional)
+                .exceptionallyCompose(failure -> Bucket.cause(failure) instanceof GrammeException rejection
+                                && rejection.outcome() == Outcome.NONE
+                                && UNSUPPORTED_PATCH.contains(
+                                        rejection.failure().type())
+                        ? put.get()
+                        : CompletableFuture.failedFuture(failure));
     }
 
     private V apply(V value) {

@@ -58,7 +58,10 @@ public record WriteOptions(
         return extras.get(REGIONS, RegionQuorum.class);
     }
 
-    /** Returns a copy with which the value expires after the given time. */
+    /**
+     * Returns a copy with which the value expires after the given time. A patch applies the TTL only if it creates or
+     * {@linkplain #renewingTtl renews} the document, and a delete ignores it.
+     */
     public WriteOptions withTtl(Duration lifetime) {
         return new WriteOptions(w, pw, lifetime, rejectSiblings, extras);
     }
@@ -105,6 +108,9 @@ public record WriteOptions(
      * Returns a copy that fails with {@link ConflictException} instead of creating a sibling. Writes with this option
      * are checked one at a time, with the same exceptions as {@link AsyncBucket#create(Object, Object, WriteOptions)}.
      * A concurrent write without it may still create a sibling.
+     *
+     * <p>In a merge bucket, a put, or a patch with a context, fails unless its context covers all changes of the
+     * document. A delete and a patch without a context ignore this option.
      */
     public WriteOptions rejectingSiblings() {
         return new WriteOptions(w, pw, ttl, true, extras);

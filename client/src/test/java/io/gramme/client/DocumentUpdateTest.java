@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.gramme.client.VirtualWire.ScriptedResult;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -62,6 +63,76 @@ class DocumentUpdateTest {
         } catch (CompletionException e) {
             throw (RuntimeException) e.getCause();
         }
+    }
+
+    private static ScriptedResult inMergeBucket(String etag, String json, String... headers) {
+        Map<String, String> all = new HashMap<>(Map.of("etag", etag, "gramme-document", "true"));
+        for (int i = 0; i < headers.length; i += 2) {
+            all.put(headers[i], headers[i + 1]);
+        }
+        return ScriptedResult.response(1, 200, all, json.replace('\'', '"'));
+    }
+
+    private Post updateThroughBucket(WriteOptions options, ScriptedResult... script) {
+        cluster = new ScriptedCluster(script);
+        AsyncBucket<String, Post> bucket = cluster.client
+                .bucket("posts", Codec.utf8(), Codec.json(Post.class))
+                .async();
+        return await(bucket.update("42", () -> new Post("New", 0, List.of()), this::view, options));
+    }
+
+    @Test
+    void aBucketsUpdateInAMergeBucketWritesOnlyTheChangedFields() {
+        Post updated = updateThroughBucket(
+                WriteOptions.defaults().rejectingSiblings(),
+                inMergeBucket("e1", "{'title':'old','views':1}"),
+                CHANGED,
+                inMergeBucket("e2", "{'title':'new','views':1}"),
+                WRITTEN);
+        assertThat(updated.title).isEqualTo("new");
+        assertThat(cluster.request(3).method()).isEqualTo("PATCH");
+        assertThat(cluster.request(3).headers()).containsEntry("If-Match", "e2");
+        assertThat(cluster.request(3).body()).isEqualTo(bytes("{'merge':{'views':2}}"));
+    }
+
+    @Test
+    void aBucketsUpdateCreatesADocumentOnlyIfItIsStillAbsent() {
+        ScriptedResult absent =
+                ScriptedResult.response(1, 404, Map.of("gramme-document", "true"), "{\"type\":\"key-not-found\"}");
+        updateThroughBucket(WriteOptions.defaults(), absent, WRITTEN);
+        assertThat(cluster.request(1).headers()).containsEntry("If-None-Match", "*");
+    }
+
+    @Test
+    void aBucketsUpdateRestartsTheSameTtlsAsAPut() {
+        ScriptedResult withOwnTtl = inMergeBucket("e", "{}", "gramme-expires", "x", "gramme-ttl", "9000ms");
+        byte[] renewal = bytes("{'renew':true,'merge':{'views':1}}");
+        updateThroughBucket(WriteOptions.defaults(), inMergeBucket("e", "{}", "gramme-expires", "x"), WRITTEN);
+        assertThat(cluster.request(1).body()).isEqualTo(renewal);
+        updateThroughBucket(WriteOptions.defaults().withTtl(Duration.ofHours(1)), withOwnTtl, WRITTEN);
+        assertThat(cluster.request(1).body()).isEqualTo(renewal);
+        updateThroughBucket(WriteOptions.defaults(), withOwnTtl, WRITTEN);
+        assertThat(cluster.request(1).body()).isEqualTo(bytes("{'merge':{'views':1}}"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"400, invalid-patch", "409, older-members"})
+    void aBucketsUpdatePutsConditionallyIfThePatchIsUnsupported(int status, String type) {
+        updateThroughBucket(WriteOptions.defaults(), inMergeBucket("e", "{'other':1}"), problem(status, type), WRITTEN);
+        assertThat(cluster.request(2).method()).isEqualTo("PUT");
+        assertThat(cluster.request(2).headers()).containsEntry("If-Match", "e");
+        assertThat(new String(cluster.request(2).body(), StandardCharsets.UTF_8))
+                .contains("\"other\":1");
+    }
+
+    @Test
+    void aPatchRejectsSiblingsOnlyIfItHasAContext() {
+        AsyncDocuments<String, Post> posts = asyncPosts(WRITTEN, WRITTEN);
+        WriteOptions rejecting = WriteOptions.defaults().rejectingSiblings();
+        await(posts.patch("42", Patch.inc("/views", 1), rejecting));
+        await(posts.patch("42", Patch.inc("/views", 1), new Context("c"), rejecting));
+        assertThat(cluster.request(0).target()).doesNotContain("siblings");
+        assertThat(cluster.request(1).target()).contains("siblings=reject");
     }
 
     @ParameterizedTest

@@ -53,6 +53,8 @@ public record FeatureLevel(int number, String release, long strongSince) {
     public static final int PATCH_CONTEXTS = 5;
     /** Patches can set, replace and unset fields by path, and renew a TTL. */
     public static final int PATH_OPERATIONS = 5;
+    /** A put can restore a key that concurrent writes took beyond its limits. */
+    public static final int OVERSIZE_PUTS = 5;
 
     static final int MAX = 64;
     public static final int MAX_RELEASE_LENGTH = 64;

@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
 import java.util.function.BinaryOperator;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,10 +71,14 @@ final class ImportWrites {
         }
     }
 
-    /** A value with its request id. */
-    private record ValueWithId(ImportValue value, String id) {
+    /**
+     * A value with its request id.
+     *
+     * @param isMerged whether it is an exported document or sibling, which concurrent writes can take beyond a limit
+     */
+    private record ValueWithId(ImportValue value, String id, boolean isMerged) {
         ValueWithId withNewId() {
-            return new ValueWithId(value, UUID.randomUUID().toString());
+            return new ValueWithId(value, UUID.randomUUID().toString(), isMerged);
         }
     }
 
@@ -121,6 +126,9 @@ final class ImportWrites {
         Instant now = Instant.now();
         List<ValueWithId> unexpired = new ArrayList<>();
         int ordinal = 0;
+        ImportLine line = entry.content();
+        boolean isMerged =
+                !line.name().strong() && (line.document() || line.values().size() > 1);
         for (ImportValue value : entry.content().values()) {
             String idSource = settings.runId() + "\n" + entry.number() + "\n" + ordinal++;
             // A strong key stores rejections by request id, so a resumed import would be refused again whatever the key
@@ -129,7 +137,7 @@ final class ImportWrites {
                     ? UUID.randomUUID()
                     : UUID.nameUUIDFromBytes(idSource.getBytes(StandardCharsets.UTF_8));
             if (value.expires() == null || value.expires().isAfter(now)) {
-                unexpired.add(new ValueWithId(value, id.toString()));
+                unexpired.add(new ValueWithId(value, id.toString(), isMerged));
             } else {
                 expired.incrementAndGet();
                 skipped.incrementAndGet();
@@ -297,12 +305,30 @@ final class ImportWrites {
         QueryStringBuilder query = new QueryStringBuilder()
                 .add("w", name.strong() ? null : settings.w())
                 .add("ttl", ttl);
-        return requests.send(name, new RawRequest("PUT", name.valuePath() + query, headers, value.bytes()))
+        Supplier<CompletableFuture<RawAnswer>> send =
+                () -> requests.send(name, new RawRequest("PUT", name.valuePath() + query, headers, value.bytes()));
+        return send.get()
+                .exceptionallyCompose(failure -> {
+                    if (!valueWithId.isMerged() || !(failure.getCause() instanceof RejectedRecord)) {
+                        return CompletableFuture.failedFuture(failure);
+                    }
+                    query.add("oversize", "true");
+                    return send.get()
+                            .exceptionallyCompose(second -> CompletableFuture.failedFuture(reported(failure, second)));
+                })
                 .thenApply(response -> {
                     if (response.status() < ImportRequests.HTTP_MULTIPLE_CHOICES) {
                         written.incrementAndGet();
                     }
                     return response;
                 });
+    }
+
+    /** Older clusters refuse an oversize put, so the first rejection is reported unless the cluster is unavailable. */
+    private static Throwable reported(Throwable rejection, Throwable oversizeFailure) {
+        return oversizeFailure.getCause() instanceof CommandFailure failure
+                        && failure.exitCode() == ExitCodes.UNAVAILABLE
+                ? oversizeFailure
+                : rejection;
     }
 }

@@ -167,6 +167,22 @@ class ImportOutcomesIT {
     }
 
     @Test
+    void repeatsARejectedExportedDocumentAsAnOversizePut() throws IOException {
+        setSiblings("merge");
+        refuse("k", 400, "invalid-patch");
+        node.enqueue("PUT /v1/kv/b/k", 204, Map.of(), "");
+        refuse("l", 409, "document-too-large");
+        node.enqueue("PUT /v1/kv/b/l", 409, Map.of(), json("{'type':'x/older-members','detail':'no'}"));
+        Result result =
+                importText(json("{'key':'k','document':true,'value':1}\n{'key':'l','document':true,'value':2}"));
+        assertThat(puts())
+                .extracting(put -> put.line().contains("oversize=true"))
+                .containsExactly(false, true, false, true);
+        assertThat(result.out()).isEqualTo("1 values written, 0 skipped, from 2 lines; 1 rejected\n");
+        assertThat(result.err()).contains("line 2: document-too-large");
+    }
+
+    @Test
     void aResumedImportDoesNotHideAnEarlierRejection() throws IOException {
         String lines = line("k", "1") + line("l", "2") + line("m", "3");
         refuse("k", 413, "value-too-large");

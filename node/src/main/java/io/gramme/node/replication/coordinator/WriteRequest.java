@@ -74,6 +74,7 @@ public record WriteRequest(
      * @param returnBody respond with the merged record
      * @param regions how many regions must reach W, or {@code null} for the bucket's default
      * @param retryStatus whether an earlier attempt may have been applied
+     * @param oversize whether a put may exceed the limits on siblings and documents, as concurrent writes can
      */
     public record Options(
             @Nullable Integer w,
@@ -81,7 +82,11 @@ public record WriteRequest(
             Preconditions preconditions,
             boolean returnBody,
             @Nullable RegionQuorum regions,
-            RetryStatus retryStatus) {
+            RetryStatus retryStatus,
+            boolean oversize) {
+        /** Leaves room for the writes of eight coordinators that could not reach each other. */
+        public static final int OVERSIZE_FACTOR = 8;
+
         public static final Options DEFAULT = new Options(null, null, Preconditions.NONE, false);
 
         /** Creates options with the bucket's default for the regions. */
@@ -99,17 +104,33 @@ public record WriteRequest(
             this(w, pw, preconditions, returnBody, regions, RetryStatus.FIRST);
         }
 
+        /** Creates the options of a write within the ordinary limits. */
+        public Options(
+                @Nullable Integer w,
+                @Nullable Integer pw,
+                Preconditions preconditions,
+                boolean returnBody,
+                @Nullable RegionQuorum regions,
+                RetryStatus retryStatus) {
+            this(w, pw, preconditions, returnBody, regions, retryStatus, false);
+        }
+
+        /** Returns a limit on siblings, fields or a document's size as it applies to this write. */
+        public int scaleLimit(int ordinaryLimit) {
+            return oversize ? OVERSIZE_FACTOR * ordinaryLimit : ordinaryLimit;
+        }
+
         public Options withRetryStatus(RetryStatus newStatus) {
-            return new Options(w, pw, preconditions, returnBody, regions, newStatus);
+            return new Options(w, pw, preconditions, returnBody, regions, newStatus, oversize);
         }
 
         public Options withRegions(@Nullable RegionQuorum quorum) {
-            return new Options(w, pw, preconditions, returnBody, quorum, retryStatus);
+            return new Options(w, pw, preconditions, returnBody, quorum, retryStatus, oversize);
         }
 
         /** Returns these options with a request for the merged record. */
         public Options returningBody() {
-            return new Options(w, pw, preconditions, true, regions, retryStatus);
+            return new Options(w, pw, preconditions, true, regions, retryStatus, oversize);
         }
     }
 

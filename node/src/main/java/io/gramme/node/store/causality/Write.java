@@ -10,6 +10,12 @@ import org.jspecify.annotations.Nullable;
  *     concurrent with all others
  * @param request the request id and value hash, if the request has an id
  * @param mode the bucket's setting; with {@code LWW} the write replaces every version in the record
+ * @param maxSiblings the number of siblings that the write may leave
  */
 public record Write(
-        Content content, CausalContext context, @Nullable RequestTag request, SiblingsMode mode) {}
+        Content content, CausalContext context, @Nullable RequestTag request, SiblingsMode mode, int maxSiblings) {
+    /** Creates a write within the ordinary limit. */
+    public Write(Content content, CausalContext context, @Nullable RequestTag request, SiblingsMode mode) {
+        this(content, context, request, mode, WriteApplier.MAX_SIBLINGS);
+    }
+}

@@ -36,9 +36,7 @@ public final class WriteApplier {
     }
 
     /** The limits on a record. Tests use smaller ones. */
-    record Limits(int maxSiblings, long maxRecordBytes) {
-        static final Limits DEFAULT = new Limits(MAX_SIBLINGS, MAX_RECORD_BYTES);
-    }
+    record Limits(int maxSiblings, long maxRecordBytes) {}
 
     /**
      * Detects a retry of a request that the record already contains. Call it before reserving space; {@link #write}
@@ -81,7 +79,7 @@ public final class WriteApplier {
      * @param hlc the new dot's timestamp, which must be above {@link #timestampFloor}
      */
     public LocalWriteResult write(StoredRecord local, Write write, long hlc) {
-        return write(local, write, hlc, Limits.DEFAULT);
+        return write(local, write, hlc, new Limits(write.maxSiblings(), MAX_RECORD_BYTES));
     }
 
     LocalWriteResult write(StoredRecord local, Write write, long hlc, Limits limits) {

@@ -50,13 +50,21 @@ public final class DocumentEditor {
      * @param tag identifies the patch across retries, or {@code null} if it is never retried
      * @param expiryMillis the expiry if the patch creates, replaces or renews the document, or 0 for never
      * @param maxBytes the size to which the patch may grow the document's JSON
+     * @param maxFields the number of fields and elements to which the patch may grow the document
      */
     public record Edit(
             Patch patch,
             @Nullable CausalContext context,
             @Nullable PatchTag tag,
             long expiryMillis,
-            int maxBytes) {}
+            int maxBytes,
+            int maxFields) {
+        /** Creates an edit within the ordinary limit on fields. */
+        public Edit(
+                Patch patch, @Nullable CausalContext context, @Nullable PatchTag tag, long expiryMillis, int maxBytes) {
+            this(patch, context, tag, expiryMillis, maxBytes, MAX_FIELDS);
+        }
+    }
 
     /** The result of one patch. */
     public sealed interface Result {}

@@ -78,7 +78,12 @@ public record Patch(
 
     /** Parses a body, which may begin with a byte order mark. */
     public static Patch parse(Format format, ValueBytes utf8) throws InvalidPatchException {
-        return PatchParser.parse(format, utf8);
+        return PatchParser.parse(format, utf8, DocumentEditor.MAX_FIELDS);
+    }
+
+    /** Parses the body of a put, which may have the given number of fields. */
+    public static Patch parseReplacement(ValueBytes utf8, int maxFields) throws InvalidPatchException {
+        return PatchParser.parse(Format.REPLACEMENT, utf8, maxFields);
     }
 
     /**

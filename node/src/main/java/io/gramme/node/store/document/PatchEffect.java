@@ -427,18 +427,18 @@ final class PatchEffect {
     private void checkSize(List<String> path) {
         List<Sibling> entries = document.fieldEntries();
         // An escaped name takes at most twice the bytes that the bound allows for it.
-        if (entries.size() <= DocumentEditor.MAX_FIELDS
+        if (entries.size() <= edit.maxFields()
                 && 2 * entries.stream().mapToLong(RecordCodec::sizeBound).sum() <= edit.maxBytes()) {
             return;
         }
         int fields = countFields();
         int bytes = bytes();
-        if (fields <= DocumentEditor.MAX_FIELDS && bytes <= edit.maxBytes()) {
+        if (fields <= edit.maxFields() && bytes <= edit.maxBytes()) {
             return;
         }
         swapEntries();
-        String excess = fields > Math.max(DocumentEditor.MAX_FIELDS, countFields())
-                ? DocumentEditor.MAX_FIELDS + " fields and elements"
+        String excess = fields > Math.max(edit.maxFields(), countFields())
+                ? edit.maxFields() + " fields and elements"
                 : bytes > Math.max(edit.maxBytes(), bytes()) ? edit.maxBytes() + " bytes" : null;
         swapEntries();
         if (excess != null) {

@@ -41,6 +41,7 @@ final class PatchParser {
 
     private final JsonParser in;
     private final Format format;
+    private final int maxFields;
     private final List<FieldChange> fields = new ArrayList<>();
     private final List<SetElement> removals = new ArrayList<>();
     private final List<SetElement> additions = new ArrayList<>();
@@ -49,17 +50,18 @@ final class PatchParser {
     private boolean usesPathOperations;
     private int operationCount;
 
-    private PatchParser(JsonParser in, Format format) {
+    private PatchParser(JsonParser in, Format format, int maxFields) {
         this.in = in;
+        this.maxFields = maxFields;
         this.format = format;
     }
 
-    static Patch parse(Format format, ValueBytes utf8) throws InvalidPatchException {
+    static Patch parse(Format format, ValueBytes utf8, int maxFields) throws InvalidPatchException {
         CharBuffer text = decode(utf8);
         int from = text.length() > 0 && text.get(0) == BYTE_ORDER_MARK ? 1 : 0;
         try (JsonParser in = JsonText.FACTORY.createParser(text.array(), from, text.length() - from)) {
             try {
-                return new PatchParser(in, format).parseBody();
+                return new PatchParser(in, format, maxFields).parseBody();
             } catch (JsonProcessingException e) {
                 throw new InvalidPatchException(describeSyntaxError(in.getParsingContext(), e));
             }
@@ -248,7 +250,7 @@ final class PatchParser {
 
     private void countOperation(List<String> path) throws InvalidPatchException {
         boolean isDocument = format == Format.REPLACEMENT;
-        int max = isDocument ? DocumentEditor.MAX_FIELDS : Patch.MAX_OPERATIONS;
+        int max = isDocument ? maxFields : Patch.MAX_OPERATIONS;
         if (++operationCount > max) {
             String place = path.isEmpty() ? "" : " (exceeded at " + JsonText.describe(path) + ")";
             throw new InvalidPatchException(

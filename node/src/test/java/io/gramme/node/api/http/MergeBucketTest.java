@@ -2,6 +2,7 @@ package io.gramme.node.api.http;
 
 import static io.gramme.node.api.http.DocumentClient.INCREMENT_VIEWS;
 import static io.gramme.node.api.http.DocumentClient.json;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.ring.FeatureLevel;
@@ -49,6 +50,43 @@ class MergeBucketTest {
 
         http.expect(204, "PUT /v1/strong/posts/42 not JSON");
         http.expectRejected(405, "method-not-allowed", "PATCH /v1/strong/posts/42 {}");
+    }
+
+    @Test
+    void marksItsReadsSoThatClientsCanSendPatches() {
+        SimHttpClient http =
+                DocumentClient.of(SimHttpCluster.start(3), 0).withMergeBucket().http();
+        assertThat(http.expect(404, "GET " + KEY).header("Gramme-Document")).isEqualTo("true");
+        http.expect(204, "PUT " + KEY + " {}");
+        assertThat(http.expect(200, "GET " + KEY).header("Gramme-Document")).isEqualTo("true");
+        assertThat(http.expect(404, "GET /v1/kv/cart/42").header("Gramme-Document"))
+                .isNull();
+        assertThat(http.expect(412, "PUT /v1/kv/cart/42 x", "If-Match", "*").text())
+                .contains("does not exist");
+    }
+
+    @Test
+    void rejectingSiblingsLetsOneOfSeveralPutsWinAndDetectsARemovedField() {
+        SimHttpCluster cluster = SimHttpCluster.start(5);
+        DocumentClient client = DocumentClient.of(cluster, 0).withMergeBucket();
+        client.patch(204, KEY, "{'merge':{'a':1,'b':1}}");
+        String put = KEY + "?siblings=reject";
+        Map<String, String> context =
+                Map.of("Gramme-Context", client.http().send("GET " + KEY).header("Gramme-Context"));
+        List<SimRequest> puts = IntStream.range(0, 5)
+                .mapToObj(node -> cluster.data(node)
+                        .begin("PUT", put, context, json("{'a':2,'b':2}").getBytes(UTF_8)))
+                .toList();
+        cluster.runUntil("the puts end", () -> puts.stream().allMatch(SimRequest::isDone));
+        assertThat(puts)
+                .extracting(sent -> sent.response().status())
+                .containsExactlyInAnyOrder(204, 409, 409, 409, 409);
+
+        String stale = client.http().send("GET " + KEY).header("Gramme-Context");
+        client.patch(204, KEY, "{'merge':{'b':null}}");
+        Response conflict =
+                client.http().expectRejected(409, "conflict", "PUT " + put + " {}", "Gramme-Context", stale);
+        client.http().expect(204, "PUT " + put + " {}", "Gramme-Context", conflict.header("Gramme-Context"));
     }
 
     /** Returns a cluster at level 3 whose nodes support the next level. */

@@ -53,6 +53,21 @@ class StrongSurfaceTest {
                         .asText();
     }
 
+    @Test
+    void errorsNameALocksHolderOnlyToATokenThatMayRead() {
+        String writer = createToken("writer", "'allow':'write'");
+        String both = createToken("both", "'allow':['read','write']");
+        data.expect(201, "POST /v1/locks/shop/job?owner=worker-7", "Authorization", both);
+        String batch = "POST /v1/batch [{'op':'put','strong':true,'bucket':'shop','key':'job','text':'x'}]";
+
+        for (String line : List.of("POST /v1/locks/shop/job", "PUT /v1/strong/shop/job x", batch.replace('\'', '"'))) {
+            assertThat(data.send(line, "Authorization", writer).text())
+                    .contains("is held;")
+                    .doesNotContain("worker-7");
+            assertThat(data.send(line, "Authorization", both).text()).contains("is held by worker-7");
+        }
+    }
+
     private boolean isForbidden(String line, String token) {
         return data.send(line, "Authorization", token).status() == 403;
     }

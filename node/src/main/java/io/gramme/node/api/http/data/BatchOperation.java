@@ -210,6 +210,10 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Action act
         WriteOptions writeOptions = WriteOptions.parse(
                 parameters(json, isPut || isPatch), context, conditions, retryStatus(json, batch), batch.nowMillis);
         check(writeOptions.problem());
+        if (writeOptions.deleteWithoutContext() && (isPut || isPatch)) {
+            throw new InvalidException(Problem.invalidParameter(
+                    "op " + name + " does not take the member force; to replace a value, send its context"));
+        }
         if (isPatch) {
             return patchParameters(json).parse(writeOptions, batch.nowMillis);
         }
@@ -235,6 +239,9 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Action act
         if (json.has("amount") != name.equals("add")) {
             throw new InvalidException(
                     Problem.invalidParameter("op add requires the member amount, and no other op takes it"));
+        }
+        if (name.equals("add") && !json.path("metadata").isEmpty()) {
+            throw new InvalidException(Problem.invalidParameter("op add stores no metadata; omit the member"));
         }
         if (name.equals("get")) {
             return new Strong(StrongCommand.GET, StrongRequest.Attempt.NO_RETRY);
@@ -333,6 +340,9 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Action act
     }
 
     private static Map<String, String> parseMetadata(JsonNode json) throws InvalidException {
+        if (!json.isObject() && !json.isMissingNode() && !json.isNull() && !(json.isArray() && json.isEmpty())) {
+            throw new InvalidException(Problem.invalidParameter("metadata is not an object of names and values"));
+        }
         Map<String, String> metadata = new TreeMap<>();
         for (Map.Entry<String, JsonNode> field : json.properties()) {
             String value = field.getValue().asText();

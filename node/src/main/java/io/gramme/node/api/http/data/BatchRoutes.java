@@ -10,6 +10,7 @@ import io.gramme.node.api.http.exchange.JsonLines;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.Query;
 import io.gramme.node.api.http.exchange.VerbatimJson;
+import io.gramme.node.base.config.GrammeConfig.Permission;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.requests.SlowRequest;
 import io.gramme.node.base.requests.SpanNames;
@@ -73,8 +74,9 @@ public final class BatchRoutes {
                 : List.of(Headers.JSON.toString(), JsonLines.TYPE);
         String responseType = Negotiation.best(exchange.header(HttpHeaders.ACCEPT), offered);
         exchange.readBody(MAX_BODY_BYTES, BatchRoutes::tooLargeMessage, body -> {
-            if (query.problem() != null) {
-                exchange.problem(query.problem());
+            Problem problem = query.problem() != null ? query.problem() : WriteHeaders.rejectOperationHeaders(exchange);
+            if (problem != null) {
+                exchange.problem(problem);
             } else if (responseType == null) {
                 exchange.problem(Problem.of(406, "not-acceptable", "offered: " + String.join(", ", offered)));
             } else {
@@ -362,7 +364,9 @@ public final class BatchRoutes {
                 }
                 return json.put("version", Long.toString(applied.version()));
             }
-            StrongFailure failure = StrongFailure.of(request.command(), result);
+            boolean mayRead =
+                    exchange.grant().allows(Permission.READ, request.key().bucket());
+            StrongFailure failure = StrongFailure.of(request.command(), result, mayRead);
             ObjectNode json = failureDocument(operation, failure.problem());
             if (failure.etag() != null) {
                 json.put("etag", failure.etag());

@@ -8,6 +8,7 @@ import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.Query;
 import io.gramme.node.base.config.GrammeConfig.Permission;
 import io.gramme.node.base.requests.RequestTimeline;
+import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.ReadResult;
@@ -206,6 +207,9 @@ public final class KvRoutes {
     }
 
     private void respond(HttpExchange exchange, Key key, @Nullable Dot sibling, ReadResult result) {
+        if (services.buckets().settings(key.bucket()).siblings() == BucketSettings.Siblings.MERGE) {
+            exchange.setHeader(Headers.DOCUMENT, "true");
+        }
         if (result instanceof RequestFailure failure) {
             services.respondFailure(exchange, key, failure);
         } else if (result instanceof ReadResult.NotFound notFound) {

@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 /** Serves PUT, PATCH, DELETE and POST of values. */
 final class KvWrites {
     private static final Set<String> PUT_PARAMETERS =
+            Set.of("w", "pw", "regions", "timeout", "ttl", "returnbody", "siblings", "oversize");
+    private static final Set<String> PATCH_PARAMETERS =
             Set.of("w", "pw", "regions", "timeout", "ttl", "returnbody", "siblings");
     private static final Set<String> POST_PARAMETERS = Set.of("w", "pw", "regions", "timeout", "ttl");
     private static final Set<String> DELETE_PARAMETERS = Set.of("w", "pw", "regions", "timeout", "force");
@@ -56,7 +58,7 @@ final class KvWrites {
         ValueBodies.read(
                 services,
                 exchange,
-                key,
+                new ValueBodies.Target(key, writeOptions.options().oversize()),
                 writeOptions.problem(),
                 value -> send(
                         exchange,
@@ -84,7 +86,7 @@ final class KvWrites {
     void patch(HttpExchange exchange, Key key) {
         exchange.setRoute(KvRoutes.routeOf(key), "patch");
         exchange.readBody(services.maxPatchBytes(key), size -> services.patchTooLargeMessage(key, size), body -> {
-            Query query = new Query(exchange.query(), PUT_PARAMETERS);
+            Query query = new Query(exchange.query(), PATCH_PARAMETERS);
             int budgetMillis = services.budgetMillis(query);
             WriteOptions writeOptions = parseOptions(exchange, key, query);
             Problem problem = writeOptions.problem() != null ? writeOptions.problem() : PatchHeaders.validate(exchange);
@@ -164,7 +166,8 @@ final class KvWrites {
                 exchange.header(HttpHeaders.IF_MATCH), exchange.header(HttpHeaders.IF_NONE_MATCH));
         WriteRequest.RetryStatus attempt = RepeatHeader.retryStatus(exchange.header(Headers.REPEAT));
         return WriteOptions.parse(
-                query, context, conditions, attempt, services.clock().wallMillis());
+                        query, context, conditions, attempt, services.clock().wallMillis())
+                .orProblem(WriteHeaders.rejectStrongHeaders(exchange));
     }
 
     static @Nullable RequestId requestId(HttpExchange exchange) {

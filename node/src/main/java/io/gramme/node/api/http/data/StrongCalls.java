@@ -94,7 +94,7 @@ final class StrongCalls {
         if (result instanceof StrongResult.Read read) {
             reader.respond.accept(read);
         } else {
-            StrongFailure.of(StrongCommand.GET, result).send(exchange);
+            StrongFailure.of(StrongCommand.GET, result, true).send(exchange);
         }
     }
 
@@ -109,7 +109,9 @@ final class StrongCalls {
                 }
                 onApplied.accept(applied);
             } else {
-                StrongFailure.of(request.command(), result).send(exchange);
+                boolean mayRead =
+                        exchange.grant().allows(Permission.READ, request.key().bucket());
+                StrongFailure.of(request.command(), result, mayRead).send(exchange);
             }
         }));
     }

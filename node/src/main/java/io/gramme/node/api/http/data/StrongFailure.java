@@ -21,15 +21,18 @@ import org.jspecify.annotations.Nullable;
  */
 record StrongFailure(
         Problem problem, @Nullable String etag, @Nullable Long version) {
-    /** @param result a refusal, a {@code too-late} or a failure */
-    static StrongFailure of(StrongCommand command, StrongResult result) {
+    /**
+     * @param result a refusal, a {@code too-late} or a failure
+     * @param mayRead whether the client may read the bucket, and thus learn who holds a lock
+     */
+    static StrongFailure of(StrongCommand command, StrongResult result, boolean mayRead) {
         if (result instanceof StrongResult.Refused refused) {
             Sibling current = refused.current();
             int status = switch (refused.reason()) {
                 case PRECONDITION_FAILED, FENCED -> 412;
                 case NOT_A_NUMBER, LOCK_HELD, LOCK_LOST, CONFLICT -> 409;
             };
-            Problem problem = Problem.of(status, refused.reason().text(), detail(command, refused))
+            Problem problem = Problem.of(status, refused.reason().text(), detail(command, refused, mayRead))
                     .withOutcome(Outcome.NONE);
             return current == null
                     ? new StrongFailure(problem, null, null)
@@ -50,8 +53,9 @@ record StrongFailure(
         return new StrongFailure(Problem.of((RequestFailure) result), null, null);
     }
 
-    private static String detail(StrongCommand command, StrongResult.Refused refused) {
+    private static String detail(StrongCommand command, StrongResult.Refused refused, boolean mayRead) {
         Sibling current = refused.current();
+        Sibling lease = mayRead ? current : null;
         return switch (refused.reason()) {
             case PRECONDITION_FAILED ->
                 current == null
@@ -65,14 +69,14 @@ record StrongFailure(
             case NOT_A_NUMBER ->
                 "cannot add " + command.amountOrToken()
                         + ": the key's value is not a decimal 64-bit integer, or the sum would overflow";
-            case LOCK_HELD -> "the lock is held" + holderSuffix(current) + "; retry later, or watch it with its ETag";
+            case LOCK_HELD -> "the lock is held" + holderSuffix(lease) + "; retry later, or watch it with its ETag";
             case LOCK_LOST ->
                 "the token " + command.amountOrToken()
                         + " does not hold the lock: its lease has expired, or was released or broken";
             case CONFLICT ->
                 command.kind() == StrongCommand.Kind.ACQUIRE
                         ? "a strong key of this name holds an ordinary value; choose another name or bucket for the lock"
-                        : "this key is a lock that is held" + holderSuffix(current)
+                        : "this key is a lock that is held" + holderSuffix(lease)
                                 + "; choose another key for the value";
         };
     }

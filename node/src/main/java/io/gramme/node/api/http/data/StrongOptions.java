@@ -55,6 +55,11 @@ record StrongOptions(
         if (problem == null) {
             problem = WriteHeaders.validateSemantics(exchange);
         }
+        if (problem == null
+                && exchange.method().name().equals("POST")
+                && !ValueBodies.metadata(exchange).isEmpty()) {
+            problem = Problem.invalidParameter("an add or acquire stores no metadata; omit the Gramme-Meta-* headers");
+        }
         return problem == null ? parse(OptionNames.HEADERS, exchange::header, exchange.copyRisk()) : invalid(problem);
     }
 

@@ -105,7 +105,7 @@ final class StrongRoutes {
         long ttlMillis = StrongOptions.ttlMillis(query);
         StrongOptions options = StrongOptions.of(exchange);
         Problem problem = query.problem() != null ? query.problem() : options.problem();
-        ValueBodies.read(services, exchange, key, problem, value -> {
+        ValueBodies.read(services, exchange, new ValueBodies.Target(key, false), problem, value -> {
             if (!StrongCalls.rejectIfInvalid(exchange, StrongOptions.checkNotALock(value), null)) {
                 change(exchange, key, StrongCommand.put(value, ttlMillis), options, budgetMillis);
             }

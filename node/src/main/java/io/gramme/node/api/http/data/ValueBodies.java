@@ -2,8 +2,10 @@ package io.gramme.node.api.http.data;
 
 import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.HttpExchange;
+import io.gramme.node.api.http.exchange.HttpSettings;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.ring.Key;
@@ -19,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class ValueBodies {
     private ValueBodies() {}
 
+    /** @param oversize whether a document may exceed the bucket's limit */
+    record Target(Key key, boolean oversize) {}
+
     /**
      * Reads the value, or responds with the first error.
      *
@@ -27,7 +32,7 @@ final class ValueBodies {
     static void read(
             DataServices services,
             HttpExchange exchange,
-            Key key,
+            Target target,
             @Nullable Problem optionsProblem,
             Consumer<Content> onValue) {
         String contentType = Objects.requireNonNullElse(exchange.header(HttpHeaders.CONTENT_TYPE), "");
@@ -37,16 +42,20 @@ final class ValueBodies {
             problem = Problem.of(431, "headers-too-large", "Content-Type has more than 255 bytes");
         }
         Problem rejection = problem != null ? problem : WriteOptions.checkMetadata(metadata);
+        Key key = target.key();
         BucketSettings bucket = services.buckets().settings(key.bucket());
-        exchange.readBody(
-                services.maxValueBytes(bucket), size -> services.valueTooLargeMessage(key, bucket, size), body -> {
-                    if (rejection != null) {
-                        exchange.problem(rejection);
-                    } else {
-                        onValue.accept(content(
-                                body, contentType, metadata, services.clock().wallMillis()));
-                    }
-                });
+        int factor = target.oversize() && bucket.siblings() == BucketSettings.Siblings.MERGE
+                ? WriteRequest.Options.OVERSIZE_FACTOR
+                : 1;
+        int maxBytes = Math.min(factor * services.maxValueBytes(bucket), HttpSettings.VALUE_LIMIT_BYTES);
+        exchange.readBody(maxBytes, size -> services.valueTooLargeMessage(key, bucket, size), body -> {
+            if (rejection != null) {
+                exchange.problem(rejection);
+            } else {
+                onValue.accept(
+                        content(body, contentType, metadata, services.clock().wallMillis()));
+            }
+        });
     }
 
     static Content content(byte[] value, String contentType, Map<String, String> metadata, long nowMillis) {

@@ -17,7 +17,33 @@ final class WriteHeaders {
     private static final List<String> METHOD_OVERRIDE_HEADERS =
             List.of("X-HTTP-Method-Override", "X-HTTP-Method", "X-Method-Override");
 
+    private static final List<CharSequence> STRONG_HEADERS = List.of(Headers.FENCE, Headers.SINCE);
+    private static final List<CharSequence> OPERATION_HEADERS =
+            List.of("If-Match", "If-None-Match", Headers.CONTEXT, Headers.SEQUENCE, Headers.FENCE, Headers.SINCE);
+
     private WriteHeaders() {}
+
+    /** Rejects the headers of strong keys on a write of a plain key or item. */
+    static @Nullable Problem rejectStrongHeaders(HttpExchange exchange) {
+        return rejectAny(exchange, STRONG_HEADERS, " applies only to strong keys; omit it, or write to /v1/strong");
+    }
+
+    /** Rejects the headers of a single write on a batch. */
+    static @Nullable Problem rejectOperationHeaders(HttpExchange exchange) {
+        return rejectAny(
+                exchange,
+                OPERATION_HEADERS,
+                " does not apply to a batch; use the corresponding member of each operation");
+    }
+
+    private static @Nullable Problem rejectAny(HttpExchange exchange, List<CharSequence> names, String reason) {
+        for (CharSequence name : names) {
+            if (exchange.header(name) != null) {
+                return unsupported(name + reason);
+            }
+        }
+        return null;
+    }
 
     /** Checks the headers of a put or patch. Returns the error, or {@code null} if they are acceptable. */
     static @Nullable Problem validate(HttpExchange exchange) {

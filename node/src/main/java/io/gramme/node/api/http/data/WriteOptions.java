@@ -43,8 +43,8 @@ record WriteOptions(
         boolean rejectSiblings = "reject".equals(siblings);
         Preconditions preconditions =
                 new Preconditions(conditions.ifMatch(), conditions.ifNoneMatchAny(), rejectSiblings);
-        WriteRequest.Options options =
-                new WriteRequest.Options(w, pw, preconditions, query.flag("returnbody"), query.regions(), retryStatus);
+        WriteRequest.Options options = new WriteRequest.Options(
+                w, pw, preconditions, query.flag("returnbody"), query.regions(), retryStatus, query.flag("oversize"));
         boolean deleteWithoutContext = query.flag("force");
         Problem problem = query.problem() != null ? query.problem() : context.problem();
         if (problem == null) {
@@ -75,6 +75,13 @@ record WriteOptions(
     /** Returns these options with a request for the key's state after the write. */
     WriteOptions returningBody() {
         return new WriteOptions(options.returningBody(), context, expiryMillis, deleteWithoutContext, problem);
+    }
+
+    /** Returns these options with the given error, unless they already have one. */
+    WriteOptions orProblem(@Nullable Problem other) {
+        return problem != null || other == null
+                ? this
+                : new WriteOptions(options, context, expiryMillis, deleteWithoutContext, other);
     }
 
     Mutation put(Content value) {

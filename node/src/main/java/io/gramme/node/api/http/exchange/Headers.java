@@ -14,6 +14,9 @@ public final class Headers {
     public static final CharSequence DURABLE = HttpHeaders.createOptimized("Gramme-Durable");
     public static final CharSequence REGIONS = HttpHeaders.createOptimized("Gramme-Regions");
     public static final CharSequence SIBLINGS = HttpHeaders.createOptimized("Gramme-Siblings");
+    /** Marks a read in a merge bucket. */
+    public static final CharSequence DOCUMENT = HttpHeaders.createOptimized("Gramme-Document");
+
     public static final CharSequence TTL = HttpHeaders.createOptimized("Gramme-Ttl");
     public static final CharSequence EXPIRES = HttpHeaders.createOptimized("Gramme-Expires");
     public static final CharSequence READ_AFTER = HttpHeaders.createOptimized("Gramme-Read-After");

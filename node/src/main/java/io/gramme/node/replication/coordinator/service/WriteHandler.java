@@ -61,6 +61,9 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
         ShardStore store = shard.store();
         RequestFailure refusal =
                 request.mutation() instanceof Mutation.Patch patch ? patchRefusal(request, patch, route) : null;
+        if (request.options().oversize() && !route.ring().level().allows(FeatureLevel.OVERSIZE_PUTS)) {
+            refusal = UnavailableFeature.oversizePuts(route.ring());
+        }
         if (refusal == null) {
             refusal = localWrites.admit(request, route);
         }

@@ -29,12 +29,14 @@ import org.jspecify.annotations.Nullable;
  * request = 1 | bucket | key | flags | [context] | [id(16)] | w+1 | pw+1 | n tags* | request id | content | [sequenced]
  * request = 2 | regions | bucket | ...     (from feature level 4 on, if the client specified the regions)
  * request = 3 | late | request of version 1 or 2     (from feature level 5 on, for a repeated attempt)
+ * request = 4 | request of version 1, 2 or 3     (from feature level 5 on, for an oversize put)
  * </pre>
  */
 public final class ForwardCodec {
     private static final int VERSION = 1;
     private static final int VERSION_WITH_REGIONS = 2;
     private static final int VERSION_OF_REPEAT = 3;
+    private static final int VERSION_OF_OVERSIZE = 4;
     private static final int TOMBSTONE = 1;
     private static final int CONTEXT = 2;
     private static final int IF_NONE_MATCH_ANY = 4;
@@ -57,6 +59,9 @@ public final class ForwardCodec {
         WriteRequest.Options options = request.options();
         Preconditions preconditions = options.preconditions();
         ByteSink sink = new ByteSink(256 + content.value().length());
+        if (options.oversize()) {
+            sink.fixed8(VERSION_OF_OVERSIZE);
+        }
         if (options.retryStatus() != RetryStatus.FIRST) {
             sink.fixed8(VERSION_OF_REPEAT).fixed8(options.retryStatus() == RetryStatus.LATE ? 1 : 0);
         }
@@ -101,6 +106,10 @@ public final class ForwardCodec {
             throws MalformedRecordException {
         ByteSource source = new ByteSource(body, 0);
         int version = source.fixed8();
+        boolean oversize = version == VERSION_OF_OVERSIZE;
+        if (oversize) {
+            version = source.fixed8();
+        }
         RetryStatus attempt = RetryStatus.FIRST;
         if (version == VERSION_OF_REPEAT) {
             attempt = source.varint(1) == 1 ? RetryStatus.LATE : RetryStatus.REPEAT;
@@ -130,7 +139,7 @@ public final class ForwardCodec {
         Preconditions preconditions =
                 new Preconditions(tags, hasFlag(flags, IF_NONE_MATCH_ANY), hasFlag(flags, REJECT_SIBLINGS));
         WriteRequest.Options options =
-                new WriteRequest.Options(w, pw, preconditions, hasFlag(flags, RETURN_BODY), regions, attempt);
+                new WriteRequest.Options(w, pw, preconditions, hasFlag(flags, RETURN_BODY), regions, attempt, oversize);
         return new WriteRequest(key, mutation, context, id, options, budgetMillis, requestId, phases);
     }
 

@@ -311,8 +311,9 @@ final class PatchCommit {
         if (!needsContext && request.options().preconditions().isEmpty()) {
             return null;
         }
-        LiveView view = DocumentRenderer.view(editor.buildRecord(), wallMillis);
-        RequestFailure failure = WriteConditions.checkEtags(request, view, route);
+        KeyRecord record = editor.buildRecord();
+        LiveView view = DocumentRenderer.view(record, wallMillis);
+        RequestFailure failure = WriteConditions.checkDocument(request, record, view, wallMillis, route);
         return failure == null && needsContext && !view.isNotFound()
                 ? Failures.refused(Reason.CONTEXT_REQUIRED, WriteConditions.CONTEXT_TO_OVERWRITE, 0, route)
                 : failure;

@@ -9,6 +9,7 @@ import io.gramme.node.replication.coordinator.quorum.Route;
 import io.gramme.node.replication.coordinator.shard.Failures;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.store.causality.Content;
+import io.gramme.node.store.document.DocumentEditor;
 import io.gramme.node.store.document.InvalidPatchException;
 import io.gramme.node.store.document.Patch;
 import io.gramme.ring.Key;
@@ -61,7 +62,9 @@ final class PatchQueues {
             return patch.parsed();
         }
         Content content = request.mutation().content();
-        return content.tombstone() ? Patch.DELETE : Patch.parse(Patch.Format.REPLACEMENT, content.value());
+        return content.tombstone()
+                ? Patch.DELETE
+                : Patch.parseReplacement(content.value(), request.options().scaleLimit(DocumentEditor.MAX_FIELDS));
     }
 
     private void enqueue(PendingPatch patch, Route route) {

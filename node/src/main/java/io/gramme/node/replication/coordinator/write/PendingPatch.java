@@ -105,7 +105,14 @@ final class PendingPatch implements RequestTimer.Timed {
         Integer bucketMaxBytes = write.bucket().maxValueBytes();
         int maxBytes =
                 bucketMaxBytes != null ? bucketMaxBytes : write.shard().settings.maxValueBytes();
-        return new DocumentEditor.Edit(patch, request().context(), tag, expiryMillis(wallMillis), maxBytes);
+        WriteRequest.Options options = request().options();
+        return new DocumentEditor.Edit(
+                patch,
+                request().context(),
+                tag,
+                expiryMillis(wallMillis),
+                options.scaleLimit(maxBytes),
+                options.scaleLimit(DocumentEditor.MAX_FIELDS));
     }
 
     boolean hasResponded() {

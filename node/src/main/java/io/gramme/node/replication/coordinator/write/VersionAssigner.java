@@ -158,7 +158,12 @@ final class VersionAssigner {
         if (tag == null && id != null) {
             tag = RequestTag.of(id, content);
         }
-        return new Write(content, context, tag, Shard.siblingsModeOf(bucket, local));
+        return new Write(
+                content,
+                context,
+                tag,
+                Shard.siblingsModeOf(bucket, local),
+                request.options().scaleLimit(WriteApplier.MAX_SIBLINGS));
     }
 
     static RequestFailure storageFailure(LocalCopy.Refusal refusal, ShardStore store, Route route) {

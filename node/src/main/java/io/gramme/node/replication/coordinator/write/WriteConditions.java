@@ -8,6 +8,7 @@ import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.quorum.Route;
 import io.gramme.node.replication.coordinator.shard.Failures;
 import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.Sibling;
 import java.util.List;
@@ -54,14 +55,34 @@ final class WriteConditions {
         return failure;
     }
 
-    /** Like {@link #check}, for a document, which never has siblings. */
-    static @Nullable RequestFailure checkEtags(WriteRequest request, LiveView view, Route route) {
+    /**
+     * Like {@link #check}, in a merge bucket. A removed field leaves no version, so {@code siblings=reject} requires a
+     * context that covers the document's whole history.
+     */
+    static @Nullable RequestFailure checkDocument(
+            WriteRequest request, KeyRecord record, LiveView view, long nowMillis, Route route) {
+        RequestFailure failure = checkEtags(request, view, route);
+        if (failure != null || !request.options().preconditions().rejectSiblings() || view.isNotFound()) {
+            return failure;
+        }
+        CausalContext context = request.context();
+        boolean isStale = record.isDocument()
+                ? context == null || !context.covers(record.context())
+                : leavesSiblings(request, record.liveAt(nowMillis));
+        return isStale
+                ? conflict(
+                        Reason.CONFLICT, "the write's context does not cover all changes of the document", view, route)
+                : null;
+    }
+
+    private static @Nullable RequestFailure checkEtags(WriteRequest request, LiveView view, Route route) {
         Preconditions preconditions = request.options().preconditions();
         if (preconditions.ifNoneMatchAny() && !view.isNotFound()) {
             return conflict(Reason.PRECONDITION_FAILED, "the key exists", view, route);
         }
         if (!preconditions.ifMatch().isEmpty() && !matches(preconditions.ifMatch(), view)) {
-            return conflict(Reason.PRECONDITION_FAILED, "the key has a different ETag", view, route);
+            String detail = view.isNotFound() ? "the key does not exist" : "the key has a different ETag";
+            return conflict(Reason.PRECONDITION_FAILED, detail, view, route);
         }
         return null;
     }
