@@ -35,10 +35,10 @@ import org.jspecify.annotations.Nullable;
  * a buffer, and the next attempt locates everything again from the current index. A written range never changes, so it
  * is harmless if compaction or a merge deletes its file meanwhile.
  *
- * <p>A check costs a system call. Cursors always make it, once per page, but lookups and record reads only while the
- * shard is probing. A slow read makes it probe the next few keys, and each miss keeps it probing for much longer. A read
- * is also slow if its thread was preempted, so each round of probes that finds nothing doubles the number of slow reads
- * that start the next.
+ * <p>A check costs a system call. Cursors always make it, once per page, and batches once per task. Other reads make it
+ * only while the shard is probing. A slow read makes it probe the next few keys, and each miss keeps it probing for much
+ * longer. A read is also slow if its thread was preempted, so each round of probes that finds nothing doubles the number
+ * of slow reads that start the next.
  */
 final class ShardPrefetcher implements Prefetcher, LoadedRanges {
     /** The {@link #load} at which peers' requests are rejected. At twice as much, tasks block the loop. */
@@ -152,6 +152,14 @@ final class ShardPrefetcher implements Prefetcher, LoadedRanges {
 
     private boolean isUncached(Key key, Part part) {
         return isProbing() && !closed && !attempt(new PendingRead(), () -> readKeys(List.of(key), part));
+    }
+
+    /** Like {@link #isUncached}, for a shard that is not probing. It goes on probing only after a miss. */
+    private boolean probeOnce(Key key, Part part) {
+        probeNext(PROBES_AFTER_SLOW_READ);
+        boolean missed = isUncached(key, part);
+        probeNext(missed ? PROBES_AFTER_MISS : 0);
+        return missed;
     }
 
     private void readKeys(List<Key> keys, Part part) {
@@ -368,7 +376,8 @@ final class ShardPrefetcher implements Prefetcher, LoadedRanges {
                     ports.loop().executeAfterIo(this::proceed);
                     return;
                 }
-                if (isUncached(keyOf.apply(items.get(next)), part)) {
+                Key key = keyOf.apply(items.get(next));
+                if ((done == 0 && !isProbing()) ? probeOnce(key, part) : isUncached(key, part)) {
                     awaitNextKeys();
                     return;
                 }

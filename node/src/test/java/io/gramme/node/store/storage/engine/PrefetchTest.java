@@ -176,6 +176,23 @@ class PrefetchTest {
     }
 
     @Test
+    void aBatchNoticesAColdCacheWithoutASlowRead() {
+        fixture.close();
+        EngineFixture restarted = open(fixture.files);
+        fixture.files.pageCache().evictAll();
+        long nanosBefore = clock.nanos;
+
+        restarted
+                .engine
+                .storage(0)
+                .prefetcher()
+                .forEach(List.of("key1"), EngineFixture::key, Part.RECORD, restarted::get, () -> {});
+
+        assertThat(clock.nanos).isEqualTo(nanosBefore);
+        assertThat(restarted.pendingReads).isNotEmpty();
+    }
+
+    @Test
     void dropsWaitingTasksWhenTheStoreCloses() {
         prefetcher.whenCached(key("key1"), Part.RECORD, 0, () -> completed.add("late"));
 
