@@ -2,7 +2,8 @@
  * Emulates a slow disk for one process (LD_PRELOAD): each pread that misses the page cache takes SLOW_DISK_MICROS longer.
  * Concurrent reads are delayed concurrently, as on a network disk. Page faults in mapped files are not delayed.
  *
- * SLOW_DISK_COUNTER names a file of eight bytes, in which the library counts the delayed reads.
+ * SLOW_DISK_COUNTER names a file of 16 bytes, in which the library counts the delayed reads: all of them, and those on
+ * event loops.
  */
 #define _GNU_SOURCE
 #include <errno.h>
@@ -10,7 +11,9 @@
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/mman.h>
+#include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <time.h>
@@ -26,9 +29,9 @@ static size_t page;
 __attribute__((constructor)) static void configure(void) {
     const char *micros = getenv("SLOW_DISK_MICROS"), *counter = getenv("SLOW_DISK_COUNTER");
     int file = micros && counter ? open(counter, O_RDWR) : -1;
-    delayed = mmap(NULL, sizeof *delayed, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+    delayed = mmap(NULL, 2 * sizeof *delayed, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
     if (delayed == MAP_FAILED) {
-        fputs("set SLOW_DISK_MICROS to the delay and SLOW_DISK_COUNTER to a writable file of eight bytes\n", stderr);
+        fputs("set SLOW_DISK_MICROS to the delay and SLOW_DISK_COUNTER to a writable file of 16 bytes\n", stderr);
         _exit(2);
     }
     close(file);
@@ -63,6 +66,9 @@ ssize_t pread64(int file, void *buffer, size_t count, off64_t offset) {
      */
     if (missing >= 0 && fstat(file, &status) == 0 && missing < status.st_size) {
         __atomic_fetch_add(delayed, 1, __ATOMIC_RELAXED);
+        char thread[16] = "";
+        prctl(PR_GET_NAME, thread);
+        if (strstr(thread, "eventloo")) __atomic_fetch_add(delayed + 1, 1, __ATOMIC_RELAXED);
         struct timespec left = delay;
         while (nanosleep(&left, &left) != 0 && errno == EINTR) continue;
     }

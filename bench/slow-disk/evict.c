@@ -4,6 +4,7 @@
  * Evicts the first BYTES of each FILE from the page cache once a second, until standard input closes. Other files keep
  * their cached pages.
  */
+#include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <stdio.h>
@@ -15,6 +16,7 @@ int main(int count, char **arguments) {
     do {
         for (int i = 1; i + 1 < count; i += 2) {
             int file = open(arguments[i], O_RDONLY);
+            if (file < 0 && errno == ENOENT) continue; /* Compaction has deleted it. */
             if (file < 0) {
                 perror(arguments[i]);
                 return 1;

@@ -36,9 +36,9 @@ import org.jspecify.annotations.Nullable;
  * is harmless if compaction or a merge deletes its file meanwhile.
  *
  * <p>A check costs a system call. Cursors always make it, once per page, and batches once per task. Other reads make it
- * only while the shard is probing. A slow read makes it probe the next few keys, and each miss keeps it probing for much
- * longer. A read is also slow if its thread was preempted, so each round of probes that finds nothing doubles the number
- * of slow reads that start the next.
+ * only while the shard is probing. A slow read makes it probe the next few keys, and each miss keeps it probing for
+ * much longer. A read is also slow if its thread was preempted, so each round of probes that finds nothing doubles the
+ * number of slow reads that start the next.
  */
 final class ShardPrefetcher implements Prefetcher, LoadedRanges {
     /** The {@link #load} at which peers' requests are rejected. At twice as much, tasks block the loop. */
