@@ -126,6 +126,18 @@ class ProxyResendsIT {
 
     @ParameterizedTest
     @EnumSource
+    void theRecommendedSettingsRespondWith503IfAllNodesAreDown(Program program) throws Exception {
+        assumeTrue(program.isInstalled(), program + " is not installed");
+        try (ProxyProcess proxy =
+                new ProxyProcess(cluster, program, program.recommendedSettings(), cluster.freePort(), cluster.freePort())) {
+            HttpRequest delete = HttpRequest.newBuilder(proxy.address().resolve("/v1/kv/b/k")).DELETE().build();
+
+            assertThat(http.send(delete, HttpResponse.BodyHandlers.discarding()).statusCode()).isEqualTo(503);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
     void aResentPutOfABusyStrongKeyDoesNotEraseLaterChanges(Program program) throws Exception {
         String key = "/v1/strong/proxied/busy-" + program;
         String since = direct("POST", key + "?add=0").header("Gramme-Version");
