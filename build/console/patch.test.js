@@ -59,7 +59,7 @@ test("elements that are appended or removed are sent as set operations", () => {
     'PATCH {"remove":{"/r":["admin"]},"add":{"/r":["x"]}}',
   );
   assert.equal(plan('{"a/~":[2],"t":1}', '{"a/~":[2,10],"t":2}'), 'PATCH {"merge":{"t":2},"add":{"/a~1~0":[10]}}');
-  assert.equal(plan('["a","c"]', '["a","c","b"]'), 'PATCH {"add":{"":["b"]}}');
+  assert.equal(plan('["a","c"]', '["a","c","b"]'), 'PATCH {"merge":["a","c","b"]}');
   assert.equal(plan('["z","a",",]"]', '["z",",]"]'), 'PATCH {"remove":{"":["a"]}}');
 });
 

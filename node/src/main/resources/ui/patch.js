@@ -139,8 +139,8 @@ function difference(before, after, path, sets) {
   }
   if (!(after instanceof Map)) {
     const {kept = [], remove = [], add = []} = setEdit(before, after) ?? {};
-    // A node sorts added elements. That suits a sorted set; any other array must keep the order that was typed.
-    const keepsOrder = isAscending(isAscending(kept) ? add : [...kept.slice(-1), ...add]) || add.length === 0;
+    // A node sorts added elements, and the array may be a list whose order matters.
+    const keepsOrder = isAscending([...kept.slice(-1), ...add]) || add.length === 0;
     const count = remove.length + add.length;
     if (count === 0 || count > MAX_SET_CHANGES || !keepsOrder || after === "[]") {
       return after === "null" ? null : textOf(after);

@@ -45,6 +45,9 @@ final class PatchBuilder {
     PatchBuilder addFieldOperation(String operation, String argument) {
         String option = "--" + operation;
         Assignment field = Assignment.of(option, argument, "the value", "/title=Hi");
+        if (operation.equals("replace") && argument.matches("(?s)[^=]*(?<!:)=\\s*[{\\[].*")) {
+            throw usageError("--replace would store JSON as a string; write PATH:=JSON, or --set for a string");
+        }
         if (patch.path(operation).has(field.path)) {
             throw usageError(option + " names the path '" + field.path + "' twice; give each field one value");
         }

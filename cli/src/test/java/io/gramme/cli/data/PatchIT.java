@@ -135,6 +135,7 @@ class PatchIT {
                         "patch", "b/k", "--set", "/a=1", "--set", "/b:=1.10", "--replace", "/c:={}", "--unset", "/d"))
                 .isEqualTo("{\"unset\":[\"/d\"],\"replace\":{\"/c\":{}},\"set\":{\"/a\":\"1\",\"/b\":1.10}}");
         assertThat(run("patch", "b/k", "--set", "/a=1", "--set", "/a=2").err()).contains("'/a' twice");
+        assertThat(run("patch", "b/k", "--replace", "/c={}").err()).contains("PATH:=JSON");
         assertThat(run("patch", "b/k", "{}", "--unset", "/a").code()).isEqualTo(ExitCodes.USAGE);
 
         node.on("PATCH /v1/kv/b/k", 409, Map.of(), "{\"type\":\"x/older-members\"}");

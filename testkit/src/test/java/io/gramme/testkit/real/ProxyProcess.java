@@ -21,7 +21,7 @@ final class ProxyProcess implements AutoCloseable {
     private final int port;
 
     enum Program {
-        NGINX("/usr/sbin/nginx", "location / {"),
+        NGINX("/usr/sbin/nginx", "proxy_set_header Host"),
         HAPROXY("/usr/sbin/haproxy", "backend gramme");
 
         private final String path;

@@ -32,10 +32,24 @@ final class DroppedReceipts {
         final Map<Long, Receipt> byFingerprint = new LinkedHashMap<>();
         long floor;
         long horizon;
+        /** The horizon at least a window ago. No change with an older {@code since} has been applied since then. */
+        long oldHorizon;
+
+        private long sampledHorizon;
+        private long sampledMillis;
 
         Range(Key key, long floor) {
             this.key = key;
             this.floor = floor;
+        }
+
+        void advance(long newHorizon, long nowMillis) {
+            horizon = newHorizon;
+            if (nowMillis - sampledMillis > COPY_WINDOW_MILLIS) {
+                oldHorizon = sampledHorizon;
+                sampledHorizon = newHorizon;
+                sampledMillis = nowMillis;
+            }
         }
     }
 
@@ -49,7 +63,7 @@ final class DroppedReceipts {
         if (chosen.horizon() > base.horizon() && isRecent(chosen.horizon(), nowMillis)) {
             Range existing = rangeBelow(key, base);
             Range range = existing != null ? existing : new Range(key, base.horizon());
-            range.horizon = chosen.horizon();
+            range.advance(chosen.horizon(), nowMillis);
             ranges.put(key, range);
             for (Receipt receipt : base.list()) {
                 if (receipt.version() > chosen.horizon()) {
@@ -89,6 +103,9 @@ final class DroppedReceipts {
     /** Whether a recent copy of a change may have been applied, although it has no known receipt. */
     boolean mayHaveMissed(Key key, Receipts stored, Proposal change, long nowMillis) {
         Range range = rangeBelow(key, stored);
+        if (range != null && change.since() < range.oldHorizon) {
+            return false;
+        }
         long floor = range == null ? stored.horizon() : range.floor;
         return change.since() < floor && isRecent(floor, nowMillis);
     }

@@ -100,6 +100,7 @@ paths:
         - $ref: "#/components/parameters/ttl"
         - $ref: "#/components/parameters/returnbody"
         - $ref: "#/components/parameters/siblings"
+        - $ref: "#/components/parameters/oversize"
         - $ref: "#/components/parameters/context"
         - $ref: "#/components/parameters/writeIfMatch"
         - $ref: "#/components/parameters/ifAbsent"
@@ -236,7 +237,7 @@ paths:
         A single value is returned as it was stored. Siblings are returned as a document with status 300, or with 200 if the
         client accepts only `application/vnd.gramme.siblings+json`.
 
-        A document of a merge bucket never has siblings. Its members are sorted by name, without whitespace, and its numbers
+        In a merge bucket, responses have `Gramme-Document: true`, also for an absent key. A document never has siblings. Its members are sorted by name, without whitespace, and its numbers
         keep their digits.
 
         To watch a key, send `If-None-Match` and `Prefer: wait=n` (n is at most 60). The node responds when the key changes,
@@ -347,6 +348,7 @@ paths:
         - $ref: "#/components/parameters/ttl"
         - $ref: "#/components/parameters/returnbody"
         - $ref: "#/components/parameters/siblings"
+        - $ref: "#/components/parameters/oversize"
         - $ref: "#/components/parameters/context"
         - $ref: "#/components/parameters/writeIfMatch"
         - $ref: "#/components/parameters/ifAbsent"
@@ -2243,7 +2245,8 @@ components:
     context: {name: Gramme-Context, in: header, schema: {type: string}, description: "The opaque context from an earlier response, which identifies the versions that the client has seen."}
     ttl: {name: ttl, in: query, schema: {type: string}, description: "Time to live with its unit, such as `30m`; up to 20 years."}
     returnbody: {name: returnbody, in: query, schema: {type: boolean}, description: "Returns the key's state after the write. An access token then needs the read permission too."}
-    siblings: {name: siblings, in: query, schema: {type: string, enum: [keep, reject]}, description: "`reject` fails a write that would leave siblings."}
+    siblings: {name: siblings, in: query, schema: {type: string, enum: [keep, reject]}, description: "`reject` fails a write that would leave siblings, or whose context does not cover all changes of a document."}
+    oversize: {name: oversize, in: query, schema: {type: boolean}, description: "Allows eight times the limits on siblings and on a document's fields and size, to restore a key that concurrent writes took beyond them. Needs feature level 5."}
     writeIfMatch: {name: If-Match, in: header, schema: {type: string}, description: "The current ETag must be one of these; with `*`, the key must exist."}
     ifAbsent: {name: If-None-Match, in: header, schema: {type: string, const: "*"}, description: The key must not exist.}
     idempotencyKey: {name: Idempotency-Key, in: header, schema: {type: string}, description: "Identifies the write across retries. A retry creates no second sibling, even if it goes to another node."}

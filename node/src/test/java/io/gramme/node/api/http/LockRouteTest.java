@@ -48,6 +48,13 @@ class LockRouteTest {
     }
 
     @Test
+    void rejectsATtlInTheBodyInsteadOfGrantingAShorterLease() {
+        holder.expectRejected(400, "invalid-parameter", "POST " + LOCK + " ttl=5m");
+        long token = token(holder.expect(201, "POST " + LOCK + " {}"));
+        holder.expectRejected(400, "invalid-parameter", "PUT " + LOCK + "?token=" + token + " {\"ttl\":\"5m\"}");
+    }
+
+    @Test
     void aWatchEndsWhenTheLeaseExpires() {
         Instant before = Instant.ofEpochMilli(cluster.clock(0).wallMillis());
         Response lease = holder.expect(201, "POST " + LOCK + "?ttl=2s&owner=me");

@@ -18,14 +18,15 @@ class DroppedReceiptsTest {
     private final DroppedReceipts dropped = new DroppedReceipts();
     private Receipts stored = Receipts.withHorizon(0);
     private long changes;
+    private long elapsedMillis;
 
     /** Each change's fingerprint is its number, from 1. */
     private void change(int count, boolean proposedHere) {
         for (int i = 0; i < count; i++) {
             changes++;
-            Receipts next = stored.with(List.of(new Receipt(changes, FIRST_VERSION + changes, 1, 0, 0)), NOW_MILLIS);
+            Receipts next = stored.with(List.of(new Receipt(changes, HybridClock.of(NOW_MILLIS + elapsedMillis) + changes, 1, 0, 0)), NOW_MILLIS + elapsedMillis);
             if (proposedHere) {
-                dropped.onChosen(KEY, stored, next, NOW_MILLIS);
+                dropped.onChosen(KEY, stored, next, NOW_MILLIS + elapsedMillis);
             }
             stored = next;
         }
@@ -68,6 +69,19 @@ class DroppedReceiptsTest {
 
         assertForgotten(11);
         assertKnown(12);
+    }
+
+    @Test
+    void rulesOutAnOldSinceOnAKeyThatExceedsTheLimit() {
+        for (; elapsedMillis <= DroppedReceipts.COPY_WINDOW_MILLIS; elapsedMillis += 1_000) {
+            change(1_000, true);
+        }
+        assertThat(dropped.mayHaveMissed(KEY, stored, copyOf(1), NOW_MILLIS + elapsedMillis)).isTrue();
+
+        change(1, true);
+
+        assertThat(dropped.mayHaveMissed(KEY, stored, copyOf(1), NOW_MILLIS + elapsedMillis)).isFalse();
+        assertThat(dropped.mayHaveMissed(KEY, stored, copyOf(2), NOW_MILLIS + elapsedMillis)).isTrue();
     }
 
     @Test

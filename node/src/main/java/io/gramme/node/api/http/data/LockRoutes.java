@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class LockRoutes {
     private static final String ROUTE = "/v1/locks";
     private static final long MIN_TTL_MILLIS = 1_000;
+    private static final int MAX_IGNORED_BODY_BYTES = 65_536;
     private static final long DEFAULT_TTL_MILLIS = 10_000;
     private static final long MAX_TTL_MILLIS = 24 * 3_600_000;
 
@@ -70,11 +71,28 @@ final class LockRoutes {
         }
         switch (exchange.method().name()) {
             case "GET", "HEAD" -> get(exchange, key);
-            case "POST" -> acquire(exchange, key);
-            case "PUT" -> renew(exchange, key);
+            case "POST" -> withoutTtlInBody(exchange, () -> acquire(exchange, key));
+            case "PUT" -> withoutTtlInBody(exchange, () -> renew(exchange, key));
             case "DELETE" -> release(exchange, key);
             default -> exchange.methodNotAllowed("GET, HEAD, PUT, POST, DELETE");
         }
+    }
+
+    /** Other bodies are ignored, but a client that sends its TTL there would count on a lease that it does not have. */
+    private static void withoutTtlInBody(HttpExchange exchange, Runnable change) {
+        String query = exchange.query();
+        if (query != null && query.contains("ttl=")) {
+            change.run();
+            return;
+        }
+        exchange.readBody(MAX_IGNORED_BODY_BYTES, body -> {
+            if (new String(body, StandardCharsets.UTF_8).contains("ttl")) {
+                exchange.problem(Problem.invalidParameter(
+                        "a lock takes its options in the query, not in the body; send ?ttl=5m, for example"));
+            } else {
+                change.run();
+            }
+        });
     }
 
     private void get(HttpExchange exchange, Key key) {

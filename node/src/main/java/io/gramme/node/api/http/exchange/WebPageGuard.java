@@ -62,7 +62,7 @@ final class WebPageGuard {
             return reject(
                     exchange,
                     "a browser may not use it under an unknown name, which could be DNS rebinding;"
-                            + " use an IP address or localhost, or add http://" + host);
+                            + " use an IP address or localhost, let any proxy pass Host on, or add http://" + host);
         }
         // Without Sec-Fetch-Site, an embedded value looks like a followed link, and only the browser can block it.
         exchange.setHeader("Cross-Origin-Resource-Policy", forAllowedPage ? "cross-origin" : "same-origin");
