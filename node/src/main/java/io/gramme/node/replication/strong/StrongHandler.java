@@ -90,6 +90,9 @@ final class StrongHandler {
     private void serve(OwnerRequest request, @Nullable Key key, int requestBytes, Responder responder, Runnable work) {
         Part part = request instanceof VoteCheck ? Part.HEADER : Part.RECORD;
         if (key != null && shard.prefetcher().mustWait(key, part)) {
+            if (shard.refuseIfDiskIsBehind(responder)) {
+                return;
+            }
             shard.prefetcher()
                     .whenCached(
                             key,
