@@ -106,8 +106,12 @@ final class DocumentUpdate<K, V> {
     }
 
     private EncodedPatch diff(Read<V> read, byte[] before, V changed) {
+        Codec<V> codec = documents.bucket().values();
         return JsonDiff.patch(
-                read.response.raw().body(), before, documents.bucket().encodeValue(changed));
+                read.response.raw().body(),
+                before,
+                documents.bucket().encodeValue(changed),
+                json -> codec.encode(codec.decode(json, codec.contentType())));
     }
 
     private CompletableFuture<Void> patch(EncodedPatch patch, WriteOptions conditional) {

@@ -4,6 +4,7 @@ import static io.gramme.client.ScriptedCluster.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonAlias;
 import io.gramme.client.VirtualWire.ScriptedResult;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -146,7 +147,7 @@ class DocumentUpdateTest {
             1                     | 1                   | 2                     | {'merge':2}
             """)
     void theDifferenceNamesOnlyChangedFields(String stored, String before, String after, String patch) {
-        assertThat(JsonDiff.patch(bytes(stored), bytes(before), bytes(after))
+        assertThat(JsonDiff.patch(bytes(stored), bytes(before), bytes(after), json -> bytes(before))
                         .json()
                         .replace('"', '\''))
                 .isEqualTo(patch);
@@ -234,6 +235,26 @@ class DocumentUpdateTest {
                 .contains("'ttl':'1000ms','ifMatch':'*','patch':{'renew':true,", "'ifNoneMatch':'*'", "'ifMatch':'e2'");
         assertThatThrownBy(() -> posts.updateIfExists("42", this::view, sliding))
                 .hasMessageContaining("condition");
+    }
+
+    record User(
+            @JsonAlias("username") String name,
+            @JsonAlias("years") int age) {}
+
+    @Test
+    void anUpdateRemovesTheAliasOfAChangedFieldAndNothingElse() {
+        cluster = new ScriptedCluster(stored("e", "{'other':'old','username':'old','years':3}"), WRITTEN);
+
+        await(cluster.client
+                .documents("users", User.class)
+                .async()
+                .updateIfExists("u", user -> new User("new", user.age)));
+
+        assertThat(cluster.request(1).body()).isEqualTo(bytes("{'merge':{'name':'new','username':null}}"));
+
+        cluster = new ScriptedCluster(stored("e", "{'name':'a','years':0}"), WRITTEN);
+        await(cluster.client.documents("users", User.class).async().updateIfExists("u", user -> new User("a", 5)));
+        assertThat(cluster.request(1).body()).isEqualTo(bytes("{'merge':{'age':5,'years':null}}"));
     }
 
     @Test

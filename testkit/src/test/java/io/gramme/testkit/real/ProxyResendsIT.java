@@ -128,11 +128,14 @@ class ProxyResendsIT {
     @EnumSource
     void theRecommendedSettingsRespondWith503IfAllNodesAreDown(Program program) throws Exception {
         assumeTrue(program.isInstalled(), program + " is not installed");
-        try (ProxyProcess proxy =
-                new ProxyProcess(cluster, program, program.recommendedSettings(), cluster.freePort(), cluster.freePort())) {
-            HttpRequest delete = HttpRequest.newBuilder(proxy.address().resolve("/v1/kv/b/k")).DELETE().build();
+        try (ProxyProcess proxy = new ProxyProcess(
+                cluster, program, program.recommendedSettings(), cluster.freePort(), cluster.freePort())) {
+            HttpRequest delete = HttpRequest.newBuilder(proxy.address().resolve("/v1/kv/b/k"))
+                    .DELETE()
+                    .build();
 
-            assertThat(http.send(delete, HttpResponse.BodyHandlers.discarding()).statusCode()).isEqualTo(503);
+            assertThat(http.send(delete, HttpResponse.BodyHandlers.discarding()).statusCode())
+                    .isEqualTo(503);
         }
     }
 

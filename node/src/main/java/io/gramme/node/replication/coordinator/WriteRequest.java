@@ -138,9 +138,16 @@ public record WriteRequest(
     public enum RetryStatus {
         /** No other attempt can have been applied, so the write is new. */
         FIRST,
+        /** The write is new, but a proxy may have sent it before, which can be the cause of a failed condition. */
+        POSSIBLE_COPY,
         /** An earlier attempt may have been applied. The write is new unless receipts were evicted recently. */
         REPEAT,
         /** Like {@link #REPEAT}, but after the retry window. The write is never treated as new. */
-        LATE
+        LATE;
+
+        /** Whether the client or a forwarding node has marked the write as a repeat. */
+        public boolean isRepeat() {
+            return this == REPEAT || this == LATE;
+        }
     }
 }

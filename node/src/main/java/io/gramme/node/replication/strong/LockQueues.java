@@ -8,6 +8,7 @@ import io.gramme.ring.NodeId;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
@@ -26,7 +27,7 @@ final class LockQueues {
     static final int TURN_MILLIS = 500;
 
     private final Waker waker;
-    private final Map<Key, TreeMap<Long, Place>> queues = new LinkedHashMap<>();
+    private final Map<Key, NavigableMap<Long, Place>> queues = new LinkedHashMap<>();
     private int waiters;
     private long lastTicket;
 
@@ -51,7 +52,7 @@ final class LockQueues {
         if (waiters >= MAX_WAITERS && !queueOf(key).containsKey(ticket)) {
             return new QueuePlace(NO_TICKET, true);
         }
-        TreeMap<Long, Place> queue = queues.computeIfAbsent(key, unused -> new TreeMap<>());
+        NavigableMap<Long, Place> queue = queues.computeIfAbsent(key, unused -> new TreeMap<>());
         waiters += queue.put(ticket, new Place(node, nowMillis + PLACE_MILLIS, false)) == null ? 1 : 0;
         return new QueuePlace(ticket, queue.firstKey() == ticket);
     }
@@ -80,7 +81,7 @@ final class LockQueues {
      * outside the queue has taken the lock.
      */
     void onGranted(Key key) {
-        TreeMap<Long, Place> queue = queueOf(key);
+        NavigableMap<Long, Place> queue = queueOf(key);
         wakeFirst(key);
         do {
             waiters -= queue.pollFirstEntry() == null ? 0 : 1;
@@ -106,7 +107,7 @@ final class LockQueues {
     }
 
     private void remove(Key key, List<Long> tickets) {
-        TreeMap<Long, Place> queue = queueOf(key);
+        NavigableMap<Long, Place> queue = queueOf(key);
         long first = queue.firstKey();
         tickets.forEach(queue::remove);
         waiters -= tickets.size();
@@ -124,8 +125,8 @@ final class LockQueues {
         }
     }
 
-    private TreeMap<Long, Place> queueOf(Key key) {
-        TreeMap<Long, Place> queue = queues.get(key);
+    private NavigableMap<Long, Place> queueOf(Key key) {
+        NavigableMap<Long, Place> queue = queues.get(key);
         return queue == null ? new TreeMap<>() : queue;
     }
 

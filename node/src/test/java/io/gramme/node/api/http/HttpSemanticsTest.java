@@ -43,7 +43,8 @@ class HttpSemanticsTest {
         String path = "/v1/kv/semantics/wrapped";
         put(path, "{\"siblings\":[]}", "Content-Type: " + SIBLINGS_TYPE);
 
-        assertThat(send("GET", path, "", "Accept: " + SIBLINGS_TYPE).json().path("siblings")).hasSize(1);
+        assertThat(send("GET", path, "", "Accept: " + SIBLINGS_TYPE).json().path("siblings"))
+                .hasSize(1);
         assertThat(send("GET", path, "").text()).isEqualTo("{\"siblings\":[]}");
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -145,9 +146,8 @@ class StatusTableTest {
     void reportsAnUnknownOutcomeAfterTheDeadline() {
         cluster = SimHttpCluster.start(3);
         SimHttpCluster.Port port = cluster.data(0);
-        Response late = awaitResponse(
-                response -> response.status() == 504,
-                () -> port.request("PUT", "/v1/kv/t/late?timeout=1ms&w=3", Map.of(), new byte[1 << 20]));
+        cluster.nodes().slowDownFsyncs(0, Duration.ofMillis(500));
+        Response late = put(port, "/v1/kv/t/late?timeout=100ms&w=3", Map.of());
         assertProblem(late, 504, "quorum-timeout", "unknown");
     }
 

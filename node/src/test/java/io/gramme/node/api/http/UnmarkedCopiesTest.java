@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.node.store.causality.Receipts;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -152,6 +153,28 @@ class UnmarkedCopiesTest {
 
             assertProblem(client.send(line, create), 412, "precondition-failed", "unknown");
         }
+    }
+
+    @Test
+    void aPlainKeyThatMayHaveForgottenACopyDoesNotRuleItOut() {
+        SimHttpCluster five = SimHttpCluster.start(5);
+        SimHttpClient writer = new SimHttpClient(five.data(0));
+        String put = "PUT /v1/kv/b/k?siblings=reject v";
+        List<String> contexts = new ArrayList<>();
+        contexts.add(writer.expect(204, put, ID).header("Gramme-Context"));
+        for (int i = 0; i < 12; i++) {
+            contexts.add(writer.expect(204, put + i, "Idempotency-Key", "w" + i, "Gramme-Context", contexts.get(i))
+                    .header("Gramme-Context"));
+        }
+
+        for (int node = 0; node < 5; node++) {
+            SimHttpClient any = new SimHttpClient(five.data(node));
+            assertProblem(any.send(put, ID), 409, "conflict", "unknown");
+            any.expectRejected(409, "conflict", put, "Idempotency-Key", "b", "Gramme-Repeat", "false");
+            any.expectRejected(409, "conflict", put, "Idempotency-Key", "b", "Gramme-Context", contexts.get(10));
+        }
+        five.run(Duration.ofSeconds(61));
+        writer.expectRejected(409, "conflict", put, "Idempotency-Key", "b");
     }
 
     @Test

@@ -24,7 +24,9 @@ class DroppedReceiptsTest {
     private void change(int count, boolean proposedHere) {
         for (int i = 0; i < count; i++) {
             changes++;
-            Receipts next = stored.with(List.of(new Receipt(changes, HybridClock.of(NOW_MILLIS + elapsedMillis) + changes, 1, 0, 0)), NOW_MILLIS + elapsedMillis);
+            Receipts next = stored.with(
+                    List.of(new Receipt(changes, HybridClock.of(NOW_MILLIS + elapsedMillis) + changes, 1, 0, 0)),
+                    NOW_MILLIS + elapsedMillis);
             if (proposedHere) {
                 dropped.onChosen(KEY, stored, next, NOW_MILLIS + elapsedMillis);
             }
@@ -76,12 +78,15 @@ class DroppedReceiptsTest {
         for (; elapsedMillis <= DroppedReceipts.COPY_WINDOW_MILLIS; elapsedMillis += 1_000) {
             change(1_000, true);
         }
-        assertThat(dropped.mayHaveMissed(KEY, stored, copyOf(1), NOW_MILLIS + elapsedMillis)).isTrue();
+        assertThat(dropped.mayHaveMissed(KEY, stored, copyOf(1), NOW_MILLIS + elapsedMillis))
+                .isTrue();
 
         change(1, true);
 
-        assertThat(dropped.mayHaveMissed(KEY, stored, copyOf(1), NOW_MILLIS + elapsedMillis)).isFalse();
-        assertThat(dropped.mayHaveMissed(KEY, stored, copyOf(2), NOW_MILLIS + elapsedMillis)).isTrue();
+        assertThat(dropped.mayHaveMissed(KEY, stored, copyOf(1), NOW_MILLIS + elapsedMillis))
+                .isFalse();
+        assertThat(dropped.mayHaveMissed(KEY, stored, copyOf(2), NOW_MILLIS + elapsedMillis))
+                .isTrue();
     }
 
     @Test

@@ -105,7 +105,7 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Action act
     static BatchOperation parse(JsonNode json, BatchContext batch) {
         String name = json.path("op").asText("");
         boolean isGet = name.equals("get");
-        boolean repeat = !isGet && retryStatus(json, batch) != RetryStatus.FIRST;
+        boolean repeat = !isGet && retryStatus(json, batch).isRepeat();
         Key key = null;
         try {
             if (!json.isObject() || !NAMES.contains(name)) {
@@ -132,7 +132,9 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Action act
     }
 
     private static RetryStatus retryStatus(JsonNode json, BatchContext batch) {
-        return RepeatHeader.retryStatus(json.path("repeat").asText(batch.repeat));
+        boolean hasId = json.has("idempotencyKey") || json.has("sequence");
+        return RepeatHeader.retryStatus(
+                json.path("repeat").asText(batch.repeat), hasId ? batch.copyRisk : CopyRisk.NONE);
     }
 
     private static boolean isStrong(JsonNode json, String name) throws InvalidException {

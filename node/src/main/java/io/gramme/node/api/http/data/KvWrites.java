@@ -164,7 +164,8 @@ final class KvWrites {
                 ContextHeader.of(services.responses().contexts(), key, exchange.header(Headers.CONTEXT));
         ConditionalHeaders conditions = ConditionalHeaders.ofWrite(
                 exchange.header(HttpHeaders.IF_MATCH), exchange.header(HttpHeaders.IF_NONE_MATCH));
-        WriteRequest.RetryStatus attempt = RepeatHeader.retryStatus(exchange.header(Headers.REPEAT));
+        WriteRequest.RetryStatus attempt =
+                RepeatHeader.retryStatus(exchange.header(Headers.REPEAT), exchange.copyRisk());
         return WriteOptions.parse(
                         query, context, conditions, attempt, services.clock().wallMillis())
                 .orProblem(WriteHeaders.rejectStrongHeaders(exchange));

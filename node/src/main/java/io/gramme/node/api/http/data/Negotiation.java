@@ -42,7 +42,8 @@ final class Negotiation {
         }
         // A stored value of the document's type must not pass for the document that the client has asked for.
         boolean isRaw = best.equals(type)
-                && !(type.equals(Headers.SIBLINGS_JSON) && accept.toLowerCase(Locale.ROOT).contains(type));
+                && !(type.equals(Headers.SIBLINGS_JSON)
+                        && accept.toLowerCase(Locale.ROOT).contains(type));
         return isRaw ? ValueResponses.Representation.ANY : ValueResponses.Representation.DOCUMENT;
     }
 

@@ -33,9 +33,9 @@ public final class RepeatHeader {
     }
 
     /** Returns the attempt that a header marks. */
-    public static RetryStatus retryStatus(@Nullable String header) {
+    public static RetryStatus retryStatus(@Nullable String header, CopyRisk risk) {
         if (header == null || !isRepeat(header)) {
-            return RetryStatus.FIRST;
+            return risk == CopyRisk.WITH_ID ? RetryStatus.POSSIBLE_COPY : RetryStatus.FIRST;
         }
         return header.strip().equalsIgnoreCase("late") ? RetryStatus.LATE : RetryStatus.REPEAT;
     }

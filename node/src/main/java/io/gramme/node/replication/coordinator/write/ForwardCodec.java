@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * request = 1 | bucket | key | flags | [context] | [id(16)] | w+1 | pw+1 | n tags* | request id | content | [sequenced]
  * request = 2 | regions | bucket | ...     (from feature level 4 on, if the client specified the regions)
- * request = 3 | late | request of version 1 or 2     (from feature level 5 on, for a repeated attempt)
+ * request = 3 | retry status | request of version 1 or 2     (from feature level 5 on, unless it is FIRST)
  * request = 4 | request of version 1, 2 or 3     (from feature level 5 on, for an oversize put)
  * </pre>
  */
@@ -37,6 +37,8 @@ public final class ForwardCodec {
     private static final int VERSION_WITH_REGIONS = 2;
     private static final int VERSION_OF_REPEAT = 3;
     private static final int VERSION_OF_OVERSIZE = 4;
+    private static final List<RetryStatus> RETRY_STATUSES =
+            List.of(RetryStatus.REPEAT, RetryStatus.LATE, RetryStatus.POSSIBLE_COPY);
     private static final int TOMBSTONE = 1;
     private static final int CONTEXT = 2;
     private static final int IF_NONE_MATCH_ANY = 4;
@@ -63,7 +65,7 @@ public final class ForwardCodec {
             sink.fixed8(VERSION_OF_OVERSIZE);
         }
         if (options.retryStatus() != RetryStatus.FIRST) {
-            sink.fixed8(VERSION_OF_REPEAT).fixed8(options.retryStatus() == RetryStatus.LATE ? 1 : 0);
+            sink.fixed8(VERSION_OF_REPEAT).fixed8(RETRY_STATUSES.indexOf(options.retryStatus()));
         }
         RegionQuorum regions = options.regions();
         sink.fixed8(regions == null ? VERSION : VERSION_WITH_REGIONS);
@@ -112,7 +114,7 @@ public final class ForwardCodec {
         }
         RetryStatus attempt = RetryStatus.FIRST;
         if (version == VERSION_OF_REPEAT) {
-            attempt = source.varint(1) == 1 ? RetryStatus.LATE : RetryStatus.REPEAT;
+            attempt = RETRY_STATUSES.get((int) source.varint(RETRY_STATUSES.size() - 1));
             version = source.fixed8();
         }
         if (version != VERSION && version != VERSION_WITH_REGIONS) {

@@ -222,9 +222,7 @@ public final class ForwardOperation {
     private WriteRequest.Options nextOptions() {
         WriteRequest.Options options = request.options();
         boolean isRepeat = mayBeApplied || PatchRetries.mayBeDuplicate(request, shard);
-        return isRepeat && options.retryStatus() == RetryStatus.FIRST
-                ? options.withRetryStatus(RetryStatus.REPEAT)
-                : options;
+        return isRepeat && !options.retryStatus().isRepeat() ? options.withRetryStatus(RetryStatus.REPEAT) : options;
     }
 
     /** Omits the options that members may not know at the cluster's feature level. */

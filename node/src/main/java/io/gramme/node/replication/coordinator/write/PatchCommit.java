@@ -314,9 +314,12 @@ final class PatchCommit {
         KeyRecord record = editor.buildRecord();
         LiveView view = DocumentRenderer.view(record, wallMillis);
         RequestFailure failure = WriteConditions.checkDocument(request, record, view, wallMillis, route);
-        return failure == null && needsContext && !view.isNotFound()
-                ? Failures.refused(Reason.CONTEXT_REQUIRED, WriteConditions.CONTEXT_TO_OVERWRITE, 0, route)
-                : failure;
+        if (failure == null && needsContext && !view.isNotFound()) {
+            failure = Failures.refused(Reason.CONTEXT_REQUIRED, WriteConditions.CONTEXT_TO_OVERWRITE, 0, route);
+        }
+        return failure == null
+                ? null
+                : WriteConditions.allowForCopy(request, failure, editor.hasEvictedRecentReceipt());
     }
 
     private void replicate(

@@ -24,7 +24,7 @@ final class PatchRetries {
 
     static boolean mayBeDuplicate(WriteRequest request, Shard shard) {
         return request.id() != null
-                && (request.options().retryStatus() != RetryStatus.FIRST || shard.pauses.recentPauseNumber() != 0);
+                && (request.options().retryStatus().isRepeat() || shard.pauses.recentPauseNumber() != 0);
     }
 
     /**

@@ -100,7 +100,8 @@ final class VersionAssigner {
             refusal = refused(Reason.CONTEXT_REQUIRED, WriteConditions.CONTEXT_TO_OVERWRITE, 0);
         }
         if (refusal != null) {
-            return new Refused(refusal);
+            boolean forgotten = WriteConditions.mayHaveForgottenId(local, clientContext, wallMillis);
+            return new Refused(WriteConditions.allowForCopy(request, refusal, forgotten));
         }
         if (!shard.mayIssueTimestamps()) {
             return new Refused(refused(

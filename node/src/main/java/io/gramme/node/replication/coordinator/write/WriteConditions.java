@@ -1,6 +1,7 @@
 package io.gramme.node.replication.coordinator.write;
 
 import io.gramme.node.replication.coordinator.Mutation;
+import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.Preconditions;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
@@ -8,8 +9,10 @@ import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.quorum.Route;
 import io.gramme.node.replication.coordinator.shard.Failures;
 import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.HybridClock;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LiveView;
+import io.gramme.node.store.causality.RetiredRequest;
 import io.gramme.node.store.causality.Sibling;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class WriteConditions {
     static final String CONTEXT_TO_OVERWRITE = "this bucket requires the current context to overwrite a key";
+
+    /** Longer than the time within which a proxy's copy of a write is expected. */
+    private static final long COPY_WINDOW_MILLIS = 60_000;
 
     private WriteConditions() {}
 
@@ -85,6 +91,24 @@ final class WriteConditions {
             return conflict(Reason.PRECONDITION_FAILED, detail, view, route);
         }
         return null;
+    }
+
+    /**
+     * Makes the outcome of a refusal unknown if an earlier copy of the write may have caused it.
+     *
+     * @param mayHaveForgotten whether the record may have dropped the id of such a copy
+     */
+    static RequestFailure allowForCopy(WriteRequest request, RequestFailure refusal, boolean mayHaveForgotten) {
+        boolean mayBeCopy = request.options().retryStatus() == WriteRequest.RetryStatus.POSSIBLE_COPY;
+        return mayBeCopy && mayHaveForgotten ? refusal.withOutcome(Outcome.UNKNOWN) : refusal;
+    }
+
+    /** Whether a plain record may have dropped the id of a recent write that had seen the context. */
+    static boolean mayHaveForgottenId(KeyRecord record, CausalContext context, long nowMillis) {
+        List<RetiredRequest> retired = record.retiredRequests();
+        long earliest = Math.max(context.hlc(), HybridClock.of(nowMillis - COPY_WINDOW_MILLIS));
+        return retired.size() == KeyRecord.MAX_RETIRED
+                && retired.get(retired.size() - 1).hlc() > earliest;
     }
 
     private static boolean matches(List<String> tags, LiveView view) {
