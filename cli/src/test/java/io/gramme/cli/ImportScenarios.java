@@ -32,6 +32,7 @@ final class ImportScenarios {
         }
         checkLastRecordWins("load-strong", " --strong");
         checkLastRecordWins("load-items", " --sort-field id");
+        checkRepeatAfterAConflictAndAClear();
         checkOversizedDocument();
         checkSiblingsInABucketThatRequiresContexts();
     }
@@ -51,6 +52,16 @@ final class ImportScenarios {
         }
         assertThat(runOk(command)).contains(KEY_COUNT + " values replaced");
         assertStored(bucket, "third");
+    }
+
+    private void checkRepeatAfterAConflictAndAClear() throws IOException {
+        String command = "import " + dir.resolve("load.csv") + " --key-field id --bucket load-cleared";
+        writeCsv("second");
+        runOk("put load-cleared/k30 other");
+        assertThat(runCli(command).code()).isEqualTo(ExitCodes.CONFLICT);
+        runOk("clear load-cleared -y");
+        runOk(command);
+        assertStored("load-cleared", "second");
     }
 
     private void writeCsv(String lastValue) throws IOException {

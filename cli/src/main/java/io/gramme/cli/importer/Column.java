@@ -13,6 +13,12 @@ final class Column {
     private static final Pattern FORMATTED_NUMBER =
             Pattern.compile("[-+\u2212(]?\\p{Sc}?\\h?\\p{Nd}[\\p{Nd}.,'’\\h]*(?:[-)%\\p{Sc}]|\\h\\p{L}{1,3})?");
 
+    /** How a spreadsheet shows a long number, such as a barcode, after it has dropped the last digits. */
+    private static final Pattern ROUNDED = Pattern.compile("\\d([.,]\\d+)?[eE]\\+\\d+");
+
+    /** A hexadecimal id that is also a JSON number, such as 12e345. */
+    private static final Pattern HEXADECIMAL = Pattern.compile("\\d+[eE]\\d+");
+
     private static final Pattern WHOLE_NUMBER = Pattern.compile("-?\\d+");
     private static final Pattern THOUSANDS_POINT = Pattern.compile("-?[1-9]\\d{0,2}\\.\\d{3}");
     private static final Pattern DECIMAL_COMMA = Pattern.compile("-?[\\d.]+,(\\d{1,2}|\\d{4,})");
@@ -33,6 +39,7 @@ final class Column {
     private boolean hasDecimalComma;
     private @Nullable Cell firstText;
     private @Nullable Cell firstFraction;
+    private @Nullable Cell firstRounded;
 
     Column(int index, String name) {
         this.index = index;
@@ -48,19 +55,23 @@ final class Column {
         return declaredType != null;
     }
 
-    void observe(long line, String cell) {
+    void observe(long line, String cell, boolean isKey) {
         if (cell.isEmpty() || declaredType != null) {
             return;
         }
         values++;
-        if (ColumnType.isJsonNumber(cell)) {
+        if (firstRounded == null && ROUNDED.matcher(cell).matches()) {
+            firstRounded = new Cell(line, cell);
+        }
+        if (LEADING_ZERO.matcher(cell).matches()
+                || (isKey && HEXADECIMAL.matcher(cell).matches())) {
+            codes++;
+        } else if (ColumnType.isJsonNumber(cell)) {
             numbers++;
             if (!hasDecimalPoint && !WHOLE_NUMBER.matcher(cell).matches()) {
                 firstFraction = firstFraction == null ? new Cell(line, cell) : firstFraction;
                 hasDecimalPoint = !THOUSANDS_POINT.matcher(cell).matches();
             }
-        } else if (LEADING_ZERO.matcher(cell).matches()) {
-            codes++;
         } else {
             firstText = firstText == null ? new Cell(line, cell) : firstText;
             hasDecimalComma = hasDecimalComma || DECIMAL_COMMA.matcher(cell).matches();
@@ -95,6 +106,12 @@ final class Column {
     @Nullable
     Cell firstFraction() {
         return numbers == values ? firstFraction : null;
+    }
+
+    /** The first value such as 4.00638E+12. */
+    @Nullable
+    Cell firstRounded() {
+        return firstRounded;
     }
 
     /** Whether every point is followed by three digits, as in 1.200. */

@@ -8,6 +8,7 @@ import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.Sdk;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.command.ShutdownHook;
 import io.gramme.cli.data.ResumeCheckpoint;
 import io.gramme.cli.output.Json;
 import io.gramme.client.GrammeClient;
@@ -58,7 +59,7 @@ public final class ImportCommand implements Callable<Integer> {
 
     @Option(
             names = "--replace",
-            description = "Overwrites records, strong keys and documents that have a different value.")
+            description = "Overwrites the whole value and expiry of records, strong keys and documents that differ.")
     boolean replace;
 
     @Option(names = "--strong", description = "Stores all lines as strong keys. Items and siblings are errors.")
@@ -144,28 +145,39 @@ public final class ImportCommand implements Callable<Integer> {
         try (GrammeClient client = Sdk.builder(cli).maxInFlightPerNode(inFlight).build()) {
             ImportRequests requests = new ImportRequests(client, cli, ring);
             Set<String> lwwBuckets = new TreeSet<>();
+            ImportRun run = new ImportRun(checkpoint, inFlight, cli.console());
             plan.check(name -> {
+                run.onChecked(name);
                 if (!name.strong() && requests.siblingsSetting(name.bucket()).equals(Optional.of(ImportWrites.LWW))) {
                     lwwBuckets.add(name.bucket());
                 }
             });
             confirmOverwriting(lwwBuckets);
-            ImportRun run = new ImportRun(checkpoint, inFlight, cli.console());
             ImportWrites writes = new ImportWrites(
                     requests,
-                    new ImportWrites.Settings(run.id, format.hasRecords(), skipExisting, replace, w),
+                    new ImportWrites.Settings(run.start(requests), format.hasRecords(), skipExisting, replace, w),
                     cli.console());
-            try {
+            ShutdownHook hook = new ShutdownHook("report-import", () -> {
+                cli.console().error(""); // ends the line of the progress bar
+                reportStop(writes);
+            });
+            try (hook) {
                 run.run(plan, writes, requests.maxWriteDuration());
             } catch (CommandFailure failure) {
-                if (writes.replaced.get() > 0) {
-                    cli.console().warn("before it stopped, the import replaced " + writes.replaced + " values");
+                if (writes.written.get() > 0) {
+                    reportStop(writes);
                 }
                 throw failure;
             }
-            printSummary(plan, writes, run.rejectedCount());
+            printSummary(plan, writes, run);
             run.requireComplete();
         }
+    }
+
+    private void reportStop(ImportWrites writes) {
+        cli.console()
+                .warn("before it stopped, the import wrote at least " + writes.written + " values, which remain"
+                        + clause(writes.replaced.get(), "values replaced") + "; to continue, run the command again");
     }
 
     /** Scripts rely on an import that overwrites, so only a terminal is asked. */
@@ -182,16 +194,19 @@ public final class ImportCommand implements Callable<Integer> {
         }
     }
 
-    private void printSummary(ImportPlan plan, ImportWrites writes, long rejected) {
+    private void printSummary(ImportPlan plan, ImportWrites writes, ImportRun run) {
+        long rejected = run.rejectedCount();
         ObjectNode document = Json.object()
                 .put("lines", plan.recordCount())
                 .put("written", writes.written.get())
                 .put("skipped", writes.skipped.get())
                 .put("replaced", writes.replaced.get())
                 .put("duplicates", plan.duplicateCount())
-                .put("rejected", rejected);
+                .put("rejected", rejected)
+                .put("resumed", run.resumedCount());
         String text = writes.written + " values written, " + writes.skipped + " skipped, from " + plan.recordCount()
-                + " " + unit() + clause(writes.replaced.get(), "values replaced")
+                + " " + unit() + clause(run.resumedCount(), "imported earlier")
+                + clause(writes.replaced.get(), "values replaced")
                 + clause(plan.duplicateCount(), "duplicates ignored") + clause(rejected, "rejected") + "\n";
         cli.console().document(document, () -> text);
         if (writes.expired.get() > 0) {

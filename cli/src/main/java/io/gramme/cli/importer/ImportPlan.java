@@ -21,7 +21,7 @@ final class ImportPlan implements Closeable {
     record Entry(long number, long lineNumber, ImportLine content) {}
 
     private final ImportFormat format;
-    private final boolean checkSortKeys;
+    private final boolean hasRecords;
     private final Console console;
     private final Duplicates duplicates = new Duplicates(Duplicates.MAX_KEYS_IN_MEMORY);
     private long recordCount;
@@ -30,10 +30,10 @@ final class ImportPlan implements Closeable {
     private @Nullable String firstNumericSortKey;
     private @Nullable String longerOrShorterSortKey;
 
-    /** @param checkSortKeys whether to warn of numbers as sort keys, which an export has on purpose */
-    ImportPlan(ImportFormat format, boolean checkSortKeys, Console console) {
+    /** @param hasRecords whether the input has ordinary records, whose keys the user chose, rather than an export */
+    ImportPlan(ImportFormat format, boolean hasRecords, Console console) {
         this.format = format;
-        this.checkSortKeys = checkSortKeys;
+        this.hasRecords = hasRecords;
         this.console = console;
     }
 
@@ -52,7 +52,7 @@ final class ImportPlan implements Closeable {
     }
 
     private void observeSortKey(@Nullable String sort) {
-        if (!checkSortKeys
+        if (!hasRecords
                 || sort == null
                 || longerOrShorterSortKey != null
                 || !DIGITS.matcher(sort).matches()) {
@@ -74,14 +74,21 @@ final class ImportPlan implements Closeable {
                 sink.accept(new Entry(position, lineNumber, record));
                 return;
             }
-            String message = "line " + lineNumber + " is ignored, because a later line also has the key "
-                    + InputErrors.quote(record.name().toString());
-            if (duplicateCount++ == 0) {
-                console.warn(message + "; -v lists all such lines");
-            } else {
-                console.detail(message);
-            }
+            reportDuplicate(lineNumber, record.name());
         });
+    }
+
+    private void reportDuplicate(long lineNumber, KeyName name) {
+        String message = (hasRecords ? "record " + position + " at line " : "line ") + lineNumber
+                + " is ignored, because a later one also has the key " + InputErrors.quote(name.toString());
+        if (duplicateCount++ > 0) {
+            console.detail(message);
+            return;
+        }
+        boolean canBeItem = hasRecords && name.sort() == null && !name.strong();
+        console.warn(message
+                + (canBeItem ? "; to keep all records of a key, pass --sort-field FIELD" : "")
+                + (console.isVerbose() ? "" : "; -v lists all duplicates"));
     }
 
     long recordCount() {

@@ -90,11 +90,19 @@ final class ImportRequests {
     }
 
     private Optional<String> readSiblingsSetting(String bucket) {
-        RawRequest read = RawRequest.of("GET", DocumentSupport.settingsPath(bucket), newHeaders());
+        return readIfPermitted(new KeyName(bucket, "", null, false), DocumentSupport.settingsPath(bucket))
+                .map(response -> DocumentSupport.siblingsSetting(parseJson(response)));
+    }
+
+    /** Whether a key has a value; absent if the token may not read it. Blocks. */
+    Optional<Boolean> exists(KeyName name) {
+        return readIfPermitted(name, name.valuePath()).map(response -> response.status() != ExitCodes.HTTP_NOT_FOUND);
+    }
+
+    private Optional<RawAnswer> readIfPermitted(KeyName name, String path) {
         try {
-            RawAnswer response =
-                    send(new KeyName(bucket, "", null, false), read).join();
-            return Optional.of(DocumentSupport.siblingsSetting(parseJson(response)));
+            return Optional.of(
+                    send(name, RawRequest.of("GET", path, newHeaders())).join());
         } catch (CompletionException e) {
             if (!(e.getCause() instanceof CommandFailure failure)) {
                 throw e;

@@ -1,12 +1,16 @@
 package io.gramme.cli.importer;
 
+import io.gramme.cli.api.KeyName;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.data.ResumeCheckpoint;
 import io.gramme.cli.output.Console;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
@@ -24,18 +28,23 @@ final class ImportRun {
     private static final long CHECKPOINT_RECORDS = 500;
     private static final int MAX_BYTES_IN_FLIGHT = 16 << 20;
 
-    /** Identifies the import across resumptions. */
-    final String id;
-
     private final ResumeCheckpoint checkpoint;
     private final Console console;
     private final int maxInFlight;
     private final Semaphore recordPermits;
     private final Semaphore bytePermits = new Semaphore(MAX_BYTES_IN_FLIGHT);
-    private final long resumedRecords;
+    private final Properties saved;
+
+    /** The last record of each bucket that the checkpoint covers. */
+    private final Map<String, KeyName> lastSavedRecords = new HashMap<>();
+
+    private String id = UUID.randomUUID().toString();
+    private long checkedRecords;
+    private long resumedRecords;
+    private long importedEarlier;
 
     /** Its pieces are records, and its offsets are line numbers. */
-    private final CompletedPrefix completed;
+    private CompletedPrefix completed = new CompletedPrefix(0, 0);
 
     private final AtomicReference<@Nullable CommandFailure> firstFailure = new AtomicReference<>();
     private final AtomicReference<@Nullable CommandFailure> firstRejection = new AtomicReference<>();
@@ -48,17 +57,48 @@ final class ImportRun {
         this.console = console;
         this.maxInFlight = maxInFlight;
         this.recordPermits = new Semaphore(maxInFlight);
-        Properties saved = Objects.requireNonNullElseGet(checkpoint.load(), Properties::new);
-        this.id = saved.getProperty("run", UUID.randomUUID().toString());
+        this.saved = Objects.requireNonNullElseGet(checkpoint.load(), Properties::new);
         this.resumedRecords = Long.parseLong(saved.getProperty("records", "0"));
-        this.completed = new CompletedPrefix(Long.parseLong(saved.getProperty("line", "0")), resumedRecords);
+    }
+
+    /** Receives the key of every record, in order, before {@link #start}. */
+    void onChecked(KeyName name) {
+        if (++checkedRecords <= resumedRecords) {
+            lastSavedRecords.put(name.bucket(), name);
+        }
+    }
+
+    /**
+     * Resumes from the checkpoint, unless a bucket has been cleared since, and returns the run's id.
+     *
+     * <p>The id is new, because a node acknowledges a repeated request id even if the value has been deleted. Instead,
+     * the import recognizes its earlier writes by reading them. Only a token that cannot read needs the earlier id.
+     */
+    String start(ImportRequests requests) throws IOException {
+        boolean canRead = true;
+        for (KeyName name : lastSavedRecords.values()) {
+            Optional<Boolean> exists = requests.exists(name);
+            canRead &= exists.isPresent();
+            if (!exists.orElse(true)) {
+                console.note("starting over, because " + InputErrors.quote(name.toString()) + " is not stored");
+                resumedRecords = 0;
+                checkpoint.delete();
+                return id;
+            }
+        }
+        if (!canRead) {
+            console.warn("the token cannot read, so the import assumes that the values of its last run still exist");
+            id = saved.getProperty("run", id);
+        }
+        if (resumedRecords > 0) {
+            completed = new CompletedPrefix(Long.parseLong(saved.getProperty("line", "0")), resumedRecords);
+            console.note("resuming after line " + completed.offset());
+        }
+        return id;
     }
 
     /** @param maxWriteDuration how long to wait for the last responses */
     void run(ImportPlan plan, ImportWrites writes, Duration maxWriteDuration) throws IOException {
-        if (resumedRecords > 0) {
-            console.note("resuming after line " + completed.offset());
-        }
         try {
             plan.forEach("import", entry -> send(entry, writes));
         } catch (CommandFailure failure) {
@@ -76,8 +116,17 @@ final class ImportRun {
             }
             saveCheckpoint();
         }
+        CommandFailure failure = firstFailure.get();
+        // The user may settle a conflict by changing the bucket, so the next run checks every record.
+        if (failure == null || failure.exitCode() == ExitCodes.CONFLICT) {
+            checkpoint.delete();
+        }
         throwFirstFailure();
-        checkpoint.delete();
+    }
+
+    /** The number of records that were passed over because the checkpoint covers them. */
+    long resumedCount() {
+        return importedEarlier;
     }
 
     long rejectedCount() {
@@ -104,6 +153,7 @@ final class ImportRun {
 
     private void send(ImportPlan.Entry entry, ImportWrites writes) {
         if (entry.number() <= resumedRecords) {
+            importedEarlier++;
             return;
         }
         int bytes = (int) Math.min(
@@ -146,16 +196,17 @@ final class ImportRun {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         String line = "line " + entry.lineNumber() + ": ";
+        String key = " (key " + InputErrors.quote(entry.content().name().toString()) + ")";
         if (cause instanceof RejectedRecord rejection) {
             firstRejection.compareAndSet(null, rejection);
             rejected.incrementAndGet();
-            console.warn(line + rejection.getMessage());
+            console.warn(line + rejection.getMessage() + key);
             completed.onDone(entry.number());
         } else if (cause instanceof CommandFailure known) {
             firstFailure.compareAndSet(
-                    null, new CommandFailure(known.exitCode(), line + known.getMessage(), known.nextStep()));
+                    null, new CommandFailure(known.exitCode(), line + known.getMessage() + key, known.nextStep()));
         } else {
-            firstFailure.compareAndSet(null, new CommandFailure(ExitCodes.ERROR, line + cause));
+            firstFailure.compareAndSet(null, new CommandFailure(ExitCodes.ERROR, line + cause + key));
         }
     }
 

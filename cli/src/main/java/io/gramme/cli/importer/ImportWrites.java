@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
 import java.util.function.BinaryOperator;
@@ -43,7 +44,7 @@ final class ImportWrites {
     /**
      * The options that affect writes.
      *
-     * @param runId identifies the import across resumptions; request ids are derived from it
+     * @param runId identifies the run; request ids are derived from it
      * @param records whether the input has ordinary records, rather than the lines of an export
      */
     record Settings(
@@ -86,6 +87,7 @@ final class ImportWrites {
     private final Settings settings;
     private final Console console;
     private final Set<String> warnedBuckets = new HashSet<>();
+    private final AtomicBoolean warnedOfSiblings = new AtomicBoolean();
     final AtomicLong written = new AtomicLong();
     final AtomicLong skipped = new AtomicLong();
 
@@ -226,6 +228,11 @@ final class ImportWrites {
                         ? ImportValue::isSameDocument
                         : (value, sibling) -> value.matches(sibling, true));
         if (target == Target.SIBLINGS || (missing.isEmpty() && others.isEmpty())) {
+            if (settings.replace() && !others.isEmpty() && !warnedOfSiblings.getAndSet(true)) {
+                console.warn("--replace does not apply to the plain keys and items of an export, so keys such as "
+                        + InputErrors.quote(name.toString()) + " keep their other values as siblings; for only the"
+                        + " exported values, import into an empty bucket");
+            }
             skipped.addAndGet(desired.size() - missing.size());
             return writeSiblings(name, missing, Map.of());
         }
@@ -233,7 +240,8 @@ final class ImportWrites {
             throw new CommandFailure(
                     ExitCodes.CONFLICT,
                     target.conflictSubject + " already has a different value",
-                    "pass --replace to overwrite such keys, or --skip-existing to keep them");
+                    "pass --skip-existing to keep such keys, or --replace to overwrite their whole value, which removes"
+                            + " any expiry and fields that the file lacks");
         }
         boolean withContext = settings.replace() && (target == Target.RECORD || target == Target.LAST_WRITER);
         Map<String, String> headers = withContext && stored.hasNonNull("context")

@@ -27,6 +27,12 @@ final class TableFormat implements ImportFormat {
     private final List<Column> keyColumns = new ArrayList<>();
     private @Nullable Row firstRow;
     private @Nullable Row lastRow;
+    private @Nullable Row firstTotals;
+
+    /** The first row with nothing but a phrase. It starts a footer, unless a record follows it. */
+    private @Nullable Row firstPhrase;
+
+    private boolean hasRecordAfterPhrase;
 
     private record Row(long line, List<String> cells) {
         String cell(Column column) {
@@ -35,6 +41,11 @@ final class TableFormat implements ImportFormat {
 
         String firstValue() {
             return cells.stream().filter(cell -> !cell.isEmpty()).findFirst().orElse("");
+        }
+
+        boolean isPhrase() {
+            return firstValue().contains(" ")
+                    && cells.stream().filter(cell -> !cell.isEmpty()).count() == 1;
         }
 
         String skipOption() {
@@ -61,6 +72,7 @@ final class TableFormat implements ImportFormat {
         table.defineColumns();
         table.readRows(ImportInput.CHECK, table::observe);
         table.rejectDoubtfulRows();
+        table.checkRoundedNumbers(console);
         table.rejectAmbiguousPoints();
         table.report(console);
         return table;
@@ -97,17 +109,34 @@ final class TableFormat implements ImportFormat {
     private void observe(Row row) {
         firstRow = firstRow == null ? row : firstRow;
         lastRow = row;
-        columns.forEach(column -> column.observe(row.line(), row.cell(column)));
+        Column key = keyColumns.get(0);
+        if (firstTotals == null && TOTALS.matcher(row.cell(key)).matches()) {
+            firstTotals = row;
+        }
+        if (columns.size() > 1 && row.isPhrase()) {
+            firstPhrase = firstPhrase == null ? row : firstPhrase;
+        } else if (firstPhrase != null) {
+            hasRecordAfterPhrase = true;
+        }
+        columns.forEach(column -> column.observe(row.line(), row.cell(column), column.equals(key)));
     }
 
-    /** Rejects what is valid, but unlikely to be meant: a row of units or totals, or keys such as 1.23E+11. */
+    /** Rejects rows that are valid, but unlikely to be meant as records: units, totals and footers. */
     private void rejectDoubtfulRows() {
         if (firstRow == null || lastRow == null) {
             return;
         }
         Column key = keyColumns.get(0);
-        if (!key.isDeclared() && TOTALS.matcher(lastRow.firstValue()).matches()) {
-            throw notARecord(lastRow, lastRow.firstValue(), List.of(key));
+        if (!key.isDeclared()) {
+            if (firstTotals != null) {
+                throw notARecord(firstTotals, firstTotals.cell(key), List.of(key));
+            }
+            if (TOTALS.matcher(lastRow.firstValue()).matches()) {
+                throw notARecord(lastRow, lastRow.firstValue(), List.of(key));
+            }
+            if (firstPhrase != null && !hasRecordAfterPhrase && !firstPhrase.equals(firstRow)) {
+                throw notARecord(firstPhrase, firstPhrase.firstValue(), List.of(key));
+            }
         }
         for (Row row : List.of(firstRow, lastRow)) {
             List<Column> odd = columns.stream()
@@ -117,6 +146,26 @@ final class TableFormat implements ImportFormat {
                 throw notARecord(row, row.cell(odd.get(0)), odd);
             }
         }
+    }
+
+    /** Rounding makes different keys equal, so it stops the import. In other columns it causes a warning. */
+    private void checkRoundedNumbers(Console console) {
+        for (Column column : columns) {
+            Column.Cell cell = column.firstRounded();
+            if (cell == null) {
+                continue;
+            }
+            String problem = cell.text() + " in the column " + InputErrors.quote(column.name)
+                    + " looks like a number that a spreadsheet has rounded";
+            boolean isKey = keyColumns.contains(column);
+            String remedy = "save the column as text, or pass " + column.option(isKey ? ColumnType.TEXT : column.type())
+                    + " to use the values as they are";
+            if (isKey) {
+                throw InputErrors.at(cell.line(), problem, remedy);
+            }
+            console.warn("line " + cell.line() + ": " + problem + "; " + remedy);
+        }
+        Column key = keyColumns.get(0);
         Column.Cell fraction = key.firstFraction();
         if (fraction != null) {
             throw InputErrors.at(
@@ -148,7 +197,7 @@ final class TableFormat implements ImportFormat {
     private static CommandFailure notARecord(Row row, String value, List<Column> odd) {
         return InputErrors.at(
                 row.line(),
-                "the row with " + InputErrors.quote(value) + " looks like units or totals, not like a record",
+                "the row with " + InputErrors.quote(value) + " looks like units, totals or a footer, not like a record",
                 "pass " + row.skipOption() + " to ignore it, or "
                         + odd.stream()
                                 .map(column -> column.option(ColumnType.TEXT))
@@ -197,6 +246,7 @@ final class TableFormat implements ImportFormat {
                 if (line > layout.line()
                         && !unmatchedSkips.remove(line)
                         && !row.firstValue().isEmpty()) {
+                    rejectSwallowedRows(row);
                     requireRecord(row);
                     sink.accept(row);
                 }
@@ -220,6 +270,27 @@ final class TableFormat implements ImportFormat {
         return cell.indexOf('\n') < 0 && cell.indexOf('\r') < 0
                 ? 0
                 : TableLayout.LINE_BREAK.matcher(cell).results().count();
+    }
+
+    /** Many TSV files do not escape quotes, so two unrelated quotes can enclose the rows between them. */
+    private void rejectSwallowedRows(Row row) {
+        if (layout.separator() != '\t') {
+            return;
+        }
+        int tabsPerRow = Math.max(1, columns.size() - 1);
+        for (Column column : columns) {
+            String cell = row.cell(column);
+            if (!column.isDeclared()
+                    && lineBreaks(cell) > 0
+                    && cell.chars().filter(c -> c == '\t').count() >= tabsPerRow) {
+                throw InputErrors.at(
+                        row.line(),
+                        "the quoted value in the column " + InputErrors.quote(column.name)
+                                + " seems to contain other rows: " + InputErrors.quote(cell),
+                        "pass --no-quotes if quotes are ordinary characters, or " + column.option(ColumnType.TEXT)
+                                + " if this is one value");
+            }
+        }
     }
 
     private void requireRecord(Row row) {

@@ -13,7 +13,8 @@ import java.util.regex.Pattern;
 
 /**
  * The header and the separator of a CSV or TSV file. The header is the first line that has the key field as a cell
- * with some separator, so titles above it need no option.
+ * with some separator, so titles above it need no option. A line above it that is nearly as wide may be the real
+ * header, and the match a value, so that is an error.
  *
  * @param offset the number of characters before the header
  * @param names the header's cells; empty for a column without a name
@@ -44,7 +45,7 @@ record TableLayout(long line, int offset, char separator, List<String> names) {
                 (hasKey ? matches : others).add(new TableLayout(line, offset, separator, names));
             }
             if (!matches.isEmpty()) {
-                return only(matches);
+                return only(matches).requireOnlyTitlesAbove(others, keyField);
             }
             if (!lineBreak.find()) {
                 break;
@@ -66,10 +67,27 @@ record TableLayout(long line, int offset, char separator, List<String> names) {
         return split.isEmpty() ? matches.get(0) : split.get(0);
     }
 
+    private TableLayout requireOnlyTitlesAbove(List<TableLayout> rows, String keyField) {
+        for (TableLayout row : rows) {
+            if (row.line < line && row.separator == separator && 3 * row.nameCount() >= 2 * nameCount()) {
+                throw InputErrors.at(
+                        row.line,
+                        "the header has no column " + InputErrors.quote(keyField) + "; it has "
+                                + InputErrors.quote(row.names),
+                        "pass one of these names as --key-field, or --header-line " + line + " if the header is "
+                                + InputErrors.quote(names));
+            }
+        }
+        return this;
+    }
+
+    private long nameCount() {
+        return names.stream().filter(name -> !name.isEmpty()).count();
+    }
+
     private static CommandFailure noHeader(String keyField, List<TableLayout> rows) {
         String widest = rows.stream()
-                .max(Comparator.comparingLong(row ->
-                        row.names().stream().filter(name -> !name.isEmpty()).count()))
+                .max(Comparator.comparingLong(TableLayout::nameCount))
                 .map(row -> "; line " + row.line() + " has " + InputErrors.quote(row.names()))
                 .orElse("");
         return new CommandFailure(

@@ -45,6 +45,10 @@ public final class Console {
         return err;
     }
 
+    public boolean isVerbose() {
+        return options.get().verbose();
+    }
+
     public boolean isTable() {
         return options.get().format() == Format.table;
     }
@@ -129,7 +133,7 @@ public final class Console {
 
     /** Writes a message only with {@code --verbose}. */
     public void detail(String text) {
-        if (options.get().verbose()) {
+        if (isVerbose()) {
             err.println(text);
         }
     }

@@ -156,12 +156,11 @@ class StrongTransferIT {
     }
 
     @Test
-    void aResumedImportDoesNotReuseTheIdOfARefusedWrite() throws IOException {
+    void aRepeatedImportDoesNotReuseTheIdOfARefusedWrite() throws IOException {
         node.on("PUT /v1/kv/b/p", 204, Map.of(), "").on("PUT /v1/strong/b/s", 412, Map.of(), "");
         node.on("GET /v1/strong/b/s", 200, Map.of(), json("{'siblings':[{'text':'other'}]}"));
         importLines(PLAIN_LINE + strongLine("s"), "--outstanding=1");
-        assertThat(importLines(PLAIN_LINE + strongLine("s"), "--outstanding=1").err())
-                .contains("resuming after line 1");
+        importLines(PLAIN_LINE + strongLine("s"), "--outstanding=1");
         assertThat(requests("PUT /v1/strong"))
                 .extracting(request -> request.headers().get("Idempotency-Key"))
                 .hasSize(2)

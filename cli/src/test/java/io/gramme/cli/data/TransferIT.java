@@ -94,7 +94,7 @@ class TransferIT {
     }
 
     @Test
-    void aFailedImportResumesWithTheSameRequestIds() throws IOException {
+    void aFailedImportResumesWithNewRequestIds() throws IOException {
         Path file = writeLines(40);
         node.on("PUT /v1/kv/b/k20", 400, Map.of(), "{\"type\":\"x/invalid-parameter\",\"detail\":\"no\"}");
         assertThat(run("import", file.toString(), "--outstanding", "4")).isEqualTo(ExitCodes.ERROR);
@@ -103,12 +103,12 @@ class TransferIT {
         Map<String, String> first = idsByKey();
         node.requests.clear();
         node.on("PUT /v1/kv/b/k20", 204, Map.of(), "");
+        node.on("GET /v1/kv/b/k19", 200, Map.of(), LINE.formatted(19, 19));
         assertThat(run("import", file.toString(), "--outstanding", "4")).isZero();
         assertThat(stderr()).contains("resuming after line 20");
         Map<String, String> second = idsByKey();
         assertThat(second).containsKeys("PUT /v1/kv/b/k20", "PUT /v1/kv/b/k39").doesNotContainKey("PUT /v1/kv/b/k0");
-        second.forEach(
-                (put, id) -> assertThat(first.getOrDefault(put, id)).as(put).isEqualTo(id));
+        assertThat(second.values()).doesNotContainAnyElementsOf(first.values());
         assertThat(dir.resolve("home/progress")).isEmptyDirectory();
     }
 

@@ -1,8 +1,10 @@
 package io.gramme.cli.importer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.gramme.cli.FakeNode;
+import io.gramme.cli.Gramme;
 import io.gramme.cli.InProcessCli;
 import io.gramme.cli.InProcessCli.Result;
 import io.gramme.cli.command.ExitCodes;
@@ -12,12 +14,15 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -112,9 +117,87 @@ class ImportOutcomesIT {
         type(lines);
         assertThat(run("import", "-", "--bucket=b", "--outstanding=1").code()).isEqualTo(ExitCodes.ERROR);
         node.on("PUT /v1/kv/b/m", 204, Map.of(), "");
+        node.on("GET /v1/kv/b/l", 200, Map.of(), json("{'siblings':[{'value':2}]}"));
         type(lines);
-        assertThat(run("import", "-", "--bucket=b", "--outstanding=1").err()).contains("resuming after line 2");
+        Result resumed = run("import", "-", "--bucket=b", "--outstanding=1");
+        assertThat(resumed.err()).contains("resuming after line 2");
+        assertThat(resumed.out()).endsWith("from 4 lines; 1 imported earlier; 1 duplicates ignored\n");
         assertThat(puts()).extracting(FakeNode.Request::body).containsExactly("2", "3", "3", "4");
+    }
+
+    @Test
+    void startsOverIfABucketHasLostItsImportedRecords() {
+        String lines = json("{'bucket':'a','key':'k','value':1}\n{'bucket':'b','key':'l','value':2}\n"
+                + "{'bucket':'b','key':'m','value':3}");
+        node.on("PUT /v1/kv/a/k", 204, Map.of(), "");
+        node.on("GET /v1/kv/b/l", 200, Map.of(), json("{'siblings':[{'value':2}]}"));
+        refuse("m", 400, "invalid-parameter");
+        type(lines);
+        run("import", "-", "--outstanding=1");
+        node.on("PUT /v1/kv/b/m", 204, Map.of(), "");
+        type(lines);
+        Result repeated = run("import", "-", "--outstanding=1");
+        assertThat(repeated.out()).isEqualTo("3 values written, 0 skipped, from 3 lines\n");
+        assertThat(repeated.err()).contains("starting over", "a/k");
+    }
+
+    @Test
+    void aTokenThatCannotReadResumesWithTheSameRequestIdsAndAWarning() throws IOException {
+        String lines = line("k", "1") + line("l", "2");
+        node.on("GET /v1/kv/b/k", 403, Map.of(), json("{'type':'x/forbidden'}"));
+        refuse("l", 400, "invalid-parameter");
+        importText(lines);
+        assertThat(importText(lines).err()).contains("the token cannot read", "resuming after line 1");
+        assertThat(puts().get(2).headers())
+                .containsEntry("Idempotency-Key", puts().get(1).headers().get("Idempotency-Key"));
+    }
+
+    @Test
+    void aConflictReportsItsKeyAndTheWritesAndLeavesNoCheckpoint() throws IOException {
+        givenStored("1");
+        Result result = importText("id\nl\nm\nk\n", "--key-field=id");
+        assertThat(result.err()).contains("(key \"b/k\")", "wrote at least 2 values", "whole value", "expiry");
+        assertThat(dir.resolve("home/progress").toFile().list()).isNullOrEmpty();
+    }
+
+    @Test
+    @EnabledOnOs({OS.LINUX, OS.MAC})
+    void reportsItsWritesWhenTerminated() throws Exception {
+        refuse("l", 503, "overloaded");
+        Path file = Files.writeString(dir.resolve("input"), line("k", "1") + line("l", "2"));
+        Path err = dir.resolve("err");
+        Process process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-Dgramme.dir=" + dir,
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Gramme.class.getName(),
+                        "import",
+                        file.toString(),
+                        "--bucket=b",
+                        "--outstanding=1",
+                        "--endpoints=" + node.address())
+                .redirectError(err.toFile())
+                .start();
+        try {
+            await().atMost(Duration.ofMinutes(1)).until(() -> puts().size() > 1);
+            process.destroy();
+            assertThat(process.waitFor()).isNotZero();
+        } finally {
+            process.destroyForcibly();
+        }
+        assertThat(Files.readString(err)).contains("wrote at least 1 values", "run the command again");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, true", "2, false"})
+    void warnsIfReplaceLeavesAnotherValueAsASibling(String stored, boolean warns) throws IOException {
+        givenStored(stored);
+        Result result = importText(line("k", "2"), "--replace");
+        assertThat(result.code()).isZero();
+        assertThat(result.err().contains("--replace does not apply")).isEqualTo(warns);
+        assertThat(puts()).noneMatch(put -> put.headers().containsKey("Gramme-Context"));
     }
 
     @Test

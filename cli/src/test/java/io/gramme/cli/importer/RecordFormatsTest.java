@@ -113,6 +113,13 @@ class RecordFormatsTest {
             id,n¶a                            | --short-rows | b/a  {'id':'a','n':null}
             id,n¶a,'x' y                      | --no-quotes | b/a  {'id':'a','n':'\\'x\\' y'}
             id,report¶id,n¶id,1               | --header-line=2 | b/id  {'id':'id','n':1}
+            id¶12e345¶123456                  | `` | b/12e345  {'id':'12e345'}¶b/123456  {'id':'123456'}
+            id¶4E+12                          | --type=id=text | b/4E+12  {'id':'4E+12'}
+            id,n¶a,1.5                        | --sort-field=n | b/a --sort 1.5  {'id':'a','n':1.5}
+            id,n¶a b,¶c,1¶d e,                | `` | b/a b  {'id':'a b','n':null}¶b/c  {'id':'c','n':1}¶b/d e  {'id':'d e','n':null}
+            a,b¶id,n¶c,1                      | --header-line=2 | b/c  {'id':'c','n':1}
+            id\tn¶a\t'x¶y'                    | `` | b/a  {'id':'a','n':'x\\ny'}
+            id\tn¶a\t'x¶y\tz'                 | --type=n=text | b/a  {'id':'a','n':'x\\ny\\tz'}
             id:n¶a:1                          | --separator=: | b/a  {'id':'a','n':1}
             id,n¶a,x                          | --sort-field=n | b/a --sort x  {'id':'a','n':'x'}
             id,n¶a,x                          | --strong | b/a --strong  {'id':'a','n':'x'}
@@ -139,9 +146,20 @@ class RecordFormatsTest {
             id,n¶1,'a¶b'¶¶2,x,y           | line 5: 'y' is in column 3, which has no name | double quotes
             id,n¶1,a¶Printed on Monday    | line 3: the row with 'Printed on Monday' has 1 of 2 | --skip-line 3
             id,n¶,kg¶1,2                  | line 2: the row with 'kg' has no value in the column 'id' | --skip-line 2
-            id,n¶no.,kg¶1,2¶2,3           | line 2: the row with 'no.' looks like units or totals | --skip-line 2
-            id,n¶a,1¶b,2¶Total,3          | line 4: the row with 'Total' looks like units or totals | --skip-line 4
-            id,n¶1,a¶1.23E+11,b           | line 3: the key 1.23E+11 is not a whole number | id=text
+            id,n¶no.,kg¶1,2¶2,3           | line 2: the row with 'no.' looks like units, totals | --skip-line 2
+            id,n¶a,1¶b,2¶Total,3          | line 4: the row with 'Total' looks like units, totals | --skip-line 4
+            id,n¶1,a¶1.23E+11,b           | line 3: 1.23E+11 in the column 'id' looks like a number that | id=text
+            id,n¶1,a¶1.5,b                | line 3: the key 1.5 is not a whole number | id=text
+            id;n¶4,00638E+12;a            | line 2: 4,00638E+12 in the column 'id' looks like | id=text
+            id,n¶0071,a¶x,b¶4E+12,c       | line 4: 4E+12 in the column 'id' looks like | id=text
+            id,n¶a,1¶Total,1¶Made today,  | line 3: the row with 'Total' looks like | --skip-line 3
+            id,n¶a,1¶Subtotal,1¶b,2       | line 3: the row with 'Subtotal' looks like | --skip-line 3
+            id,n¶a,1¶Made today,¶Page 1,  | line 3: the row with 'Made today' looks like | --skip-line 3
+            no,state¶1,CA¶3,ID¶4,TX       | line 1: the header has no column 'id'; it has 'no', 'state' | --header-line 3
+            state¶CA¶ID¶TX                | line 1: the header has no column 'id' | --header-line 3
+            Title¶,a,state¶0,x,ID¶1,y,TX  | line 2: the header has no column 'id' | --header-line 3
+            id\tn¶1\t'Al¶2\tb¶3\t12'¶4\tc | line 2: the quoted value in the column 'n' seems to contain | --no-quotes
+            id\tn\tm¶1\t'Al\tx¶2\t12'\ty  | line 2: the quoted value in the column 'n' seems to contain | --no-quotes
             id;n¶a;7¶b;1.200              | line 3: the point in 1.200 | n=decimal-comma
             id,n,m¶a,1.200,'1,5'          | line 2: the point in 1.200 | n=number
             id,n¶1,a¶2,'b¶3,c             | line 3: a value starts with a double quote | --no-quotes
@@ -170,6 +188,8 @@ class RecordFormatsTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             id;n¶a;1,5¶b;2        | ``              | 0 | line 2: '1,5' is not a plain number, so the column 'n' is text
             id,n¶a,1¶b,n/a¶c,3    | ``              | 0 | line 3: 'n/a' is not a plain number
+            id,n¶a,4.00638E+12    | ``              | 0 | line 2: 4.00638E+12 in the column 'n' looks like a number that
+            id,n¶a,4.00638E+12    | --sort-field=n  | 1 | line 2: 4.00638E+12 in the column 'n' looks like a number that
             id,n¶a,9¶a,10         | --sort-field=n  | 0 | 9 and 10 are ordered as text
             id;n¶a;1,5            | --type=n=number | 1 | line 2: '1,5' in the column 'n' does not have the type number
             id,n¶a,1              | --type=m=text   | 1 | the header has no column 'm'
@@ -197,6 +217,15 @@ class RecordFormatsTest {
         assertThat(dryRun("a.csv", content, "--key-field=id --encoding=" + encoding)
                         .out())
                 .contains(name);
+    }
+
+    @Test
+    void namesAnIgnoredRecordAndSuggestsOnlyOptionsThatAreNotSet() throws IOException {
+        String array = "[{'id':1,'n':1},{'id':2,'n':1},{'id':2,'n':1}]";
+        assertThat(dryRun(array, "").err()).contains("record 2 at line 1 is ignored", "--sort-field", "-v lists");
+        assertThat(dryRun(array, "-v --sort-field=n").err())
+                .contains("record 2 at line 1 is ignored")
+                .doesNotContain("--sort-field", "-v lists");
     }
 
     @Test
