@@ -330,7 +330,8 @@ class RegionQuorumRouteTest {
                 "GET /v1/locks/cart",
                 "GET /v1/changes/cart",
                 "POST /v1/batch []")) {
-            assertThat(us.expectRejected(503, "region-not-serving", line).text())
+            assertThat(us.expectRejected(503, "region-not-serving", line, "Gramme-Repeat", "false")
+                            .text())
                     .contains("the region us is filling", ": eu");
         }
         us.expect(200, "GET /v1/ring");
