@@ -141,11 +141,8 @@ public final class SimNode<P> {
     }
 
     private void onBlockingMiss(String path) {
-        // An oracle may inspect the store from a client's callback, which runs on a loop but is not the node's work.
         if (simulation.loop().eventName().startsWith(name + "/loop")
-                && StackWalker.getInstance()
-                        .walk(frames ->
-                                frames.noneMatch(frame -> frame.getClassName().endsWith(".ReplicaInspector")))) {
+                && StackWalker.getInstance().walk(frames -> frames.noneMatch(SimNode::isInspection))) {
             String callers = StackWalker.getInstance()
                     .walk(frames -> frames.filter(frame -> frame.getClassName().startsWith("io.gramme.")
                                     && !frame.getClassName().matches(".*\\.(sim|reach|mapdb)\\..*"))
@@ -154,6 +151,13 @@ public final class SimNode<P> {
                             .collect(Collectors.joining(" < ")));
             blockedLoops.add(path.substring(0, path.indexOf('/') + 1) + " at " + callers);
         }
+    }
+
+    /** An oracle or a coverage probe may read the disk within a loop's task, which is not the node's work. */
+    private static boolean isInspection(StackWalker.StackFrame frame) {
+        return frame.getClassName().endsWith(".ReplicaInspector")
+                || (frame.getClassName().endsWith(".ReplayRead")
+                        && frame.getMethodName().equals("inspect"));
     }
 
     /**
