@@ -48,7 +48,11 @@ public record DiskSpeed(Duration fsyncLatency, long nanosPerByte, Duration readL
                     case FORCE -> loop.spend(fsyncLatency.toNanos());
                     case NAME_CHANGE -> loop.spend(fsyncLatency.toNanos() / 10);
                     case APPEND -> loop.spend(bytes * nanosPerByte);
-                    case UNCACHED_READ -> loop.spend(readLatency.toNanos());
+                    case UNCACHED_READ -> {
+                        if (!loop.eventName().contains("/loop") || !SimNode.isInspecting()) {
+                            loop.spend(readLatency.toNanos());
+                        }
+                    }
                     case READ -> {
                         // A read from the page cache takes no time.
                     }

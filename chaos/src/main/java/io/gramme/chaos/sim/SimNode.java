@@ -141,8 +141,7 @@ public final class SimNode<P> {
     }
 
     private void onBlockingMiss(String path) {
-        if (simulation.loop().eventName().startsWith(name + "/loop")
-                && StackWalker.getInstance().walk(frames -> frames.noneMatch(SimNode::isInspection))) {
+        if (simulation.loop().eventName().startsWith(name + "/loop") && !isInspecting()) {
             String callers = StackWalker.getInstance()
                     .walk(frames -> frames.filter(frame -> frame.getClassName().startsWith("io.gramme.")
                                     && !frame.getClassName().matches(".*\\.(sim|reach|mapdb)\\..*"))
@@ -154,8 +153,13 @@ public final class SimNode<P> {
     }
 
     /** An oracle or a coverage probe may read the disk within a loop's task, which is not the node's work. */
+    static boolean isInspecting() {
+        return StackWalker.getInstance().walk(frames -> frames.anyMatch(SimNode::isInspection));
+    }
+
     private static boolean isInspection(StackWalker.StackFrame frame) {
         return frame.getClassName().endsWith(".ReplicaInspector")
+                || frame.getClassName().endsWith(".StoreSampler")
                 || (frame.getClassName().endsWith(".ReplayRead")
                         && frame.getMethodName().equals("inspect"));
     }
