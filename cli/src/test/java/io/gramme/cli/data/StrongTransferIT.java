@@ -161,6 +161,7 @@ class StrongTransferIT {
         node.on("GET /v1/strong/b/s", 200, Map.of(), json("{'siblings':[{'text':'other'}]}"));
         importLines(PLAIN_LINE + strongLine("s"), "--outstanding=1");
         importLines(PLAIN_LINE + strongLine("s"), "--outstanding=1");
+        assertThat(requests("PUT /v1/kv")).as("a conflict leaves no checkpoint").hasSize(2);
         assertThat(requests("PUT /v1/strong"))
                 .extracting(request -> request.headers().get("Idempotency-Key"))
                 .hasSize(2)

@@ -126,6 +126,22 @@ class ImportOutcomesIT {
     }
 
     @Test
+    void resumesAUtf16FileWithMixedLineEnds() throws IOException {
+        String text = "\ufeff" + line("k", "'ä'").replace("\n", "\r\n")
+                + line("l", "'ö'").replace('\n', '\r') + line("m", "3").strip();
+        Path file = Files.writeString(dir.resolve("wide.jsonl"), text, StandardCharsets.UTF_16LE);
+        String[] args = {"import", file.toString(), "--bucket=b", "--outstanding=1"};
+        refuse("l", 400, "invalid-parameter");
+        assertThat(run(args).code()).isEqualTo(ExitCodes.ERROR);
+        node.on("PUT /v1/kv/b/l", 204, Map.of(), "");
+        node.on("GET /v1/kv/b/k", 200, Map.of(), json("{'siblings':[{'value':'ä'}]}"));
+
+        assertThat(run(args).err()).contains("resuming after line 1");
+
+        assertThat(puts()).extracting(FakeNode.Request::body).containsExactly("\"ä\"", "\"ö\"", "\"ö\"", "3");
+    }
+
+    @Test
     void startsOverIfABucketHasLostItsImportedRecords() {
         String lines = json("{'bucket':'a','key':'k','value':1}\n{'bucket':'b','key':'l','value':2}\n"
                 + "{'bucket':'b','key':'m','value':3}");
