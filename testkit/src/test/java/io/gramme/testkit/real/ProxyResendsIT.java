@@ -154,11 +154,19 @@ class ProxyResendsIT {
         HttpResponse<String> put =
                 send(program, program.resendingSettings(), dyingPort(), "PUT " + key + " 1000", headers);
 
+        if (put.body().contains("/too-late") && put.body().contains("\"outcome\":\"none\"")) {
+            // A client that follows the manual starts over.
+            String version = put.headers().firstValue("Gramme-Version").orElseThrow();
+            Map<String, String> again = Map.of("Idempotency-Key", "again-" + program, "Gramme-Since", version);
+            cluster.exchange(
+                    cluster.node(2), new RawRequest("PUT", key, again, "1000".getBytes(StandardCharsets.UTF_8)));
+        }
+
+        assertThat(Long.parseLong(stored(key))).isBetween(1_001L, 1_000L + OTHER_ADDS);
         // A change of the proposer on a busy machine makes the outcome unknown.
         assertThat(put.statusCode() == 204 || put.body().contains("\"outcome\":\"unknown\""))
                 .as(put.body())
                 .isTrue();
         assertThat(relayed).hasValue(1);
-        assertThat(Long.parseLong(stored(key))).isBetween(1_001L, 1_000L + OTHER_ADDS);
     }
 }
