@@ -68,6 +68,8 @@ final class ProxyProcess implements AutoCloseable {
                 """ : """
                 defaults
                   mode http
+                  # Only a request whose body has arrived before it is forwarded can be resent.
+                  option http-buffer-request
                   timeout connect 5s
                   timeout client 2m
                   timeout server 2m
