@@ -110,6 +110,11 @@ public final class AdmissionGate {
         return expired;
     }
 
+    /** Records the rejection of a request because too many are waiting for the disk. */
+    public void onDiskQueueFull() {
+        metrics.shed(ShedReason.QUEUE_DELAY);
+    }
+
     /** The retry delay for a rejected request. It grows with the number of consecutive rejections. */
     public int retryAfterMillis() {
         return Math.min(MAX_RETRY_MILLIS, MIN_RETRY_MILLIS + consecutiveRejections);

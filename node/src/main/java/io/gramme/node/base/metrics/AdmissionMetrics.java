@@ -42,6 +42,7 @@ public interface AdmissionMetrics {
     /** The reason for rejecting a request. */
     enum ShedReason implements Label {
         INFLIGHT("inflight"),
+        /** Too many requests are waiting for disk reads. */
         QUEUE_DELAY("queue_delay"),
         DEADLINE("deadline"),
         DRAINING("draining"),

@@ -20,6 +20,11 @@ public interface KeyRequest<R> {
     /** Records the request's timings. */
     RequestTimeline timeline();
 
+    /** The size of the value that this request keeps on the heap. */
+    default int valueBytes() {
+        return 0;
+    }
+
     /** The remaining time. */
     int budgetMillis();
 

@@ -46,6 +46,11 @@ public record StrongRequest(
     }
 
     @Override
+    public int valueBytes() {
+        return command.content().value().length();
+    }
+
+    @Override
     public StrongRequest withBudget(int millis) {
         return new StrongRequest(key, command, attempt, millis, requestId, timeline);
     }

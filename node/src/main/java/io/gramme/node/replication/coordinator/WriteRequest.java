@@ -55,6 +55,11 @@ public record WriteRequest(
     }
 
     @Override
+    public int valueBytes() {
+        return mutation.content().value().length();
+    }
+
+    @Override
     public WriteRequest withBudget(int millis) {
         return new WriteRequest(key, mutation, context, id, options, millis, requestId, timeline);
     }

@@ -41,7 +41,7 @@ public interface Prefetcher {
         return false;
     }
 
-    /** Whether so much is waiting for the disk that a peer's request should be rejected if it has to wait. */
+    /** Whether so much is waiting for the disk that a request should be rejected if it has to wait. */
     default boolean isFull() {
         return false;
     }

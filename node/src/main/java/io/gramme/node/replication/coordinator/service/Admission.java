@@ -74,6 +74,14 @@ final class Admission {
                 : failure(Reason.OVERLOADED, "too many requests are in flight on this node", retryMillis);
     }
 
+    /** Returns the failure for a request that would have to wait for the disk behind too many others. */
+    RequestFailure diskQueueFailure() {
+        return failure(
+                Reason.OVERLOADED,
+                "too many requests are waiting for this node's disk",
+                shard.ports.gate().retryAfterMillis());
+    }
+
     /** Returns the failure for a request that arrives before the ring is known. */
     static RequestFailure startingFailure() {
         return failure(Reason.STARTING, "this node does not know the ring yet", STARTING_RETRY_MILLIS);

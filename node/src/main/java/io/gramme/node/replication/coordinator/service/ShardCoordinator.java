@@ -195,10 +195,14 @@ public final class ShardCoordinator {
         Consumer<R> onDone = admission.admit(request, onResult);
         if (onDone == null) {
             onResult.accept(request.failed(admission.rejectionFailure()));
-        } else if (shard.prefetcher().mustWait(request.key(), Part.RECORD)) {
-            new DiskWait<>(request, onDone).begin();
-        } else {
+        } else if (!shard.prefetcher().mustWait(request.key(), Part.RECORD)) {
             start(request, onDone);
+        } else if (shard.prefetcher().isFull()) {
+            // A request that times out leaves the gate, but stays in the prefetcher until its read ends.
+            shard.ports.gate().onDiskQueueFull();
+            onDone.accept(request.failed(admission.diskQueueFailure()));
+        } else {
+            new DiskWait<>(request, onDone).begin();
         }
     }
 
@@ -216,7 +220,7 @@ public final class ShardCoordinator {
 
         void begin() {
             shard.timer.add(this);
-            shard.prefetcher().whenCached(request.key(), Part.RECORD, 0, this::onCached);
+            shard.prefetcher().whenCached(request.key(), Part.RECORD, request.valueBytes(), this::onCached);
         }
 
         private int remainingMillis(long nowNanos) {

@@ -113,6 +113,7 @@ public final class Shard {
         if (!prefetcher.isFull()) {
             return false;
         }
+        ports.gate().onDiskQueueFull();
         responder.refuse(
                 new Refusal.NotServed(Refusal.Reason.OVERLOADED, ports.gate().retryAfterMillis()));
         return true;
