@@ -36,6 +36,7 @@ import picocli.CommandLine.Option;
         description = {
             "Reads and writes at a fixed rate through the Java SDK and reports latencies.",
             "Latency is measured from each operation's scheduled start, so it includes delays caused by stalls.",
+            "A run of 10 seconds or more warns if its results were still improving, as they do on newly started nodes.",
             "Uses its own bucket with siblings=lww; the keys expire after an hour."
         })
 public final class BenchCommand implements Callable<Integer> {
@@ -122,8 +123,7 @@ public final class BenchCommand implements Callable<Integer> {
                     new BenchSchedule(rate, readPercent, keys, seed),
                     value,
                     maxInFlight);
-            double elapsedSeconds = loadAndRun(run);
-            printResults(run, elapsedSeconds);
+            printResults(run, loadAndRun(run));
             writeHistograms(run);
             boolean failed =
                     !run.reads.failures().isEmpty() || !run.writes.failures().isEmpty();
@@ -171,7 +171,7 @@ public final class BenchCommand implements Callable<Integer> {
         return cli.http().send(cli.baseUris(), CliRequest.get(path)).orFail().json();
     }
 
-    private double loadAndRun(BenchRun run) {
+    private BenchRun.Result loadAndRun(BenchRun run) {
         try (ProgressBar loading = new ProgressBar(cli.console(), "loading", "keys");
                 ProgressBar running = new ProgressBar(cli.console(), "running", "s")) {
             run.load(keys, loading);
@@ -182,10 +182,12 @@ public final class BenchCommand implements Callable<Integer> {
         }
     }
 
-    private void printResults(BenchRun run, double elapsedSeconds) {
+    private void printResults(BenchRun run, BenchRun.Result result) {
+        double elapsedSeconds = result.elapsedSeconds();
         ObjectNode document = Json.object();
         document.put("rate", rate).put("seconds", Math.round(elapsedSeconds * 1000) / 1000.0);
         document.put("keys", keys).put("valueBytes", valueBytes);
+        document.put("trend", result.trend().text());
         ArrayNode operations = document.putArray("operations");
         operations.add(run.reads.document("get", elapsedSeconds));
         operations.add(run.writes.document("put", elapsedSeconds));
@@ -193,6 +195,11 @@ public final class BenchCommand implements Callable<Integer> {
         if ((run.reads.count() + run.writes.count()) / elapsedSeconds < 0.95 * rate) {
             cli.console()
                     .warn("the cluster or this machine could not sustain the rate; latencies include queueing time");
+        }
+        if (result.trend() == BenchTrend.IMPROVING) {
+            cli.console()
+                    .warn("the results were still improving, probably because the nodes' JVMs are still compiling;"
+                            + " repeat the benchmark with --seconds 60 until this warning disappears");
         }
     }
 

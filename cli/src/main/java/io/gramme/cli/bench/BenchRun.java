@@ -34,23 +34,23 @@ final class BenchRun {
         this.permits = new Semaphore(maxInFlight);
     }
 
+    /** @param elapsedSeconds up to the last response */
+    record Result(double elapsedSeconds, BenchTrend trend) {}
+
     /** Writes every key once, as fast as {@code maxInFlight} allows. */
     void load(int keys, ProgressBar bar) throws InterruptedException {
         for (int k = 0; k < keys; k++) {
             permits.acquire();
-            put(k, System.nanoTime(), new BenchMeter());
+            put(k).whenComplete((result, failure) -> permits.release());
             bar.show(k, keys);
         }
         drain();
     }
 
-    /**
-     * Runs the schedule.
-     *
-     * @return the elapsed seconds, up to the last response
-     */
-    double run(double seconds, ProgressBar bar) throws InterruptedException {
+    /** Runs the schedule. */
+    Result run(double seconds, ProgressBar bar) throws InterruptedException {
         long startNanos = System.nanoTime();
+        BenchTimeline timeline = new BenchTimeline(startNanos);
         long durationNanos = (long) (seconds * 1e9);
         for (long i = 0; schedule.dueNanos(i) < durationNanos; i++) {
             long dueNanos = startNanos + schedule.dueNanos(i);
@@ -61,14 +61,17 @@ final class BenchRun {
             }
             permits.acquire();
             if (schedule.isRead(i)) {
-                get(schedule.key(i), dueNanos);
+                record(bucket.getAll(keyName(schedule.key(i))), reads, timeline, dueNanos);
             } else {
-                put(schedule.key(i), dueNanos, writes);
+                record(put(schedule.key(i)), writes, timeline, dueNanos);
             }
             bar.show((System.nanoTime() - startNanos) / 1_000_000_000L, (long) seconds);
         }
         drain();
-        return (System.nanoTime() - startNanos) / 1e9;
+        double elapsedSeconds = (System.nanoTime() - startNanos) / 1e9;
+        // The last response may arrive just before the scheduled end.
+        int completeSeconds = (int) Math.max(seconds, elapsedSeconds);
+        return new Result(elapsedSeconds, BenchTrend.of(timeline.firstSeconds(completeSeconds)));
     }
 
     private void drain() throws InterruptedException {
@@ -77,22 +80,20 @@ final class BenchRun {
         }
     }
 
-    private void get(int key, long dueNanos) {
-        record(bucket.getAll(keyName(key)), reads, dueNanos);
-    }
-
-    private void put(int key, long dueNanos, BenchMeter meter) {
-        record(bucket.put(keyName(key), value, Context.none()), meter, dueNanos);
+    private CompletableFuture<?> put(int key) {
+        return bucket.put(keyName(key), value, Context.none());
     }
 
     private static String keyName(int key) {
         return "key-" + key;
     }
 
-    private void record(CompletableFuture<?> response, BenchMeter meter, long dueNanos) {
+    private void record(CompletableFuture<?> response, BenchMeter meter, BenchTimeline timeline, long dueNanos) {
         response.whenComplete((result, failure) -> {
             if (failure == null) {
-                meter.onSuccess(dueNanos, System.nanoTime());
+                long endNanos = System.nanoTime();
+                meter.onSuccess(dueNanos, endNanos);
+                timeline.onSuccess(dueNanos, endNanos);
             } else {
                 meter.onFailure(failureKind(failure));
             }
