@@ -163,14 +163,18 @@ class DocumentRetrySimTest {
             fixture.increment(1).sequence("sender", restart).succeedsAt(A);
         }
         assertThat(fixture.countEntries(A, Share.class)).isEqualTo(40);
+        // The record now always waits for an fsync, and a second has hundreds of increments instead of 25,000.
+        List.of(A, B, C).forEach(node -> fixture.slowDownFsyncs(node, Duration.ofMillis(5)));
         AtomicLong sent = new AtomicLong(40);
         AtomicBoolean busy = new AtomicBoolean(true);
         for (int caller = 0; caller < 3; caller++) {
             incrementWhile(busy, fixture, sent);
         }
 
-        fixture.runUntil("the shares are folded", () -> fixture.countEntries(A, Share.class) < 4);
+        // Four passes: closing the shares and combining them take up to two each.
+        fixture.run(Duration.ofSeconds(20));
 
+        assertThat(fixture.countEntries(A, Share.class)).isLessThan(4);
         busy.set(false);
         fixture.run(Duration.ofSeconds(1));
         assertThat(fixture.awaitConverged()).isEqualTo(sent.toString());

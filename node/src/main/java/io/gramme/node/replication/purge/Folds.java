@@ -37,13 +37,19 @@ final class Folds {
         nowMillis = foldMillis;
     }
 
-    /** Returns this node's state of a fold, or {@code null} if the item is not a fold or its digest differs. */
+    /**
+     * Returns this node's state of a fold, or {@code null} if the item is not a fold or its digest differs.
+     *
+     * @param prepared whether this node has agreed to the item in this round, so that the digest is durable. A later
+     *     patch that waits for its fsync must not stop the fold then: the other owners would fold, and no round could
+     *     succeed until anti-entropy had repaired this one
+     */
     @Nullable
-    PurgeItemState evaluate(RecordStore records, PurgeItem item) {
+    PurgeItemState evaluate(RecordStore records, PurgeItem item, boolean prepared) {
         if (foldedRecord(records, item) == null) {
             return null;
         }
-        if (durableDigests.getOrDefault(item.key(), ~item.versionHash()) == item.versionHash()) {
+        if (prepared || durableDigests.getOrDefault(item.key(), ~item.versionHash()) == item.versionHash()) {
             return PurgeItemState.SAME;
         }
         boolean synced =

@@ -96,12 +96,16 @@ final class PurgeReplica {
 
     /** Returns this node's state of an item, without changing anything. */
     PurgeItemState evaluate(PurgeItem item) {
+        return evaluate(item, false);
+    }
+
+    private PurgeItemState evaluate(PurgeItem item, boolean prepared) {
         Storage storage = records.storage();
         Storage.HeaderOutcome outcome = storage.header(KeySpace.LIVE, item.key());
         if (outcome instanceof Unreadable || !records.allows(item.key(), ReplicaUse.CONFIRM_PURGE)) {
             return PurgeItemState.NOT_NOW;
         }
-        PurgeItemState foldState = folds.evaluate(records, item);
+        PurgeItemState foldState = folds.evaluate(records, item, prepared);
         if (foldState != null) {
             return foldState;
         }
@@ -128,12 +132,12 @@ final class PurgeReplica {
     }
 
     /**
-     * Purges an item if its version is unchanged.
+     * Purges an item that every owner has agreed to, if its version is unchanged.
      *
      * @param onDone called once, after any change is fsynced; never if the node stops first
      */
     void apply(PurgeItem item, Consumer<PurgeItemState> onDone) {
-        PurgeItemState state = evaluate(item);
+        PurgeItemState state = evaluate(item, true);
         if (state != PurgeItemState.SAME) {
             onDone.accept(state);
         } else if (!purgeItem(item, durability -> onDone.accept(PurgeItemState.PURGED))) {

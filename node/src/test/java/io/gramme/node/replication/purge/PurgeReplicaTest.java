@@ -23,6 +23,10 @@ import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.causality.SipHash;
 import io.gramme.node.store.causality.StoredRecord;
 import io.gramme.node.store.causality.ValueBytes;
+import io.gramme.node.store.document.DocumentEditor;
+import io.gramme.node.store.document.Folding;
+import io.gramme.node.store.document.InvalidPatchException;
+import io.gramme.node.store.document.Patch;
 import io.gramme.node.store.storage.ChangeCause;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.LedgerRead;
@@ -135,6 +139,43 @@ class PurgeReplicaTest {
         assertThat(evaluate(item)).isEqualTo(PurgeItemState.NOT_NOW);
         awaitSync();
         assertThat(evaluate(item)).isEqualTo(PurgeItemState.SAME);
+    }
+
+    /** Stores a counter with one share for each of several actors, and returns the item that folds it. */
+    private PurgeItem storeCounter(int shares) throws InvalidPatchException {
+        Patch increment = Patch.parse(Patch.Format.OPERATIONS, ValueBytes.of("{\"inc\":{\"\":1}}"));
+        long nowMillis = SimClock.START_MILLIS;
+        KeyRecord record = KeyRecord.empty(SiblingsMode.KEEP);
+        for (int i = 1; i <= shares; i++) {
+            DocumentEditor editor = new DocumentEditor(record, Actor.of(1, 0, i), nowMillis, true);
+            editor.apply(new DocumentEditor.Edit(increment, null, null, 0, 1_000), HybridClock.of(nowMillis) + 2 * i);
+            record = editor.buildRecord();
+        }
+        store(StoredRecord.unmarked(record));
+        return new PurgeItem(KEY, Folding.digest(record, nowMillis), true);
+    }
+
+    @Test
+    void agreesToFoldABusyDocumentOnceItsDigestIsFsynced() throws InvalidPatchException {
+        PurgeItem fold = storeCounter(40);
+        assertThat(evaluate(fold)).isEqualTo(PurgeItemState.NOT_NOW);
+        awaitSync();
+
+        storeCounter(41);
+
+        assertThat(evaluate(fold)).isEqualTo(PurgeItemState.SAME);
+    }
+
+    @Test
+    void completesAnAgreedFoldWhileALaterPatchWaitsForItsFsync() throws InvalidPatchException {
+        PurgeItem fold = storeCounter(40);
+        awaitSync();
+        assertThat(evaluate(fold)).isEqualTo(PurgeItemState.SAME);
+
+        storeCounter(41);
+
+        assertThat(apply(fold)).containsExactly(PurgeItemState.PURGED);
+        assertThat(apply(fold)).as("the fold has changed the digest").containsExactly(PurgeItemState.OTHER);
     }
 
     @Test
