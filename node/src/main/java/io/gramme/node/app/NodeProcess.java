@@ -144,7 +144,7 @@ final class NodeProcess {
                 name, QUEUE_CAPACITY, failure -> onFatal("a task on thread " + name + " threw an exception", failure));
     }
 
-    private static void onFatal(String message, Throwable cause) {
+    static void onFatal(String message, Throwable cause) {
         LOG.error("stopping immediately: {}", OpenFiles.current().explain(message), cause);
         Logging.flush();
         Runtime.getRuntime().halt(EXIT_FATAL);

@@ -42,6 +42,9 @@ final class OwnerClient {
         /** The partitions in which the node has refused its last request. */
         final BitSet refusedPartitions = new BitSet();
 
+        /** Whether the node has refused its last request because of its load. */
+        boolean overloaded;
+
         boolean probing;
         long nextProbeNanos;
     }
@@ -91,12 +94,14 @@ final class OwnerClient {
                 peer.responseCount++;
                 peer.lastResponseNanos = shard.nowNanos();
                 peer.unresponsive = false;
+                peer.overloaded = false;
                 peer.refusedPartitions.clear(route.partition());
                 callback.onReply(reply);
             }
 
             @Override
             public void onFailure(PeerFailure failure) {
+                peer.overloaded = failure.isOverloaded();
                 if (failure.isNoResponse()) {
                     int minTimeoutMillis =
                             isRemote(route) ? shard.settings.replicaTimeoutMillis() : UNRESPONSIVE_MILLIS;
@@ -154,6 +159,11 @@ final class OwnerClient {
                 && !peer.refusedPartitions.get(route.partition())
                 && !route.view().peer(node).liveness().isDeadOrLeft()
                 && !route.ring().isLost(node);
+    }
+
+    /** Explains to a client why another node is not {@linkplain #isUsable usable}. */
+    String describeUnusable(int node) {
+        return peer(node).overloaded ? "overloaded" : "unreachable or does not vote";
     }
 
     /** Whether only this node's link to another one seems to be down. */

@@ -235,7 +235,8 @@ final class StrongHandler {
             boolean isSelf = node == route.view().selfIndex();
             if (isSelf ? !proposer.mayPropose(route) : !dependencies.owners().isUsable(route, node)) {
                 failed.add(new FailedNode(
-                        route.view().name(node), isSelf ? "does not vote" : "unreachable or does not vote"));
+                        route.view().name(node),
+                        isSelf ? "does not vote" : dependencies.owners().describeUnusable(node)));
             }
         }
         Outcome outcome = undecided.mayBeApplied() ? Outcome.UNKNOWN : Outcome.NONE;

@@ -13,6 +13,7 @@ public record PeerFailure(Kind kind, String reason) {
     public static final PeerFailure STALE_RING = new PeerFailure(Kind.STALE_RING, "newer ring");
 
     private static final PeerFailure UNREACHABLE = new PeerFailure(Kind.NOT_EXECUTED, "unreachable");
+    private static final PeerFailure OVERLOADED = of(new Refusal.NotServed(Refusal.Reason.OVERLOADED));
 
     /** What the failure implies about the request. */
     public enum Kind {
@@ -26,6 +27,11 @@ public record PeerFailure(Kind kind, String reason) {
     /** Whether the member did not respond at all, rather than refusing the request. */
     public boolean isNoResponse() {
         return kind == Kind.AMBIGUOUS || equals(UNREACHABLE);
+    }
+
+    /** Whether the member rejected the request because of its load. */
+    public boolean isOverloaded() {
+        return equals(OVERLOADED);
     }
 
     static PeerFailure of(Failure failure) {
