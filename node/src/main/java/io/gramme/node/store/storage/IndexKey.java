@@ -93,6 +93,11 @@ public final class IndexKey {
         return value ^ Long.MIN_VALUE;
     }
 
+    /** Compares two index keys as if they were in the same space. */
+    public static int compareWithoutSpace(byte[] a, byte[] b) {
+        return Arrays.compareUnsigned(a, PARTITION_OFFSET, a.length, b, PARTITION_OFFSET, b.length);
+    }
+
     /** The smallest bound above a key, from which a scan resumes strictly after that key. */
     public static byte[] after(byte[] indexKey) {
         return Arrays.copyOf(indexKey, indexKey.length + 1);

@@ -1,8 +1,10 @@
 package io.gramme.node.store.storage.engine;
 
+import io.gramme.node.store.storage.IndexKey;
 import io.gramme.node.store.storage.IndexLookup;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Storage;
-import java.nio.ByteBuffer;
+import io.gramme.node.store.storage.Storage.ReadOutcome;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -20,24 +22,57 @@ import org.jspecify.annotations.Nullable;
 final class RecentKeys {
     static final long GENERATION_NANOS = 5_000_000_000L;
     private static final int GENERATION_BYTES = 4 << 20;
-    private static final int SLOT_BYTES = 200;
+    private static final int SLOT_BYTES = 300;
 
     /** A longer gap between two uses does not count, so that a pause does not drop the keys of requests in flight. */
     private static final long MAX_GAP_NANOS = 100_000_000;
 
-    private Map<ByteBuffer, Slot> young = new HashMap<>();
-    private Map<ByteBuffer, Slot> old = new HashMap<>();
+    /** Reused for each search, and never stored in a generation. */
+    private final Slot query = new Slot(new byte[0]);
+
+    private Map<Slot, Slot> young = new HashMap<>();
+    private Map<Slot, Slot> old = new HashMap<>();
+    /** The young slot that was used last. A task uses one key many times in a row. */
+    private @Nullable Slot last;
+
     private boolean enabled;
     private long youngBytes;
     private long youngNanos;
     private long lastNanos;
 
-    private static final class Slot {
-        IndexLookup lookup;
-        Storage.@Nullable ReadOutcome record;
+    /** One key in all key spaces, which are looked up together. Slots are equal if they are for the same key. */
+    private static final class Slot implements Comparable<Slot> {
+        private static final int SPACES = KeySpace.values().length;
 
-        Slot(IndexLookup lookup) {
-            this.lookup = lookup;
+        final @Nullable IndexLookup[] lookups = new IndexLookup[SPACES];
+        final @Nullable ReadOutcome[] records = new ReadOutcome[SPACES];
+        byte[] indexKey;
+
+        Slot(byte[] indexKey) {
+            this.indexKey = indexKey;
+        }
+
+        long bytes() {
+            long bytes = SLOT_BYTES + indexKey.length;
+            for (ReadOutcome record : records) {
+                bytes += bytesOf(record);
+            }
+            return bytes;
+        }
+
+        @Override
+        public int compareTo(Slot other) {
+            return IndexKey.compareWithoutSpace(indexKey, other.indexKey);
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Slot slot && compareTo(slot) == 0;
+        }
+
+        @Override
+        public int hashCode() {
+            return Long.hashCode(IndexKey.hash(indexKey));
         }
     }
 
@@ -63,6 +98,7 @@ final class RecentKeys {
     private void rotate() {
         old = young;
         young = new HashMap<>();
+        last = null;
         youngBytes = 0;
         youngNanos = 0;
     }
@@ -70,55 +106,64 @@ final class RecentKeys {
     @Nullable
     IndexLookup lookup(byte[] indexKey) {
         Slot slot = find(indexKey);
-        return slot == null ? null : slot.lookup;
+        return slot == null ? null : slot.lookups[IndexKey.spaceCode(indexKey)];
     }
 
-    Storage.@Nullable ReadOutcome record(byte[] indexKey) {
+    @Nullable
+    ReadOutcome record(byte[] indexKey) {
         Slot slot = find(indexKey);
-        return slot == null ? null : slot.record;
+        return slot == null ? null : slot.records[IndexKey.spaceCode(indexKey)];
     }
 
     private @Nullable Slot find(byte[] indexKey) {
         if (!enabled) {
             return null;
         }
-        ByteBuffer key = ByteBuffer.wrap(indexKey);
-        Slot slot = young.get(key);
+        query.indexKey = indexKey;
+        if (query.equals(last)) {
+            return last;
+        }
+        Slot slot = young.get(query);
         if (slot == null) {
-            slot = old.remove(key);
+            slot = old.remove(query);
             if (slot != null) {
-                add(key, slot);
+                add(slot);
             }
         }
+        last = slot;
         return slot;
     }
 
-    private void add(ByteBuffer key, Slot slot) {
+    private void add(Slot slot) {
         if (youngBytes >= GENERATION_BYTES) {
             rotate();
         }
-        young.put(key, slot);
-        youngBytes += SLOT_BYTES + key.capacity() + bytesOf(slot.record);
+        young.put(slot, slot);
+        youngBytes += slot.bytes();
+        last = slot;
     }
 
     /** Keeps a lookup, and forgets the key's record. Damage is not kept, because a read error may be transient. */
     void put(byte[] indexKey, IndexLookup lookup) {
-        Slot slot = find(indexKey);
-        if (slot != null) {
-            slot.lookup = lookup;
-            slot.record = null;
-        } else if (enabled && !(lookup instanceof IndexLookup.Damaged)) {
-            add(ByteBuffer.wrap(indexKey), new Slot(lookup));
+        if (!enabled || lookup instanceof IndexLookup.Damaged) {
+            return;
         }
+        Slot slot = find(indexKey);
+        if (slot == null) {
+            slot = new Slot(indexKey);
+            add(slot);
+        }
+        slot.lookups[IndexKey.spaceCode(indexKey)] = lookup;
+        slot.records[IndexKey.spaceCode(indexKey)] = null;
     }
 
     /** Keeps the record that the key's lookup points to, unless it is very large or may be readable later. */
-    void putRecord(byte[] indexKey, Storage.@Nullable ReadOutcome record) {
+    void putRecord(byte[] indexKey, @Nullable ReadOutcome record) {
         Slot slot = find(indexKey);
         boolean isFinal =
                 record instanceof Storage.Found || (record instanceof Storage.Unreadable failed && failed.corrupt());
         if (slot != null && isFinal && bytesOf(record) <= GENERATION_BYTES / 2) {
-            slot.record = record;
+            slot.records[IndexKey.spaceCode(indexKey)] = record;
             youngBytes += bytesOf(record);
             if (youngBytes >= GENERATION_BYTES) {
                 rotate();
@@ -126,7 +171,7 @@ final class RecentKeys {
         }
     }
 
-    private static int bytesOf(Storage.@Nullable ReadOutcome record) {
+    private static int bytesOf(@Nullable ReadOutcome record) {
         return record instanceof Storage.Found found ? found.entry().payload().length : 0;
     }
 }
