@@ -45,6 +45,11 @@ final class ErrorMapper {
         return failure.outcome() == Outcome.NONE && isNotServing(failure.type());
     }
 
+    /** Whether the node shed the request. */
+    static boolean isOverloaded(RawAnswer response) {
+        return response.status() == 503 && problemType(response).equals("overloaded");
+    }
+
     static boolean isNotServing(String type) {
         return type.equals("draining") || type.equals("starting") || type.equals(REGION_NOT_SERVING);
     }

@@ -335,8 +335,8 @@ public final class GrammeClient implements AutoCloseable {
         }
 
         /**
-         * Sets the maximum number of requests in flight to one node. The default is 256. If every node is at the limit,
-         * further requests are queued.
+         * Sets the maximum number of requests in flight to one node. The default is 256, and the client lowers it
+         * while a node is overloaded. If every node is at the limit, further requests are queued.
          */
         public Builder maxInFlightPerNode(int requests) {
             maxInFlightPerNode = requests;

@@ -7,11 +7,12 @@ import java.net.URI;
 final class Node {
     private static final long MIN_BACKOFF_NANOS = 100_000_000L;
     private static final long MAX_BACKOFF_NANOS = 5_000_000_000L;
+    private static final long FULL_DISK_AVOIDANCE_NANOS = 2_000_000_000L;
+    private static final long PATCH_TRIAL_INTERVAL_NANOS = 5_000_000_000L;
 
     private final URI address;
     private final NodeLoad load = new NodeLoad();
-    private static final long FULL_DISK_AVOIDANCE_NANOS = 2_000_000_000L;
-    private static final long PATCH_TRIAL_INTERVAL_NANOS = 5_000_000_000L;
+    private final InFlightLimit limit;
 
     private int failures;
     private boolean backingOff;
@@ -27,8 +28,9 @@ final class Node {
     private boolean failsPatches;
     private long nextPatchTrialNanos;
 
-    Node(URI address) {
+    Node(URI address, int maxInFlight) {
         this.address = address;
+        this.limit = new InFlightLimit(maxInFlight);
     }
 
     URI address() {
@@ -79,9 +81,13 @@ final class Node {
         isProbeInFlight = false;
     }
 
-    /** Reserves a slot for one request, unless {@code maxInFlight} are in flight. Returns whether it succeeded. */
-    synchronized boolean tryReserve(int maxInFlight) {
-        boolean hasFreeSlot = load.pending() < maxInFlight;
+    synchronized boolean hasFreeSlot() {
+        return load.pending() < limit.requests();
+    }
+
+    /** Reserves a slot for one request. Returns whether one was free. */
+    synchronized boolean tryReserve() {
+        boolean hasFreeSlot = hasFreeSlot();
         if (hasFreeSlot) {
             load.onSend();
         }
@@ -91,7 +97,13 @@ final class Node {
     /** Records that the node completed an application's request. */
     synchronized void onCompleted(long elapsedNanos, long nowNanos) {
         load.onAnswer(elapsedNanos, nowNanos);
+        limit.onCompleted();
         markUp();
+    }
+
+    /** Records that the node shed a request that was sent at {@code startNanos}. */
+    synchronized void onOverloaded(long startNanos, long nowNanos) {
+        limit.onOverloaded(startNanos, nowNanos);
     }
 
     /** Records a retryable error that is unrelated to the node's own availability. */

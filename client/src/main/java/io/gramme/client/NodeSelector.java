@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses a node for a request by availability, ownership of the key and {@link NodeLoad}. */
@@ -25,21 +26,42 @@ final class NodeSelector {
      * @param preferred the owners of the key; empty if the ring is unknown
      * @param allNodes every known node
      * @param tried the nodes that this request has already been sent to
-     * @param maxInFlight the limit on requests in flight per node
+     * @param hasCapacity whether a node may receive another request
      * @param inputs random numbers and the current time
-     * @return {@code null} if every node is at the limit
+     * @return {@code null} if the request must wait for a free slot
      */
     static @Nullable Node choose(
-            List<Node> preferred, List<Node> allNodes, Set<Node> tried, int maxInFlight, Inputs inputs) {
-        Node chosen = lessLoaded(eligibleNodes(preferred, tried, maxInFlight), inputs);
+            List<Node> preferred, List<Node> allNodes, Set<Node> tried, Predicate<Node> hasCapacity, Inputs inputs) {
+        Node chosen = lessLoaded(eligibleNodes(preferred, tried, hasCapacity), inputs);
         if (chosen == null) {
-            chosen = lessLoaded(eligibleNodes(allNodes, tried, maxInFlight), inputs);
+            chosen = lessLoaded(eligibleNodes(allNodes, tried, hasCapacity), inputs);
         }
         if (chosen == null) {
             chosen = lessLoaded(
-                    eligibleNodes(preferred.isEmpty() ? allNodes : preferred, Set.of(), maxInFlight), inputs);
+                    eligibleNodes(preferred.isEmpty() ? allNodes : preferred, Set.of(), hasCapacity), inputs);
         }
-        return chosen == null ? chooseAmongDown(withCapacity(allNodes, maxInFlight), tried, inputs) : chosen;
+        return chosen == null && canSend(allNodes, hasCapacity)
+                ? chooseAmongDown(withCapacity(allNodes, hasCapacity), tried, inputs)
+                : chosen;
+    }
+
+    /**
+     * Whether {@link #choose} finds a node. The free slots of a node that is down count only if no node is up, because
+     * that node would fail every queued request at once.
+     */
+    static boolean canSend(List<Node> nodes, Predicate<Node> hasCapacity) {
+        boolean anyUp = false;
+        boolean anyCapacity = false;
+        for (Node node : nodes) {
+            boolean isUp = node.isUp();
+            boolean hasRoom = hasCapacity.test(node);
+            if (isUp && hasRoom) {
+                return true;
+            }
+            anyUp |= isUp;
+            anyCapacity |= hasRoom;
+        }
+        return anyCapacity && !anyUp;
     }
 
     /**
@@ -61,20 +83,20 @@ final class NodeSelector {
         return lessLoaded(untried.isEmpty() ? nodes : untried, inputs);
     }
 
-    private static List<Node> eligibleNodes(List<Node> nodes, Set<Node> tried, int maxInFlight) {
+    private static List<Node> eligibleNodes(List<Node> nodes, Set<Node> tried, Predicate<Node> hasCapacity) {
         List<Node> eligible = new ArrayList<>(nodes.size());
         for (Node node : nodes) {
-            if (node.load().pending() < maxInFlight && node.isUp() && !tried.contains(node)) {
+            if (hasCapacity.test(node) && node.isUp() && !tried.contains(node)) {
                 eligible.add(node);
             }
         }
         return eligible;
     }
 
-    private static List<Node> withCapacity(List<Node> nodes, int maxInFlight) {
+    private static List<Node> withCapacity(List<Node> nodes, Predicate<Node> hasCapacity) {
         List<Node> available = new ArrayList<>(nodes.size());
         for (Node node : nodes) {
-            if (node.load().pending() < maxInFlight) {
+            if (hasCapacity.test(node)) {
                 available.add(node);
             }
         }

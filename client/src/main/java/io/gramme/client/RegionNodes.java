@@ -75,7 +75,7 @@ final class RegionNodes {
     private Node node(URI address) {
         Node node = knownNodes.get(address);
         if (node == null) {
-            node = new Node(address);
+            node = new Node(address, settings.maxInFlightPerNode());
             knownNodes.put(address, node);
         }
         return node;
@@ -113,7 +113,7 @@ final class RegionNodes {
     Node choose(@Nullable Key key, Set<Node> tried) {
         Routes snapshot = routes;
         NodeSelector.Inputs inputs = new NodeSelector.Inputs(wire.random(), wire.random(), wire.nanos());
-        return NodeSelector.choose(snapshot.owners(key), snapshot.all, tried, settings.maxInFlightPerNode(), inputs);
+        return NodeSelector.choose(snapshot.owners(key), snapshot.all, tried, Node::hasFreeSlot, inputs);
     }
 
     /** Like {@link #choose}, but prefers the proposer of a lock, which also has its queue. */
@@ -130,7 +130,7 @@ final class RegionNodes {
     /** Chooses a node for a change feed, which has its own connection and so ignores the in-flight limit. */
     Node chooseForFeed(Set<Node> tried) {
         NodeSelector.Inputs inputs = new NodeSelector.Inputs(wire.random(), wire.random(), wire.nanos());
-        return Objects.requireNonNull(NodeSelector.choose(List.of(), routes.all, tried, Integer.MAX_VALUE, inputs));
+        return Objects.requireNonNull(NodeSelector.choose(List.of(), routes.all, tried, node -> true, inputs));
     }
 
     /** Like {@link #choose}, but also reserves a slot on the node. */
@@ -138,7 +138,7 @@ final class RegionNodes {
     Node reserve(@Nullable Key key, Set<Node> tried) {
         Node node = choose(key, tried);
         // Another thread may have taken the last slot; the node is not chosen again while it is at its limit.
-        while (node != null && !node.tryReserve(settings.maxInFlightPerNode())) {
+        while (node != null && !node.tryReserve()) {
             node = choose(key, tried);
         }
         return node;
@@ -155,10 +155,7 @@ final class RegionNodes {
     Node reserveForPatch(@Nullable Key key, Set<Node> tried) {
         long nowNanos = wire.nanos();
         for (Node owner : routes.owners(key)) {
-            if (owner.isUp()
-                    && !tried.contains(owner)
-                    && owner.tryClaimPatch(nowNanos)
-                    && owner.tryReserve(settings.maxInFlightPerNode())) {
+            if (owner.isUp() && !tried.contains(owner) && owner.tryClaimPatch(nowNanos) && owner.tryReserve()) {
                 return owner;
             }
         }
@@ -178,7 +175,7 @@ final class RegionNodes {
     private @Nullable Node reserveInOrder(List<Node> owners, int rotation, @Nullable Key key, Set<Node> tried) {
         for (int i = 0; i < owners.size(); i++) {
             Node owner = owners.get((rotation + i) % owners.size());
-            if (owner.isUp() && !tried.contains(owner) && owner.tryReserve(settings.maxInFlightPerNode())) {
+            if (owner.isUp() && !tried.contains(owner) && owner.tryReserve()) {
                 return owner;
             }
         }
@@ -209,14 +206,9 @@ final class RegionNodes {
                 : snapshot.ring.members().size();
     }
 
-    /** Whether any node has a free slot. */
+    /** Whether a queued request would find a free slot. */
     boolean hasCapacity() {
-        for (Node node : routes.all) {
-            if (node.load().pending() < settings.maxInFlightPerNode()) {
-                return true;
-            }
-        }
-        return false;
+        return NodeSelector.canSend(routes.all, Node::hasFreeSlot);
     }
 
     /** Requests a refresh if a response carries a different epoch. */

@@ -94,10 +94,15 @@ final class RequestExecution {
         return result;
     }
 
+    /**
+     * Waits for a slot for three quarters of the remaining time. Under overload, every request would otherwise leave
+     * the queue just before its deadline, and none would succeed.
+     */
     private synchronized void enqueue() {
         isQueued = true;
         requests.queue().add(this);
-        cancelWait = requests.wire().after(Duration.ofMillis(Math.max(1, remainingMillis())), this::onQueueTimeout);
+        Duration maxWait = Duration.ofMillis(Math.max(1, remainingMillis() - remainingMillis() / 4));
+        cancelWait = requests.wire().after(maxWait, this::onQueueTimeout);
     }
 
     private synchronized void onQueueTimeout() {
@@ -288,10 +293,7 @@ final class RequestExecution {
         }
         RegionNodes nodes = requests.nodes();
         Node node = nodes.choose(call.key(), triedNodes);
-        if (node != null
-                && !triedNodes.contains(node)
-                && requests.hedgeBudget().tryAcquire()
-                && node.tryReserve(requests.settings().maxInFlightPerNode())) {
+        if (node != null && !triedNodes.contains(node) && requests.hedgeBudget().tryAcquire() && node.tryReserve()) {
             requests.listener().onHedge();
             send(nodes, node, remainingMillis);
         }
@@ -318,6 +320,8 @@ final class RequestExecution {
                 if (status == ErrorMapper.INSUFFICIENT_STORAGE) {
                     node.onDiskFull(nowNanos);
                     attempt.nodes.onDiskFull();
+                } else if (ErrorMapper.isOverloaded(response)) {
+                    node.onOverloaded(startNanos, nowNanos);
                 }
             } else {
                 node.onCompleted(nowNanos - startNanos, nowNanos);

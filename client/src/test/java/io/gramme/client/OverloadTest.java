@@ -1,0 +1,142 @@
+package io.gramme.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.client.VirtualWire.ScriptedResult;
+import io.gramme.client.VirtualWire.SentRequest;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** A client that offers one node more requests than it can serve, on virtual time. */
+class OverloadTest {
+    private static final long SERVICE_MILLIS = 100;
+    private static final Map<String, String> WRITTEN = Map.of("gramme-context", "c1", "gramme-durable", "3; owners=3");
+
+    private final Deque<Long> admittedUntilMillis = new ArrayDeque<>();
+    private final VirtualWire wire = new VirtualWire(this::serve);
+    private final AsyncBucket<String, String> bucket = GrammeClient.builder()
+            .endpoint("http://127.0.0.1:7070")
+            .build(wire)
+            .bucket("cart", Codec.utf8(), Codec.utf8())
+            .async();
+
+    private int admissionLimit = Integer.MAX_VALUE;
+    private String rejection = "overloaded";
+    private int rejected;
+    private int peakAdmitted;
+
+    private ScriptedResult serve(SentRequest sent) {
+        if (sent.request().target().startsWith("/v1/ring")) {
+            return ScriptedResult.response(0, 404, Map.of(), "");
+        }
+        admittedUntilMillis.removeIf(millis -> millis <= sent.atMillis());
+        if (admittedUntilMillis.size() >= admissionLimit) {
+            rejected++;
+            String problem = "{\"type\":\"https://gramme.io/problems/" + rejection + "\",\"outcome\":\"none\"}";
+            return ScriptedResult.response(1, 503, Map.of(), problem);
+        }
+        admittedUntilMillis.add(sent.atMillis() + SERVICE_MILLIS);
+        peakAdmitted = Math.max(peakAdmitted, admittedUntilMillis.size());
+        return ScriptedResult.response(SERVICE_MILLIS, 204, WRITTEN, "");
+    }
+
+    /** Sends puts at a fixed rate, and returns how many succeeded. */
+    private long offer(int perMilli, int millis) {
+        List<CompletableFuture<WriteResult>> puts = new ArrayList<>();
+        for (int milli = 0; milli < millis; milli++) {
+            for (int i = 0; i < perMilli; i++) {
+                puts.add(bucket.put("k", "v", Context.none()));
+            }
+            CompletableFuture<Boolean> elapsed = new CompletableFuture<>();
+            wire.after(Duration.ofMillis(1), () -> elapsed.complete(true));
+            wire.run(elapsed);
+        }
+        return puts.stream()
+                .filter(put -> !wire.run(put).isCompletedExceptionally())
+                .count();
+    }
+
+    @Test
+    void keepsTheExcessInTheClientWhileANodeShedsLoad() {
+        admissionLimit = 100;
+        long succeeded = offer(3, 5_000);
+        assertThat(succeeded).as("the node serves 1,000 a second").isGreaterThan(5_000);
+        assertThat(rejected).isLessThan(500);
+    }
+
+    @Test
+    void queuedRequestsAreSentWithEnoughTimeToSucceed() {
+        admissionLimit = 100;
+        offer(3, 4_000);
+        assertThat(wire.dataRequests().stream()
+                        .filter(sent -> sent.timeout().toMillis() <= SERVICE_MILLIS)
+                        .count())
+                .isLessThan(50);
+    }
+
+    @Test
+    void raisesTheLimitAgainAsRequestsSucceed() {
+        admissionLimit = 0;
+        offer(1, 500);
+        admissionLimit = Integer.MAX_VALUE;
+        offer(3, 20);
+        assertThat(peakAdmitted).isBetween(InFlightLimit.MIN_REQUESTS, 2 * InFlightLimit.MIN_REQUESTS);
+        offer(1, 6_000);
+        assertThat(peakAdmitted).isGreaterThan(60);
+    }
+
+    @Test
+    void otherFailuresDoNotLowerTheLimit() {
+        admissionLimit = 0;
+        rejection = "quorum-failed";
+        offer(1, 500);
+        admissionLimit = Integer.MAX_VALUE;
+        offer(250, 1);
+        assertThat(peakAdmitted).isEqualTo(250);
+    }
+
+    @Test
+    void queuedRequestsWaitForALiveNodeAndIgnoreTheFreeSlotsOfADeadOne() {
+        VirtualWire halfDead = new VirtualWire(sent -> sent.node().getPort() == 7070
+                ? ScriptedResult.refused()
+                : ScriptedResult.response(10, 204, WRITTEN, ""));
+        AsyncBucket<String, String> cart = GrammeClient.builder()
+                .endpoint("http://127.0.0.1:7070")
+                .endpoint("http://127.0.0.1:7170")
+                .maxInFlightPerNode(4)
+                .build(halfDead)
+                .bucket("cart", Codec.utf8(), Codec.utf8())
+                .async();
+        List<CompletableFuture<WriteResult>> puts = IntStream.range(0, 400)
+                .mapToObj(i -> cart.put("k" + i, "v", Context.none()))
+                .toList();
+        puts.forEach(put -> assertThat(halfDead.run(put)).isCompleted());
+        assertThat(halfDead.dataRequests()).hasSizeLessThan(420);
+    }
+
+    @Test
+    void aBurstOfRejectionsLowersTheLimitOnce() {
+        InFlightLimit limit = new InFlightLimit(256);
+        limit.onOverloaded(-20, -10);
+        limit.onOverloaded(-15, -5);
+        assertThat(limit.requests()).isEqualTo(192);
+        limit.onOverloaded(-10, 0);
+        assertThat(limit.requests()).isEqualTo(144);
+    }
+
+    @Test
+    void neverExceedsTheConfiguredLimit() {
+        InFlightLimit limit = new InFlightLimit(4);
+        limit.onOverloaded(0, 1);
+        assertThat(limit.requests()).isEqualTo(4);
+        IntStream.range(0, 100).forEach(i -> limit.onCompleted());
+        assertThat(limit.requests()).isEqualTo(4);
+    }
+}
