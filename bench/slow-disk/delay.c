@@ -21,6 +21,7 @@
 
 /* Only this many pages at the start of a read are checked. */
 #define MAX_PAGES 4096
+#define SYS_CACHESTAT 451
 
 static struct timespec delay;
 static uint64_t *delayed;
@@ -40,11 +41,19 @@ __attribute__((constructor)) static void configure(void) {
     page = sysconf(_SC_PAGESIZE);
 }
 
-/* Returns the offset of the first page of the range that is not in the page cache, or -1 if there is none. */
+/*
+ * Returns the offset of the first page of the range that is not in the page cache, or -1 if there is none. If the kernel
+ * has cachestat (Linux 6.5), the number of cached pages stands in for that page's index, because mapping the range would
+ * take a lock that stalls the other threads of the process.
+ */
 static off64_t first_missing(int file, size_t count, off64_t offset) {
     unsigned char resident[MAX_PAGES];
     off64_t start = offset - offset % page, missing = -1;
     size_t pages = (offset - start + count + page - 1) / page;
+    uint64_t range[2] = {start, pages * page}, counts[5];
+    if (syscall(SYS_CACHESTAT, file, range, counts, 0) == 0) {
+        return counts[0] >= pages ? -1 : start + (off64_t) (counts[0] * page);
+    }
     if (pages > MAX_PAGES) pages = MAX_PAGES;
     void *mapped = mmap(NULL, pages * page, PROT_READ, MAP_SHARED, file, start);
     if (mapped == MAP_FAILED) return -1;

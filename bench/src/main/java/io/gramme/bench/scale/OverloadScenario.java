@@ -50,10 +50,10 @@ final class OverloadScenario {
 
     private void playRound() throws InterruptedException {
         double capacity = measure(fullSpeed(), run.intOption("seconds")).succeeded;
+        run.report.add(cluster.build, "capacity, op/s", capacity);
         long shedBefore = shedRequests();
         Load overload = Load.atRate((int) Math.ceil(run.intOption("factor") * capacity), workload());
         Rates rates = measure(overload, run.intOption("seconds"));
-        run.report.add(cluster.build, "capacity, op/s", capacity);
         run.report.add(cluster.build, "sent / capacity", rates.sent / capacity);
         run.report.add(cluster.build, "successful / capacity", rates.succeeded / capacity);
         run.report.add(cluster.build, "requests that the nodes shed", shedRequests() - shedBefore);

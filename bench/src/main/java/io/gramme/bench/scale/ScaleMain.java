@@ -16,6 +16,7 @@ public final class ScaleMain {
                     "uncached",
                     "keys=2000000 value-bytes=1000 delay-micros=1000 rate=500 warm=30 rounds=3 seconds=15",
                     UncachedScenario::run),
+            new Scenario("start", StartScenario.DEFAULTS, StartScenario::run),
             new Scenario("purge", PurgeScenario.DEFAULTS, PurgeScenario::run),
             new Scenario(
                     "replace", "keys=120000 value-bytes=4000 warm=45 seconds=12 max-seconds=100", ReplaceScenario::run),
