@@ -174,6 +174,15 @@ class LauncherIT {
                 .hasSize(environment.size());
     }
 
+    /** Of two values of a flag, the JVM uses the last. */
+    @Test
+    void keepsTheCompilerFlagsBeforeTheUsersNodeOptions() throws Exception {
+        Path launcher = install(dir.resolve("g"));
+        assertThat(run(Map.of("GRAMME_NODE_OPTS", "-XX:MaxInlineLevel=15"), List.of(launcher.toString(), "server")))
+                .containsSubsequence("[-XX:MaxInlineLevel=9]", "[-XX:MaxInlineLevel=15]")
+                .doesNotContain("-Xmx");
+    }
+
     /** SIGQUIT makes the JVM print a thread dump. */
     @Test
     void keepsTheOutputOfTheJvmOutOfTheClisStdout() throws Exception {
