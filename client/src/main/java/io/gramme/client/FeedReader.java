@@ -189,7 +189,7 @@ final class FeedReader<K, V> {
         }
         GrammeException refusal = started ? null : nodes.refusal();
         if (refusal == null) {
-            Attempt attempt = new Attempt(nodes.chooseForFeed(triedNodes));
+            Attempt attempt = new Attempt(nodes.chooseIgnoringLimit(null, triedNodes));
             currentAttempt = attempt;
             if (isFull()) {
                 attempt.stream.pause();

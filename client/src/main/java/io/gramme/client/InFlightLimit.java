@@ -12,6 +12,9 @@ final class InFlightLimit {
 
     private static final double DECREASE = 0.75;
 
+    /** After so long without a rejection the limit is outdated, and a client with few requests would keep it for hours. */
+    private static final long EXPIRY_NANOS = 30_000_000_000L;
+
     private final int maxRequests;
     private double requests;
     private long decreasedNanos;
@@ -25,8 +28,9 @@ final class InFlightLimit {
         return (int) requests;
     }
 
-    void onCompleted() {
-        requests = Math.min(maxRequests, requests + 1 / requests);
+    void onCompleted(long nowNanos) {
+        boolean isOutdated = nowNanos - decreasedNanos >= EXPIRY_NANOS;
+        requests = isOutdated ? maxRequests : Math.min(maxRequests, requests + 1 / requests);
     }
 
     /** Ignores a request that was sent before the last decrease, because that decrease has had no effect on it. */

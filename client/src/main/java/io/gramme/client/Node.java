@@ -97,7 +97,7 @@ final class Node {
     /** Records that the node completed an application's request. */
     synchronized void onCompleted(long elapsedNanos, long nowNanos) {
         load.onAnswer(elapsedNanos, nowNanos);
-        limit.onCompleted();
+        limit.onCompleted(nowNanos);
         markUp();
     }
 

@@ -39,13 +39,20 @@ final class PendingRequestQueue implements Runnable {
             return;
         }
         do {
-            while (!isEmpty() && regions.nodes().hasCapacity()) {
+            while (!isEmpty() && hasSlotForRequest()) {
                 RequestExecution request = poll();
                 if (request != null) {
                     request.onDequeued();
                 }
             }
         } while (!tryEndDispatch());
+    }
+
+    /** A ring request that is due goes first. It would otherwise get no slot for as long as requests are queued. */
+    private boolean hasSlotForRequest() {
+        RegionNodes nodes = regions.nodes();
+        nodes.refresh();
+        return nodes.hasCapacity();
     }
 
     @Override

@@ -116,21 +116,24 @@ final class RegionNodes {
         return NodeSelector.choose(snapshot.owners(key), snapshot.all, tried, Node::hasFreeSlot, inputs);
     }
 
-    /** Like {@link #choose}, but prefers the proposer of a lock, which also has its queue. */
-    @Nullable
+    /** Like {@link #chooseIgnoringLimit}, but prefers the proposer of a lock, which also has its queue. */
     Node chooseProposer(Key key, Set<Node> tried) {
         Routes snapshot = routes;
         List<Node> owners = snapshot.owners(key);
         Node proposer = snapshot.ring == null || owners.isEmpty()
                 ? null
                 : owners.get(snapshot.ring.partitions().of(key) % owners.size());
-        return proposer != null && proposer.isUp() && !tried.contains(proposer) ? proposer : choose(key, tried);
+        return proposer != null && proposer.isUp() && !tried.contains(proposer)
+                ? proposer
+                : chooseIgnoringLimit(key, tried);
     }
 
-    /** Chooses a node for a change feed, which has its own connection and so ignores the in-flight limit. */
-    Node chooseForFeed(Set<Node> tried) {
+    /** Chooses a node for a change feed or a long poll, which take no slot. There must be no {@link #refusal}. */
+    Node chooseIgnoringLimit(@Nullable Key key, Set<Node> tried) {
+        Routes snapshot = routes;
         NodeSelector.Inputs inputs = new NodeSelector.Inputs(wire.random(), wire.random(), wire.nanos());
-        return Objects.requireNonNull(NodeSelector.choose(List.of(), routes.all, tried, node -> true, inputs));
+        return Objects.requireNonNull(
+                NodeSelector.choose(snapshot.owners(key), snapshot.all, tried, node -> true, inputs));
     }
 
     /** Like {@link #choose}, but also reserves a slot on the node. */
@@ -282,7 +285,7 @@ final class RegionNodes {
         return skipped;
     }
 
-    /** Refreshes the ring if that is due, and probes unavailable nodes. */
+    /** Refreshes the ring if that is due and a slot is free, and probes unavailable nodes. */
     void refresh() {
         if (routes.all.isEmpty()) {
             router.queryEndpoints();
@@ -295,7 +298,7 @@ final class RegionNodes {
         if (refusal != null) {
             needsRefresh = true;
         }
-        if (!needsRefresh && nowNanos - lastFetchNanos < MAX_RING_AGE_NANOS) {
+        if ((!needsRefresh && nowNanos - lastFetchNanos < MAX_RING_AGE_NANOS) || !hasCapacity()) {
             return;
         }
         synchronized (this) {

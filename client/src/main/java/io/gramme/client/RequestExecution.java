@@ -108,8 +108,9 @@ final class RequestExecution {
     private synchronized void onQueueTimeout() {
         if (isQueued) {
             isQueued = false;
-            fail(new OverloadedException(
-                    Failure.local("overloaded", "timed out waiting for a free request slot", Outcome.NONE, true)));
+            lastFailure = new OverloadedException(
+                    Failure.local("overloaded", "timed out waiting for a free request slot", Outcome.NONE, true));
+            giveUp();
         }
     }
 

@@ -101,19 +101,24 @@ public final class Watch implements AutoCloseable {
     }
 
     private void poll() {
+        if (isClosed() || requests.isClosed()) {
+            return;
+        }
         RegionNodes nodes = requests.nodes();
-        GrammeException refusal;
+        nodes.refresh();
+        GrammeException refusal = nodes.refusal();
+        if (refusal != null) {
+            onFailed(null, refusal);
+            return;
+        }
         Node node;
         Map<String, String> headers;
         boolean waits;
         int waitSeconds;
         synchronized (this) {
-            if (closed || requests.isClosed()) {
-                return;
-            }
-            nodes.refresh();
-            refusal = nodes.refusal();
-            node = ticket == null ? nodes.choose(key, failedNodes) : nodes.chooseProposer(key, failedNodes);
+            node = ticket == null
+                    ? nodes.chooseIgnoringLimit(key, failedNodes)
+                    : nodes.chooseProposer(key, failedNodes);
             headers = new HashMap<>(requests.settings().commonHeaders());
             headers.put("Accept", "*/*");
             if (!etag.isEmpty()) {
@@ -128,14 +133,6 @@ public final class Watch implements AutoCloseable {
             if (ticket != null) {
                 headers.merge("Prefer", ticket.preference(), (wait, queue) -> wait + ", " + queue);
             }
-        }
-        if (refusal != null) {
-            onFailed(null, refusal);
-            return;
-        }
-        if (node == null) {
-            schedulePoll(Duration.ZERO);
-            return;
         }
         // Not counted against the node's in-flight limit, because a waiting poll causes no load.
         Duration timeout = requests.settings().attemptTimeout().plusSeconds(waitSeconds);

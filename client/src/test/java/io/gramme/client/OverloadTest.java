@@ -1,16 +1,20 @@
 package io.gramme.client;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.client.VirtualWire.ScriptedResult;
 import io.gramme.client.VirtualWire.SentRequest;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -21,12 +25,12 @@ class OverloadTest {
 
     private final Deque<Long> admittedUntilMillis = new ArrayDeque<>();
     private final VirtualWire wire = new VirtualWire(this::serve);
-    private final AsyncBucket<String, String> bucket = GrammeClient.builder()
-            .endpoint("http://127.0.0.1:7070")
-            .build(wire)
-            .bucket("cart", Codec.utf8(), Codec.utf8())
-            .async();
+    private final GrammeClient client =
+            GrammeClient.builder().endpoint("http://127.0.0.1:7070").build(wire);
+    private final AsyncBucket<String, String> bucket =
+            client.bucket("cart", Codec.utf8(), Codec.utf8()).async();
 
+    private ScriptedResult ring = ScriptedResult.response(0, 404, Map.of(), "");
     private int admissionLimit = Integer.MAX_VALUE;
     private String rejection = "overloaded";
     private int rejected;
@@ -34,7 +38,10 @@ class OverloadTest {
 
     private ScriptedResult serve(SentRequest sent) {
         if (sent.request().target().startsWith("/v1/ring")) {
-            return ScriptedResult.response(0, 404, Map.of(), "");
+            return ring;
+        }
+        if (sent.request().method().equals("GET")) {
+            return ScriptedResult.response(SERVICE_MILLIS, 200, Map.of("etag", "e" + sent.atMillis()), "v");
         }
         admittedUntilMillis.removeIf(millis -> millis <= sent.atMillis());
         if (admittedUntilMillis.size() >= admissionLimit) {
@@ -47,6 +54,12 @@ class OverloadTest {
         return ScriptedResult.response(SERVICE_MILLIS, 204, WRITTEN, "");
     }
 
+    private void advance(Duration duration) {
+        CompletableFuture<Boolean> elapsed = new CompletableFuture<>();
+        wire.after(duration, () -> elapsed.complete(true));
+        wire.run(elapsed);
+    }
+
     /** Sends puts at a fixed rate, and returns how many succeeded. */
     private long offer(int perMilli, int millis) {
         List<CompletableFuture<WriteResult>> puts = new ArrayList<>();
@@ -54,9 +67,7 @@ class OverloadTest {
             for (int i = 0; i < perMilli; i++) {
                 puts.add(bucket.put("k", "v", Context.none()));
             }
-            CompletableFuture<Boolean> elapsed = new CompletableFuture<>();
-            wire.after(Duration.ofMillis(1), () -> elapsed.complete(true));
-            wire.run(elapsed);
+            advance(Duration.ofMillis(1));
         }
         return puts.stream()
                 .filter(put -> !wire.run(put).isCompletedExceptionally())
@@ -90,6 +101,66 @@ class OverloadTest {
         assertThat(peakAdmitted).isBetween(InFlightLimit.MIN_REQUESTS, 2 * InFlightLimit.MIN_REQUESTS);
         offer(1, 6_000);
         assertThat(peakAdmitted).isGreaterThan(60);
+    }
+
+    @Test
+    void anOverloadLongAgoDoesNotFailABurst() {
+        admissionLimit = 0;
+        offer(1, 100);
+        admissionLimit = Integer.MAX_VALUE;
+        advance(Duration.ofMinutes(1));
+        assertThat(offer(1_000, 1)).isEqualTo(1_000);
+    }
+
+    @Test
+    void aWatchContinuesWhileRequestsAreQueued() {
+        admissionLimit = 20;
+        AtomicInteger changes = new AtomicInteger();
+        wire.after(Duration.ofMillis(500), () -> {
+            Watch watch = client.bucket("flags", Codec.utf8(), Codec.utf8())
+                    .watch("k", siblings -> changes.incrementAndGet());
+            wire.after(Duration.ofMillis(1_050), watch::close);
+        });
+        offer(1, 1_600);
+        assertThat(changes).as("the key changes ten times a second").hasValue(10);
+    }
+
+    @Test
+    void findsANewNodeWhileRequestsAreQueued() {
+        admissionLimit = 20;
+        ring = ringOf(1);
+        wire.after(Duration.ofMillis(500), () -> {
+            ring = ringOf(2);
+            requireNonNull(wire.nodeListener).onRingChanged(URI.create("http://127.0.0.1:7070"), "2");
+        });
+        long endMillis = wire.nanos() / 1_000_000 + 1_500;
+        offer(1, 1_500);
+        assertThat(wire.dataRequests().stream()
+                        .filter(sent -> sent.node().getPort() == 7071 && sent.atMillis() < endMillis)
+                        .count())
+                .isPositive();
+    }
+
+    private static ScriptedResult ringOf(int nodes) {
+        List<String> members = IntStream.range(0, nodes)
+                .mapToObj(i -> "{\"index\":%d,\"data\":\"127.0.0.1:%d\"}".formatted(i, 7070 + i))
+                .toList();
+        return ScriptedCluster.ok("{\"epoch\":\"%d\",\"partitions\":16,\"rows\":%s,\"members\":%s}"
+                .formatted(nodes, Collections.nCopies(16, List.of(0)), members));
+    }
+
+    @Test
+    void aSlowAttemptRunsUntilTheDeadlineWhileItsRetryIsQueued() {
+        ScriptedCluster cluster = new ScriptedCluster(
+                builder -> builder.maxInFlightPerNode(1), ScriptedResult.response(1, 204, WRITTEN, ""));
+        AsyncBucket<String, String> chat = cluster.bucket.async();
+        cluster.wire.run(chat.put("fetches the ring", "v", Context.none()));
+        cluster.responses.addAll(Collections.nCopies(4, ScriptedResult.response(1_900, 204, WRITTEN, "")));
+        cluster.responses.addAll(Collections.nCopies(4, ScriptedResult.silence()));
+        List<CompletableFuture<WriteResult>> puts = IntStream.range(0, 4)
+                .mapToObj(i -> chat.put("k" + i, "v", Context.none()))
+                .toList();
+        puts.forEach(put -> assertThat(cluster.wire.run(put)).isCompleted());
     }
 
     @Test
@@ -136,7 +207,7 @@ class OverloadTest {
         InFlightLimit limit = new InFlightLimit(4);
         limit.onOverloaded(0, 1);
         assertThat(limit.requests()).isEqualTo(4);
-        IntStream.range(0, 100).forEach(i -> limit.onCompleted());
+        IntStream.range(0, 100).forEach(i -> limit.onCompleted(i));
         assertThat(limit.requests()).isEqualTo(4);
     }
 }

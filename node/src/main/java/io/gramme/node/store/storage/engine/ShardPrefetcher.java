@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * number of slow reads that start the next.
  */
 final class ShardPrefetcher implements Prefetcher, LoadedRanges {
-    /** The {@link #load} at which peers' requests are rejected. At twice as much, tasks block the loop. */
+    /** The {@link #load} at which requests are rejected. At twice as much, tasks block the loop. */
     static final int MAX_LOAD = 4096;
 
     static final int PROBES_AFTER_MISS = 1 << 16;
