@@ -40,6 +40,8 @@ final class Manual {
                 "GRAMME_DIR", "directory for profiles, shell history and the local cluster (default: ~/.gramme)"
             },
             new String[] {"GRAMME_BASE_PORT", "data port of the first node of a new local cluster"},
+            new String[] {"GRAMME_NODE_OPTS", "replaces the JVM's memory and garbage collector options for a node"},
+            new String[] {"GRAMME_TOOL_OPTS", "replaces the JVM options of the CLI"},
             new String[] {"GRAMME_LOCK_TOKEN", "set by lock run for its command: the fencing token of the lease"},
             new String[] {"NO_COLOR", "disables coloured output"});
 

@@ -106,6 +106,35 @@ class IgnoredArgumentsIT {
         assertThat(node.requests).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "bench --rate 0 | --rate is 0, but must be above 0",
+                "bench --rate 20000000/s | --rate is 20000000, but",
+                "bench --rate NaN | --rate is NaN, but",
+                "bench --rate 5/m | is not a valid rate",
+                "bench --rate 0.5/s --reads 101 | --reads is 101, but must be from 0 to 100",
+                "bench --seconds 0 | --seconds is 0, but",
+                "bench --keys 0 | --keys is 0, but",
+                "bench --size 2MiB | --size is 2097152, but",
+                "bench --outstanding 0 | --outstanding is 0, but",
+                "verify --rate 100/s --duration 0 | --duration must be above 0"
+            })
+    void namesTheInvalidOptionOfAWorkload(String line, String message) {
+        Result result = runAtNode(line);
+        assertThat(result.code()).isEqualTo(ExitCodes.USAGE);
+        assertThat(result.err()).contains(message);
+    }
+
+    @Test
+    void benchReportsThatARunWasShortAndMissedItsRate() {
+        node.on("PUT /v1/buckets/gramme-bench", 200, Map.of(), "{}");
+        Result result = runAtNode("bench --rate 100/s --seconds 0.02 --keys 1 --timeout 200ms -o json");
+        assertThat(result.out()).as(result.err()).contains("\"rateSustained\" : false", "\"trend\" : \"unknown\"");
+        assertThat(result.err()).contains("could not sustain the rate", "a run below 10 seconds");
+    }
+
     @Test
     void benchKeepsTheSettingsOfABucketThatIsInUse() {
         node.on("GET /v1/buckets", 200, Map.of(), "{\"buckets\":[{\"bucket\":\"orders\",\"w\":3}]}");

@@ -18,10 +18,12 @@ import io.gramme.client.Codec;
 import io.gramme.client.GrammeClient;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -46,7 +48,11 @@ public final class BenchCommand implements Callable<Integer> {
 
     private final CliContext cli;
 
-    @Option(names = "--rate", paramLabel = "N", description = "Operations per second (default: 500).")
+    @Option(
+            names = "--rate",
+            paramLabel = "N",
+            converter = AmountConverters.Rate.class,
+            description = "Operations per second (default: 500).")
     double rate = 500;
 
     @Option(
@@ -104,13 +110,7 @@ public final class BenchCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        boolean valid = rate > 0 && rate <= 1e6 && seconds > 0 && readPercent >= 0 && readPercent <= 100;
-        if (!valid || keys < 1 || valueBytes < 0 || valueBytes > MAX_VALUE_BYTES || maxInFlight < 1) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
-                    "--rate must be above 0 and at most 1000000, --seconds, --keys and --outstanding above 0,"
-                            + " --reads 0 to 100, and --size at most 1MiB");
-        }
+        checkOptions();
         prepareBucket();
         GrammeClient.Builder builder = Sdk.builder(cli)
                 .requestTimeout(cli.timeoutOr(TIMEOUT))
@@ -128,6 +128,24 @@ public final class BenchCommand implements Callable<Integer> {
             boolean failed =
                     !run.reads.failures().isEmpty() || !run.writes.failures().isEmpty();
             return failed ? ExitCodes.UNAVAILABLE : ExitCodes.OK;
+        }
+    }
+
+    private void checkOptions() {
+        require(rate > 0 && rate <= 1e6, "--rate", rate, "above 0 and at most 1000000");
+        require(seconds > 0, "--seconds", seconds, "above 0");
+        require(readPercent >= 0 && readPercent <= 100, "--reads", readPercent, "from 0 to 100");
+        require(keys > 0, "--keys", keys, "above 0");
+        require(valueBytes >= 0 && valueBytes <= MAX_VALUE_BYTES, "--size", valueBytes, "at most 1MiB");
+        require(maxInFlight > 0, "--outstanding", maxInFlight, "above 0");
+    }
+
+    private static void require(boolean isValid, String option, Number value, String range) {
+        if (!isValid) {
+            String text = Double.isFinite(value.doubleValue())
+                    ? new BigDecimal(value.toString()).stripTrailingZeros().toPlainString()
+                    : value.toString();
+            throw new CommandFailure(ExitCodes.USAGE, option + " is " + text + ", but must be " + range);
         }
     }
 
@@ -187,20 +205,34 @@ public final class BenchCommand implements Callable<Integer> {
         ObjectNode document = Json.object();
         document.put("rate", rate).put("seconds", Math.round(elapsedSeconds * 1000) / 1000.0);
         document.put("keys", keys).put("valueBytes", valueBytes);
+        boolean isSustained = (run.reads.count() + run.writes.count()) / elapsedSeconds >= 0.95 * rate;
+        document.put("rateSustained", isSustained);
         document.put("trend", result.trend().text());
         ArrayNode operations = document.putArray("operations");
         operations.add(run.reads.document("get", elapsedSeconds));
         operations.add(run.writes.document("put", elapsedSeconds));
         cli.console().document(document, () -> table(Map.of("get", run.reads, "put", run.writes), elapsedSeconds));
-        if ((run.reads.count() + run.writes.count()) / elapsedSeconds < 0.95 * rate) {
+        warnings(isSustained, result.trend()).forEach(cli.console()::warn);
+        if (seconds < BenchTrend.MIN_SECONDS) {
             cli.console()
-                    .warn("the cluster or this machine could not sustain the rate; latencies include queueing time");
+                    .note("a run below " + BenchTrend.MIN_SECONDS
+                            + " seconds cannot show whether the nodes have warmed up");
         }
-        if (result.trend() == BenchTrend.IMPROVING) {
-            cli.console()
-                    .warn("the results were still improving, probably because the nodes' JVMs are still compiling;"
-                            + " repeat the benchmark with --seconds 60 until this warning disappears");
+    }
+
+    static List<String> warnings(boolean isSustained, BenchTrend trend) {
+        List<String> warnings = new ArrayList<>();
+        if (!isSustained) {
+            warnings.add("the cluster or this machine could not sustain the rate; latencies include queueing time");
         }
+        if (trend == BenchTrend.IMPROVING) {
+            warnings.add(
+                    isSustained
+                            ? "the results were still improving, probably because the nodes' JVMs are still compiling;"
+                                    + " repeat the benchmark with --seconds 60 until this warning disappears"
+                            : "the results were still improving; repeat the benchmark at a lower --rate first");
+        }
+        return warnings;
     }
 
     private static String table(Map<String, BenchMeter> meters, double elapsedSeconds) {

@@ -71,7 +71,7 @@ final class BenchRun {
         double elapsedSeconds = (System.nanoTime() - startNanos) / 1e9;
         // The last response may arrive just before the scheduled end.
         int completeSeconds = (int) Math.max(seconds, elapsedSeconds);
-        return new Result(elapsedSeconds, BenchTrend.of(timeline.firstSeconds(completeSeconds)));
+        return new Result(elapsedSeconds, BenchTrend.of(seconds, timeline.firstSeconds(completeSeconds)));
     }
 
     private void drain() throws InterruptedException {

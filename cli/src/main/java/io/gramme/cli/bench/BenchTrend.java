@@ -20,7 +20,8 @@ enum BenchTrend {
     /** The run was too short, or had too few responses, to distinguish a trend from noise. */
     UNKNOWN;
 
-    private static final int MIN_SECONDS = 10;
+    static final int MIN_SECONDS = 10;
+
     private static final int IGNORED_DIVISOR = 5;
     private static final int SLICES = 8;
 
@@ -37,9 +38,12 @@ enum BenchTrend {
         }
     }
 
-    /** @param seconds every complete second of the run, in order */
-    static BenchTrend of(List<Second> seconds) {
-        if (seconds.size() < MIN_SECONDS) {
+    /**
+     * @param requestedSeconds the scheduled duration, which an overloaded run exceeds
+     * @param seconds every complete second of the run, in order; at least those of the scheduled duration
+     */
+    static BenchTrend of(double requestedSeconds, List<Second> seconds) {
+        if (requestedSeconds < MIN_SECONDS) {
             return UNKNOWN;
         }
         List<Second> considered = seconds.subList(seconds.size() / IGNORED_DIVISOR, seconds.size());

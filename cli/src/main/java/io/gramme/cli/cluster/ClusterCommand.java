@@ -114,7 +114,7 @@ public final class ClusterCommand {
 
     /** @param reportsDeadMembers false for a node of the first release, which reports no problems */
     private void advise(ClusterStatus cluster, boolean reportsDeadMembers) {
-        adviseProblems(cli, cluster);
+        adviseProblems(cli, cluster, "");
         cluster.reasons().forEach(cli.console()::warn);
         for (Member member : cluster.members()) {
             String name = member.name();
@@ -144,10 +144,14 @@ public final class ClusterCommand {
                 .anyMatch(member -> member.name().equals(name) && unjoinedPeers.contains(member.peerAddress()));
     }
 
-    /** Prints the problems that a node reports, each with its remedy. */
-    static void adviseProblems(CliContext cli, ClusterStatus cluster) {
+    /** Prints the problems that a node reports, each with its remedy, unless that is {@code runningCommand}. */
+    static void adviseProblems(CliContext cli, ClusterStatus cluster, String runningCommand) {
         for (MemberProblem problem : cluster.problems()) {
             cli.console().warn(problem.text() + " (since " + problem.since() + ")");
+            if (!runningCommand.isEmpty() && problem.remedy().equals(runningCommand)) {
+                // The command that has just failed is no remedy.
+                continue;
+            }
             if (!ABSENCE_REASONS.contains(problem.reason())) {
                 cli.console().suggestNext(problem.remedy());
             } else if (!isAddressTaken(cluster, problem.member())) {

@@ -37,9 +37,8 @@ final class ThrottleCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..1",
             paramLabel = "RATE",
-            description =
-                    "The new limit, such as 32MiB/s; full for full speed, even if clients slow down; or reset for the"
-                            + " configured limit.")
+            description = "The new limit, such as 32MiB/s; full for " + FULL_RATE
+                    + ", which is full speed even if clients slow down;" + " or reset for the configured limit.")
     @Nullable
     String rate;
 
@@ -72,7 +71,11 @@ final class ThrottleCommand implements Callable<Integer> {
                         formatRate(throttle, "configuredBytesPerSecond"),
                         formatRate(throttle, "allowedBytesPerSecond"));
             } catch (CommandFailure failure) {
-                if (isInvalidRate || failure.exitCode() == ExitCodes.AUTH) {
+                if (isInvalidRate) {
+                    throw new CommandFailure(
+                            failure.exitCode(), failure.getMessage() + "; full and reset are also accepted");
+                }
+                if (failure.exitCode() == ExitCodes.AUTH) {
                     throw failure;
                 }
                 // An overloaded node must not prevent the operator from slowing down the others.

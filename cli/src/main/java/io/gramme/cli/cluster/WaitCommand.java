@@ -89,7 +89,9 @@ final class WaitCommand implements Runnable {
         RingPoller poller = new RingPoller(cli, http);
         try (ProgressBar bar = new ProgressBar(cli.console(), "moves", "partitions")) {
             Await.until(
-                    "the cluster is not " + goal.describe(),
+                    goal == Goal.noTransfers
+                            ? "the transfers have not finished"
+                            : "the cluster is not " + goal.describe(),
                     ExitCodes.UNHEALTHY,
                     cli.timeoutOr(defaultTimeout),
                     () -> showProgress(unmetCondition(http, poller, epoch), http, bar));
@@ -97,7 +99,7 @@ final class WaitCommand implements Runnable {
             if (goal == Goal.caughtUp && failure.exitCode() == ExitCodes.UNHEALTHY) {
                 cli.console().suggestNext("gramme cluster regions, and gramme cluster status");
             } else if (goal != Goal.ready && failure.exitCode() == ExitCodes.UNHEALTHY) {
-                reportBlockers(http);
+                reportBlockers(http, epoch.isEmpty() ? "gramme cluster wait --for " + goal : "");
             }
             throw failure;
         }
@@ -131,13 +133,13 @@ final class WaitCommand implements Runnable {
     }
 
     /** Prints the progress of moves, and the cluster's problems, which name the members that block them. */
-    private void reportBlockers(NodeHttp http) {
+    private void reportBlockers(NodeHttp http, String runningCommand) {
         String progressText = fetchProgress(http);
         if (!progressText.isEmpty()) {
             cli.console().note(progressText);
         }
         try {
-            ClusterCommand.adviseProblems(cli, AdminClient.of(cli, http, null).fetchStatus());
+            ClusterCommand.adviseProblems(cli, AdminClient.of(cli, http, null).fetchStatus(), runningCommand);
         } catch (CommandFailure unavailable) {
             cli.console().suggestNext("gramme cluster status shows whether a node blocks the moves");
         }

@@ -4,7 +4,7 @@ import io.gramme.common.text.Units;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Converters for options that take a duration, size or percentage, parsed by {@link Units}. */
+/** Converters for options that take a duration, size, rate or percentage, parsed by {@link Units}. */
 public final class AmountConverters {
     private AmountConverters() {}
 
@@ -46,6 +46,34 @@ public final class AmountConverters {
                 throw invalid(text, "size, such as 1000 or 64KiB", cause);
             }
         }
+    }
+
+    /** A rate per second, with or without {@code /s}. It may be a fraction. */
+    public static final class Rate implements ITypeConverter<Double> {
+        @Override
+        public Double convert(String text) {
+            try {
+                return Double.valueOf(withoutRateUnit(text));
+            } catch (NumberFormatException cause) {
+                throw new TypeConversionException("'" + text + "' is not a valid rate, such as 100/s");
+            }
+        }
+    }
+
+    /** A whole rate per second, with or without {@code /s}. */
+    public static final class WholeRate implements ITypeConverter<Integer> {
+        @Override
+        public Integer convert(String text) {
+            try {
+                return Integer.valueOf(withoutRateUnit(text));
+            } catch (NumberFormatException cause) {
+                throw new TypeConversionException("'" + text + "' is not a valid whole rate, such as 100/s");
+            }
+        }
+    }
+
+    private static String withoutRateUnit(String text) {
+        return text.replaceFirst("/\\s*[sS]$", "").strip();
     }
 
     /** A whole percentage, with or without the percent sign. */

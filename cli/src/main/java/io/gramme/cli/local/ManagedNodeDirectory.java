@@ -35,6 +35,7 @@ public record ManagedNodeDirectory(Path directory) {
         return directory.resolve("node.log");
     }
 
+    /** Holds the process id, its start time and the size of the log at that start, separated by spaces. */
     private Path pidFile() {
         return directory.resolve("pid");
     }
@@ -50,7 +51,7 @@ public record ManagedNodeDirectory(Path directory) {
      */
     public Optional<ProcessHandle> managedProcess() {
         try {
-            String[] fields = Files.readString(pidFile()).strip().split(" ", 2);
+            String[] fields = Files.readString(pidFile()).strip().split(" ", -1);
             Optional<ProcessHandle> process = ProcessHandle.of(Long.parseLong(fields[0]));
             return process.filter(ProcessStatus::isRunning)
                     .filter(candidate -> (startTime(candidate).equals(fields[1]) && runsInDirectory(candidate))
@@ -100,11 +101,16 @@ public record ManagedNodeDirectory(Path directory) {
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile().toFile()));
         environment.forEach(builder.environment()::putIfAbsent);
-        writePidFile(builder.start().toHandle());
+        long logOffset = logFile().toFile().length();
+        writePidFile(builder.start().toHandle(), logOffset);
     }
 
     void writePidFile(ProcessHandle process) throws IOException {
-        Files.writeString(pidFile(), process.pid() + " " + startTime(process));
+        writePidFile(process, 0);
+    }
+
+    private void writePidFile(ProcessHandle process, long logOffset) throws IOException {
+        Files.writeString(pidFile(), process.pid() + " " + startTime(process) + " " + logOffset);
     }
 
     /** The start script of this distribution. */
@@ -188,18 +194,34 @@ public record ManagedNodeDirectory(Path directory) {
         }
     }
 
-    /** The failure for a process that exited during startup, with the end of its log. */
+    /** The failure for a process that exited during startup, with the last lines that it logged. */
     public CommandFailure startupFailure(String name) {
         return new CommandFailure(
                 ExitCodes.ERROR,
-                name + " exited during startup:\n  " + String.join("\n  ", lastLines(LOG_LINES)),
+                name + " exited during startup:\n  " + String.join("\n  ", lastLines(LOG_LINES, startLogOffset())),
                 "see the full log: " + logFile());
+    }
+
+    /** The offset in the log at which the latest start began; 0 if it is unknown. */
+    private long startLogOffset() {
+        try {
+            String[] fields = Files.readString(pidFile()).strip().split(" ", -1);
+            long offset = fields.length > 2 ? Long.parseLong(fields[2]) : 0;
+            boolean wasRotated = offset > Files.size(logFile());
+            return wasRotated ? 0 : offset;
+        } catch (IOException | NumberFormatException unknown) {
+            return 0;
+        }
     }
 
     /** The last lines of the log; empty if there is no log. */
     public List<String> lastLines(int count) {
+        return lastLines(count, 0);
+    }
+
+    private List<String> lastLines(int count, long minOffset) {
         try (RandomAccessFile file = new RandomAccessFile(logFile().toFile(), "r")) {
-            long startOffset = Math.max(0, file.length() - TAIL_BYTES);
+            long startOffset = Math.max(Math.min(minOffset, file.length()), file.length() - TAIL_BYTES);
             byte[] bytes = new byte[(int) (file.length() - startOffset)];
             file.seek(startOffset);
             file.readFully(bytes);

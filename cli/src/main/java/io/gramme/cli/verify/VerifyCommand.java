@@ -61,7 +61,11 @@ public final class VerifyCommand implements Callable<Integer> {
             description = "Number of keys of each kind. More keys reach more nodes, fewer collide more (default: 4).")
     int keys = 4;
 
-    @Option(names = "--rate", paramLabel = "N", description = "Maximum operations per second (default: 200).")
+    @Option(
+            names = "--rate",
+            paramLabel = "N",
+            converter = AmountConverters.WholeRate.class,
+            description = "Maximum operations per second (default: 200).")
     int rate = 200;
 
     @Option(

@@ -6,6 +6,7 @@ import static io.gramme.cli.bench.BenchTrend.UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.cli.bench.BenchTrend.Second;
+import java.util.List;
 import java.util.Random;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -22,7 +23,8 @@ class BenchTrendTest {
     private final Random random = new Random(1);
 
     private static BenchTrend trend(int seconds, IntFunction<Second> second) {
-        return BenchTrend.of(IntStream.range(0, seconds).mapToObj(second).toList());
+        return BenchTrend.of(
+                seconds, IntStream.range(0, seconds).mapToObj(second).toList());
     }
 
     private static long improvingRuns(int seconds, IntFunction<Second> second) {
@@ -108,6 +110,27 @@ class BenchTrendTest {
     void doesNotJudgeAShortRun() {
         assertThat(trend(9, i -> new Second(500, 4_000 - 400 * i))).isEqualTo(UNKNOWN);
         assertThat(trend(0, i -> STEADY)).isEqualTo(UNKNOWN);
+    }
+
+    @Test
+    void doesNotJudgeAShortRunThatOverloadProlonged() {
+        List<Second> rising = IntStream.range(0, 22)
+                .mapToObj(i -> new Second(3_000 + 200 * i, 500_000L * i))
+                .toList();
+        assertThat(BenchTrend.of(2, rising)).isEqualTo(UNKNOWN);
+        assertThat(BenchTrend.of(10, rising)).isEqualTo(IMPROVING);
+    }
+
+    @Test
+    void advisesALongerRunOnlyAtASustainedRate() {
+        assertThat(BenchCommand.warnings(true, NOT_IMPROVING)).isEmpty();
+        assertThat(BenchCommand.warnings(true, IMPROVING))
+                .singleElement()
+                .asString()
+                .contains("--seconds 60");
+        assertThat(String.join("\n", BenchCommand.warnings(false, IMPROVING)))
+                .contains("could not sustain", "lower --rate")
+                .doesNotContain("--seconds 60", "compiling");
     }
 
     @Test

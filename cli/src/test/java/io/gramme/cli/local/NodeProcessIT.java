@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -112,6 +113,29 @@ class NodeProcessIT {
             processes.get(1).destroyForcibly();
             assertThatThrownBy(ready::join).hasMessageContaining("n2 exited");
         }
+    }
+
+    @Test
+    void reportsOnlyTheLogLinesOfTheStartThatFailed() throws IOException {
+        Path launcher = Files.createDirectory(directory.resolve("bin")).resolve("gramme");
+        Files.writeString(launcher, "#!/bin/sh\necho Invalid maximum heap size\n");
+        assertThat(launcher.toFile().setExecutable(true)).isTrue();
+        Files.writeString(node.logFile(), "n1 is ready\n");
+        String previousHome = System.setProperty("gramme.home", directory.toString());
+        try {
+            node.start(Map.of());
+        } finally {
+            if (previousHome == null) {
+                System.clearProperty("gramme.home");
+            } else {
+                System.setProperty("gramme.home", previousHome);
+            }
+        }
+        await().atMost(Duration.ofMinutes(1)).until(() -> node.lastLines(2).size() == 2);
+        assertThat(node.startupFailure("n1")).hasMessage("n1 exited during startup:\n  Invalid maximum heap size");
+
+        Files.writeString(node.logFile(), "rotated\n");
+        assertThat(node.startupFailure("n1")).hasMessageEndingWith("rotated");
     }
 
     @Test

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.node.api.http.Response;
+import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.cluster.membership.Liveness;
+import io.gramme.ring.ProvisionalNames;
 import java.time.Duration;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -210,6 +212,24 @@ class PlanLivenessSimTest {
 
         assertThat(new PlanCalls(fixture, voters[0]).expectProblem("plan/leave", "{'node':'n" + (voters[1] + 1) + "'}"))
                 .contains("nodes-down", "voters");
+    }
+
+    @Test
+    void distinguishesADeadMemberFromItsReplacementOfTheSameName() {
+        RegionFixture fixture = bootstrap("eu:3");
+        String deadName = ProvisionalNames.provisionalName(
+                "n3", fixture.node(2).views(0).current().self());
+        killAndWait(fixture, 2);
+        fixture.nodes.replaceDisk(2, SimFiles.empty());
+        fixture.http.startWithoutWaiting(2);
+        fixture.run(DETECTION_WAIT);
+        String newName = ProvisionalNames.provisionalName(
+                "n3", fixture.node(2).views(0).current().self());
+
+        JsonNode plan = new PlanCalls(fixture, 0).stage("replace", "{'node':'n3','by':'" + newName + "'}");
+        assertThat(plan.path("nodes").findValuesAsText("node")).contains(deadName, "n3");
+        assertThat(plan.path("transfers").findValuesAsText("from")).containsExactly(deadName);
+        assertThat(plan.path("transfers").findValuesAsText("to")).containsExactly("n3");
     }
 
     @Test

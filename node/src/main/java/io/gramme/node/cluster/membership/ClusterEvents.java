@@ -55,7 +55,7 @@ public final class ClusterEvents {
 
     /** Records a change of a member's liveness. A death raises an alarm; a graceful stop does not. */
     void reportLiveness(String name, Liveness liveness) {
-        String text = name + " is " + liveness.text();
+        String text = name + (liveness == Liveness.LEFT ? " has stopped" : " is " + liveness.text());
         if (liveness == Liveness.DEAD) {
             reportAlarm(text);
         } else {

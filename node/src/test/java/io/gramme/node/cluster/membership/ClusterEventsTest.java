@@ -41,4 +41,14 @@ class ClusterEventsTest {
         assertThat(events.eventsAfter(9_000_000)).hasSize(1);
         assertThat(events.eventsAfter(events.eventsAfter(0).get(0).sequence())).isEmpty();
     }
+
+    @Test
+    void reportsAGracefulStopAsStopped() {
+        ClusterEvents events = startedAt(1_000_000);
+        events.reportLiveness("n1", Liveness.ALIVE);
+        events.reportLiveness("n1", Liveness.LEFT);
+        assertThat(events.eventsAfter(0))
+                .extracting(ClusterEvents.Event::text)
+                .containsExactly("n1 is alive", "n1 has stopped");
+    }
 }

@@ -272,7 +272,7 @@ public final class PlanRoutes implements AdminRoutes {
         return Problem.of(status, refused.reason(), refused.text());
     }
 
-    private ObjectNode document(PlanView plan) {
+    private static ObjectNode document(PlanView plan) {
         ObjectNode json = Json.object();
         json.put("etag", plan.etag());
         json.put("base", HttpExchange.formatEpoch(plan.base()));
@@ -298,11 +298,7 @@ public final class PlanRoutes implements AdminRoutes {
         ArrayNode pairs = json.putArray("transfers");
         for (PlanCost.PairMoves pair : plan.cost().pairs()) {
             pairs.addObject()
-                    .put(
-                            "from",
-                            pair.from() == PlanCost.NO_SOURCE
-                                    ? "-"
-                                    : views.current().name(pair.from()))
+                    .put("from", pair.from() == PlanCost.NO_SOURCE ? "-" : nodeName(plan, pair.from()))
                     .put("to", nodeName(plan, pair.to()))
                     .put("partitions", pair.partitions())
                     .put("bytes", pair.bytes());
@@ -310,6 +306,7 @@ public final class PlanRoutes implements AdminRoutes {
         return json;
     }
 
+    /** The name after the plan, in which a member and its replacement of the same name have swapped names. */
     private static String nodeName(PlanView plan, int node) {
         for (PlanCost.Load load : plan.cost().loads()) {
             if (load.node() == node) {
