@@ -45,8 +45,8 @@ public final class PurgeService {
     /** The number of partitions that are processed at a time if rounds cross regions. */
     private static final int CROSS_REGION_CONCURRENCY = 8;
 
-    /** The disk and network cost of one purged record: two small frames and its share of a message. */
-    private static final long ITEM_BYTES = 256;
+    /** A purge reads a page that is rarely cached, and occupies a loop about as long as a transfer of that size. */
+    private static final long ITEM_BYTES = 4_096;
 
     private final Ports ports;
     private final PurgeSettings settings;
