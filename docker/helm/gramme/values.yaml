@@ -33,7 +33,7 @@ region:
 #   limits: {maxValue: 4MiB}
 settings: {}
 
-# The heap is half the memory limit, up to 1 GiB. GRAMME_NODE_OPTS in extraEnv replaces all JVM flags.
+# The heap is half the memory limit, up to 1 GiB. GRAMME_NODE_OPTS in extraEnv replaces the memory flags.
 resources:
   requests: {cpu: 500m, memory: 2Gi}
   limits: {memory: 2Gi}
