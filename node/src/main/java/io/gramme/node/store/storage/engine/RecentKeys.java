@@ -53,7 +53,7 @@ final class RecentKeys {
         }
 
         long bytes() {
-            long bytes = SLOT_BYTES + indexKey.length;
+            long bytes = (long) SLOT_BYTES + indexKey.length;
             for (ReadOutcome record : records) {
                 bytes += bytesOf(record);
             }
