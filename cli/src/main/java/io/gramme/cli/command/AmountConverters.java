@@ -53,7 +53,7 @@ public final class AmountConverters {
         @Override
         public Double convert(String text) {
             try {
-                return Double.valueOf(withoutRateUnit(text));
+                return Double.valueOf(text.replaceFirst("/\\s*[sS]$", ""));
             } catch (NumberFormatException cause) {
                 throw new TypeConversionException("'" + text + "' is not a valid rate, such as 100/s");
             }
@@ -65,15 +65,11 @@ public final class AmountConverters {
         @Override
         public Integer convert(String text) {
             try {
-                return Integer.valueOf(withoutRateUnit(text));
-            } catch (NumberFormatException cause) {
-                throw new TypeConversionException("'" + text + "' is not a valid whole rate, such as 100/s");
+                return (int) Math.min(Integer.MAX_VALUE, Units.parseCountPerSecond(text));
+            } catch (IllegalArgumentException cause) {
+                throw invalid(text, "rate, such as 100/s", cause);
             }
         }
-    }
-
-    private static String withoutRateUnit(String text) {
-        return text.replaceFirst("/\\s*[sS]$", "").strip();
     }
 
     /** A whole percentage, with or without the percent sign. */
