@@ -25,6 +25,7 @@
     <module>ring</module>
     <module>gossip</module>
     <module>history</module>
+    <module>backup</module>
     <module>node</module>
     <module>client</module>
     <module>client/bom</module>
@@ -85,6 +86,8 @@
     <picocli.version>4.7.7</picocli.version>
     <jline.version>4.6.0</jline.version>
     <snakeyaml.version>2.7</snakeyaml.version>
+    <aws.version>2.59.7</aws.version>
+    <tink.version>1.24.0</tink.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.8</logback.version>
@@ -147,6 +150,11 @@
       <dependency>
         <groupId>io.gramme</groupId>
         <artifactId>gramme-history</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.gramme</groupId>
+        <artifactId>gramme-backup</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -43,6 +43,10 @@
       <artifactId>gramme-history</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.gramme</groupId>
+      <artifactId>gramme-backup</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-launcher</artifactId>
       <scope>test</scope>

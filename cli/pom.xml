@@ -25,6 +25,10 @@
       <artifactId>gramme-history</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.gramme</groupId>
+      <artifactId>gramme-backup</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

@@ -1,0 +1,148 @@
+package io.gramme.backup.agent;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.gramme.backup.format.BackupException;
+import io.gramme.backup.format.Repository;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Backs up a cluster continuously, unless another agent does. Its shell calls {@link #tick} several times a second.
+ *
+ * <p>The active agent reports each commit to the cluster, and the others take over when those reports stop. This only
+ * saves work. Safety needs no lock: object names are unique, each commit names its parent, and every chain is a valid
+ * backup. Of two active agents, the one with the higher id yields.
+ */
+public final class Agent {
+    private final AgentContext context;
+    private @Nullable Session session;
+    private long pollDueMillis;
+    private long reportDueMillis;
+    private boolean polling;
+    private boolean takingOver;
+    private boolean stopping;
+    private String loggedState = "";
+
+    public Agent(AgentPorts ports, Repository repository, AgentSettings settings) {
+        this.context = new AgentContext(ports, repository, settings);
+        this.pollDueMillis = context.now();
+        this.reportDueMillis = pollDueMillis;
+    }
+
+    public void tick() {
+        if (session != null && session.hasEnded()) {
+            session = null;
+        }
+        if (session != null) {
+            session.tick();
+        }
+        if (!polling && !stopping && context.now() >= pollDueMillis) {
+            polling = true;
+            context.ports().fetchSource(this::onSource, reason -> {
+                endPoll();
+                logState("Cannot reach the cluster: " + reason);
+            });
+        }
+    }
+
+    /** Commits what has been read. The agent needs further ticks until {@link #hasStopped}. */
+    public void stop() {
+        stopping = true;
+        if (session != null) {
+            session.stop("the agent is stopping");
+        }
+    }
+
+    public boolean hasStopped() {
+        return stopping && (session == null || session.hasEnded());
+    }
+
+    private void endPoll() {
+        polling = false;
+        pollDueMillis = context.now() + context.settings().pollMillis();
+    }
+
+    private void onSource(JsonNode json) {
+        endPoll();
+        Source source = Source.parse(json, context.ports().wallMillis());
+        Session active = session == null || session.hasEnded() ? null : session;
+        try {
+            context.repository().requireCluster(source.cluster());
+        } catch (BackupException e) {
+            logState("Ignoring a node: " + e.getMessage());
+            return;
+        }
+        boolean hasRival = source.agent() != null
+                && source.agentSilentMillis() < context.settings().takeoverMillis()
+                && (active == null || !active.id().equals(source.agent()));
+        if (source.stopped()) {
+            logState("Backups are stopped; gramme backup start resumes them.");
+            if (active != null) {
+                active.stop("backups were stopped");
+            }
+        } else if (active != null) {
+            continueSession(active, source, hasRival);
+        } else if (hasRival) {
+            logState("Another agent has reported within the last "
+                    + context.settings().takeoverMillis() / 1_000 + " s; waiting to take over.");
+        } else if (!takingOver && !stopping) {
+            takeOver(source);
+        }
+    }
+
+    private void continueSession(Session active, Source source, boolean hasRival) {
+        active.onSource(source);
+        logState("Backing up to " + context.repository().location());
+        if (hasRival && (!active.isCommitting() || active.id().compareTo(String.valueOf(source.agent())) > 0)) {
+            active.abort("another agent is active");
+        } else if (hasRival) {
+            // The rival's report has replaced this agent's, so the rival may not know that it has to yield.
+            active.report(true);
+        } else if (!active.isCommitting() && isReportDue()) {
+            active.report(false);
+        }
+    }
+
+    private void takeOver(Source source) {
+        takingOver = true;
+        context.ports()
+                .run(
+                        () -> Session.Takeover.read(context.repository()),
+                        takeover -> {
+                            takingOver = false;
+                            if (!stopping) {
+                                logState("Backing up to " + context.repository().location());
+                                session = new Session(context, source, takeover);
+                            }
+                        },
+                        failure -> {
+                            takingOver = false;
+                            onTakeoverFailed("cannot read the backup: " + failure.getMessage());
+                        });
+    }
+
+    private void onTakeoverFailed(String problem) {
+        logState("Not backing up: " + problem);
+        if (isReportDue()) {
+            context.ports()
+                    .reportProgress(JsonNodeFactory.instance
+                            .objectNode()
+                            .put("location", context.repository().location())
+                            .put("problem", problem));
+        }
+    }
+
+    /** Limits the reports that no commit causes. */
+    private boolean isReportDue() {
+        boolean due = context.now() >= reportDueMillis;
+        reportDueMillis = due ? context.now() + context.settings().takeoverMillis() : reportDueMillis;
+        return due;
+    }
+
+    private void logState(String state) {
+        if (!state.equals(loggedState)) {
+            loggedState = state;
+            context.ports().log(state);
+        }
+    }
+}

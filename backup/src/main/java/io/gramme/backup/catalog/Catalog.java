@@ -1,0 +1,126 @@
+package io.gramme.backup.catalog;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.backup.format.BackupException;
+import io.gramme.backup.format.Commit;
+import io.gramme.backup.format.Repository;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** Answers what a backup can restore. Each call reads the store again, one generation at a time. */
+public final class Catalog {
+    private final Repository repository;
+
+    public Catalog(Repository repository) {
+        this.repository = repository;
+    }
+
+    /**
+     * Examines all generations, oldest first. It reads every commit, and checks that the objects it names are listed.
+     *
+     * @param readBack selects, by name, the objects that are also downloaded, decrypted and parsed
+     */
+    public List<GenerationSummary> examine(Predicate<String> readBack) throws IOException {
+        List<GenerationSummary> summaries = new ArrayList<>();
+        for (String name : repository.generations()) {
+            summaries.add(examine(name, readBack));
+        }
+        return summaries;
+    }
+
+    GenerationSummary examine(String generation, Predicate<String> readBack) throws IOException {
+        return GenerationReader.read(repository, generation, readBack).summary();
+    }
+
+    public static Ranges rangesOf(List<GenerationSummary> generations) {
+        return generations.stream().map(GenerationSummary::ranges).reduce(Ranges.NONE, Ranges::union);
+    }
+
+    /**
+     * The end of the newest restorable generation. Generations are ordered by their numbers, so one that a wrong clock
+     * has dated in the future does not count as the newest.
+     *
+     * @throws BackupException if there is none, or damage hides a newer state
+     */
+    public RestorePoint latest() throws IOException {
+        for (String name : repository.generations().descendingSet()) {
+            Generation generation = read(name);
+            RestorePoint point = generation.at(Long.MAX_VALUE);
+            if (generation.hides(Long.MAX_VALUE)) {
+                throw refusal("the latest state cannot be restored: " + generation.describeDamage());
+            } else if (point != null) {
+                return point;
+            }
+        }
+        throw new BackupException("the backup at " + repository.location() + " has no complete copy yet");
+    }
+
+    /**
+     * The most complete state at a cluster time.
+     *
+     * @throws BackupException if the backup does not cover the time
+     */
+    public RestorePoint at(long atMillis, boolean allowGap) throws IOException {
+        String time = Instant.ofEpochMilli(atMillis).toString();
+        RestorePoint best = null;
+        String damage = null;
+        boolean isCommitted = false;
+        for (String name : repository.generations().descendingSet()) {
+            Generation generation = read(name);
+            isCommitted |= generation.lastMillis() >= atMillis;
+            RestorePoint point = generation.at(atMillis);
+            if (generation.hides(atMillis)) {
+                // An older generation may overlap this one, but nothing else may replace the hidden commits.
+                damage = damage == null && best == null ? generation.describeDamage() : damage;
+            } else if (point != null && !point.isInGap() && generation.lastMillis() >= atMillis) {
+                return point;
+            } else if (point != null && (best == null || point.completeMillis() > best.completeMillis())) {
+                best = point;
+            }
+        }
+        if (damage != null) {
+            throw refusal(time + " cannot be restored: " + damage);
+        } else if (best == null) {
+            throw refusal(time + " is before the first complete copy");
+        } else if (!isCommitted) {
+            throw refusal(time + " is after the last commit; wait a few seconds, or use --latest");
+        } else if (best.isInGap() && !allowGap) {
+            throw refusal(time + " is in a gap; --allow-gap restores a state that is complete only until "
+                    + Instant.ofEpochMilli(best.completeMillis()));
+        }
+        return best;
+    }
+
+    private Generation read(String name) throws IOException {
+        return GenerationReader.read(repository, name, object -> false);
+    }
+
+    private BackupException refusal(String reason) throws IOException {
+        return new BackupException(
+                reason + "; " + rangesOf(examine(object -> false)).describe());
+    }
+
+    /** The highest fence or fencing token anywhere in the backup. */
+    public long highestToken() throws IOException {
+        long highest = 0;
+        for (String name : repository.generations()) {
+            Commit commit = repository.newestCommit(name);
+            highest = Math.max(highest, commit == null ? 0 : commit.highestToken());
+        }
+        return highest;
+    }
+
+    /** The access tokens of the newest commit, so that every recorded revocation holds. */
+    public JsonNode readTokens() throws IOException {
+        for (String name : repository.generations().descendingSet()) {
+            Commit commit = repository.newestCommit(name);
+            if (commit != null) {
+                return repository.readMetadata(commit.metadata()).path("tokens");
+            }
+        }
+        throw new BackupException("the backup at " + repository.location() + " has no commit yet");
+    }
+}

@@ -1,0 +1,70 @@
+package io.gramme.backup.catalog;
+
+import io.gramme.backup.format.Names;
+import io.gramme.backup.format.Repository;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One round of the agent's work on what it has already stored: it looks for damage, and applies the retention.
+ *
+ * @param readBack the generations and objects whose content is verified too
+ * @param inUse the generations that the agent is writing
+ * @param keepFromMillis the start of the retention period; empty to delete nothing
+ */
+public record Maintenance(Set<String> readBack, Set<String> inUse, OptionalLong keepFromMillis) {
+    /**
+     * The outcome of a round.
+     *
+     * @param generations those that remain, oldest first
+     * @param deleteFailure why the retention did not finish
+     */
+    public record Report(
+            List<GenerationSummary> generations,
+            List<String> deleted,
+            @Nullable String deleteFailure) {}
+
+    public Report run(Repository repository) throws IOException {
+        Catalog catalog = new Catalog(repository);
+        List<GenerationSummary> generations = new ArrayList<>(
+                catalog.examine(object -> readBack.contains(object) || readBack.contains(Names.generationOf(object))));
+        List<String> obsolete = keepFromMillis.isEmpty() ? List.of() : findObsolete(catalog, generations);
+        // A volume that was unmounted meanwhile looks like damage, or like an empty backup.
+        repository.repairMarker();
+        List<String> deleted = new ArrayList<>();
+        for (String name : obsolete) {
+            try {
+                repository.delete(name);
+            } catch (IOException e) {
+                generations.replaceAll(generation -> generation.name().equals(name) ? partlyDeleted(name) : generation);
+                return new Report(generations, deleted, "cannot delete the generation " + name + ": " + e.getMessage());
+            }
+            generations.removeIf(generation -> generation.name().equals(name));
+            deleted.add(name);
+        }
+        return new Report(generations, deleted, null);
+    }
+
+    /** Replaces the successor's summary with the result of reading it back. */
+    private List<String> findObsolete(Catalog catalog, List<GenerationSummary> generations) throws IOException {
+        Retention retention = Retention.of(generations, inUse, keepFromMillis.getAsLong());
+        List<String> obsolete = new ArrayList<>(retention.abandoned());
+        if (retention.successor() != null && !retention.expired().isEmpty()) {
+            GenerationSummary successor = catalog.examine(retention.successor(), object -> true);
+            generations.replaceAll(generation -> generation.name().equals(successor.name()) ? successor : generation);
+            if (!successor.isDamaged() && successor.isRestorable()) {
+                obsolete.addAll(retention.expired());
+            }
+        }
+        return obsolete;
+    }
+
+    private static GenerationSummary partlyDeleted(String name) {
+        return new GenerationSummary(name, Ranges.NONE, 0, 0, new TreeMap<>());
+    }
+}

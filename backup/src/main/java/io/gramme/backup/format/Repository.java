@@ -1,0 +1,277 @@
+package io.gramme.backup.format;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.backup.store.ObjectStore;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads and writes the objects of one cluster's backup. Every block is encrypted for its place, and names are never
+ * reused, so decryption alone proves that an object is the one that a commit names.
+ *
+ * <p>A method that reads an object throws {@link DamagedObjectException} if it is missing or altered.
+ */
+public final class Repository {
+    private final ObjectStore store;
+    private final Executor downloads;
+    private volatile BackupKey key;
+    private String cluster = "";
+
+    private Repository(ObjectStore store, BackupKey key, Executor downloads) {
+        this.store = store;
+        this.key = key;
+        this.downloads = downloads;
+    }
+
+    /**
+     * Opens an existing backup, even one that has lost its marker.
+     *
+     * @param downloads runs the reads that may overlap
+     * @throws BackupException if there is none, or the key is wrong
+     */
+    public static Repository open(ObjectStore store, BackupKey key, Executor downloads) throws IOException {
+        Repository repository = new Repository(store, key, downloads);
+        repository.cluster = repository.findCluster();
+        return repository;
+    }
+
+    /** Opens a cluster's backup for writing, and creates it if the location has none. */
+    public static Repository create(ObjectStore store, BackupKey key, Executor downloads, String cluster)
+            throws IOException {
+        if (isEmpty(store)) {
+            Marker.write(store, key, cluster);
+        }
+        Repository repository = open(store, key, downloads);
+        repository.requireCluster(cluster);
+        return repository;
+    }
+
+    /** Whether the location has no trace of a backup. */
+    public static boolean isEmpty(ObjectStore store) throws IOException {
+        return store.list(ObjectStore.MARKER).isEmpty()
+                && store.directories().stream().noneMatch(Names::isGeneration);
+    }
+
+    private String findCluster() throws IOException {
+        try {
+            String named = Marker.read(store, key);
+            if (named != null) {
+                return named;
+            }
+        } catch (DamagedObjectException e) {
+            // The commits show whether the key or only the marker is at fault.
+        }
+        for (String generation : generations().descendingSet()) {
+            NavigableMap<String, Long> commits = commits(generation);
+            Commit commit = commits.isEmpty() ? null : tryCommit(commits.lastKey());
+            if (commit != null) {
+                return commit.cluster();
+            }
+        }
+        throw new BackupException(
+                isEmpty(store)
+                        ? "there is no backup at " + location() + ": " + ObjectStore.MARKER
+                                + " is missing; check the location, and that its volume is mounted"
+                        : "the key file does not open the backup at " + location()
+                                + "; use the key file with which that backup was started");
+    }
+
+    public void requireCluster(String expected) throws BackupException {
+        if (!cluster.equals(expected)) {
+            throw new BackupException(location() + " holds the backup of another cluster (" + cluster + ", not "
+                    + expected + "); give each cluster its own location");
+        }
+    }
+
+    /** Returns the fault of the marker, or {@code null} if it is intact. */
+    public @Nullable String markerFault() throws IOException {
+        try {
+            return cluster.equals(Marker.read(store, key)) ? null : "is missing";
+        } catch (DamagedObjectException e) {
+            return "is damaged";
+        }
+    }
+
+    /**
+     * Checks that the location still holds this backup, and rewrites a missing or damaged marker.
+     *
+     * @return whether the marker was rewritten
+     */
+    public boolean repairMarker() throws IOException {
+        if (markerFault() == null) {
+            return false;
+        }
+        open(store, key, downloads).requireCluster(cluster);
+        Marker.write(store, key, cluster);
+        return true;
+    }
+
+    /** Switches to a rotated key, unless it does not open this backup. */
+    public void useKey(BackupKey rotated) throws IOException {
+        open(store, rotated, downloads);
+        key = rotated;
+    }
+
+    /** The id of the cluster whose backup this is. */
+    public String cluster() {
+        return cluster;
+    }
+
+    public String location() {
+        return store.location();
+    }
+
+    public Executor downloads() {
+        return downloads;
+    }
+
+    public NavigableSet<String> generations() throws IOException {
+        NavigableSet<String> names = new TreeSet<>(store.directories());
+        names.removeIf(name -> !Names.isGeneration(name));
+        return names;
+    }
+
+    /** The names and sizes of a generation's commits. */
+    public NavigableMap<String, Long> commits(String generation) throws IOException {
+        return list(Names.commitPrefix(generation));
+    }
+
+    public boolean hasFirstCommit(String generation) throws IOException {
+        return !list(Names.commit(generation, 1, "")).isEmpty();
+    }
+
+    /** The names and sizes of a generation's data and metadata objects. */
+    public NavigableMap<String, Long> dataObjects(String generation) throws IOException {
+        return list(Names.dataPrefix(generation));
+    }
+
+    private NavigableMap<String, Long> list(String prefix) throws IOException {
+        NavigableMap<String, Long> objects = new TreeMap<>(store.list(prefix));
+        objects.keySet().removeIf(name -> !Names.isObject(name));
+        return objects;
+    }
+
+    public void putCommit(Commit commit) throws IOException {
+        store.put(commit.name(), Encoding.encode(key, Encoding.JSON.writeValueAsBytes(commit), commit.name(), 0));
+    }
+
+    public Commit readCommit(String name) throws IOException {
+        return Encoding.JSON.readValue(Encoding.decode(key, get(name), name, 0), Commit.class);
+    }
+
+    /** A generation's newest commit that can be read, whatever the state of its chain. */
+    public @Nullable Commit newestCommit(String generation) throws IOException {
+        for (String name : commits(generation).descendingKeySet()) {
+            Commit commit = tryCommit(name);
+            if (commit != null) {
+                return commit;
+            }
+        }
+        return null;
+    }
+
+    private @Nullable Commit tryCommit(String name) throws IOException {
+        try {
+            return readCommit(name);
+        } catch (DamagedObjectException e) {
+            return null;
+        }
+    }
+
+    /** Stores bucket settings and access tokens. A repeated call stores an equivalent object. */
+    public DataObject putMetadata(String name, JsonNode metadata) throws IOException {
+        byte[] block = Encoding.encode(key, Encoding.JSON.writeValueAsBytes(metadata), name, 0);
+        store.put(name, block);
+        return new DataObject(name, 1, new int[] {block.length});
+    }
+
+    /** Returns an object with the members {@code buckets} and {@code tokens}, as the cluster reported them. */
+    public JsonNode readMetadata(DataObject object) throws IOException {
+        return Encoding.JSON.readTree(Encoding.decode(key, get(object.name()), object.name(), 0));
+    }
+
+    /** Stores entries. A repeated call stores an equivalent object. */
+    public DataObject putData(String name, DataBuffer buffer) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        int[] lengths = new int[buffer.blocks().size()];
+        long slots = 0;
+        for (Map.Entry<Integer, ByteArrayOutputStream> slot : buffer.blocks().entrySet()) {
+            byte[] block = Encoding.encode(key, slot.getValue().toByteArray(), name, bytes.size());
+            bytes.writeBytes(block);
+            lengths[Long.bitCount(slots)] = block.length;
+            slots |= 1L << slot.getKey();
+        }
+        store.put(name, bytes.toByteArray());
+        return new DataObject(name, slots, lengths);
+    }
+
+    /** Blocks that have been downloaded, and not yet decrypted. */
+    @FunctionalInterface
+    public interface Download {
+        void read(long untilMillis, EntrySink sink) throws IOException;
+    }
+
+    /** Downloads a data object, or only the block with one bucket. */
+    public Download download(DataObject object, byte @Nullable [] bucket) throws IOException {
+        int first = bucket == null ? 0 : object.blockOf(bucket);
+        if (first < 0) {
+            return (untilMillis, sink) -> {};
+        }
+        int end = bucket == null ? object.lengths().length : first + 1;
+        long start = object.offsetOf(first);
+        int length = Math.toIntExact(object.offsetOf(end) - start);
+        byte[] bytes = get(object.name(), start, length);
+        return (untilMillis, sink) -> {
+            EntrySink selected = entry -> {
+                if (bucket == null || Arrays.equals(bucket, entry.key().bucket())) {
+                    sink.accept(entry);
+                }
+            };
+            for (int i = first; i < end; i++) {
+                int from = (int) (object.offsetOf(i) - start);
+                byte[] block = Arrays.copyOfRange(bytes, from, from + object.lengths()[i]);
+                DataBuffer.parse(Encoding.decode(key, block, object.name(), start + from), untilMillis, selected);
+            }
+        };
+    }
+
+    private byte[] get(String name) throws IOException {
+        try {
+            return store.get(name);
+        } catch (NoSuchFileException e) {
+            throw new DamagedObjectException(name, "is missing");
+        }
+    }
+
+    private byte[] get(String name, long offset, int length) throws IOException {
+        try {
+            byte[] bytes = store.get(name, offset, length);
+            if (bytes.length < length) {
+                throw new DamagedObjectException(name, "is truncated");
+            }
+            return bytes;
+        } catch (NoSuchFileException e) {
+            throw new DamagedObjectException(name, "is missing");
+        }
+    }
+
+    /** Deletes a generation from its newest commit backwards, so that an interruption leaves an intact chain. */
+    public void delete(String generation) throws IOException {
+        for (String name : commits(generation).descendingKeySet()) {
+            store.delete(name);
+        }
+        for (String name : List.copyOf(dataObjects(generation).keySet())) {
+            store.delete(name);
+        }
+    }
+}
