@@ -70,7 +70,7 @@ class FrozenCodesTest {
             on, optional, off
             precondition-failed 1, fenced 2, not-a-number 3, lock-held 4, lock-lost 5, conflict 6
             read, read-hint, write, write-hint, forward, repair, relay, relay-read
-            read, write, admin
+            read, write, admin, backup
             read-only, disk-full, shard-stuck, draining, restored, clock-ahead, seatless-data, \
             certificate-files, certificate-ends, strong-rejoining, strong-needs-recovery, untrusted
             running, cancelling, done, failed, cancelled

@@ -55,6 +55,8 @@ public record FeatureLevel(int number, String release, long strongSince) {
     public static final int PATH_OPERATIONS = 5;
     /** A put can restore a key that concurrent writes took beyond its limits. */
     public static final int OVERSIZE_PUTS = 5;
+    /** Continuous backups: the permission, the feed of the whole cluster and the replicated backup state. */
+    public static final int BACKUPS = 5;
 
     static final int MAX = 64;
     public static final int MAX_RELEASE_LENGTH = 64;

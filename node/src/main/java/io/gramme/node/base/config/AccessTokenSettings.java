@@ -110,7 +110,7 @@ final class AccessTokenSettings {
             }
         }
         if (permissions.isEmpty() && errors.size() == errorsBefore) {
-            addError(key + ".allow", "", token, "a list of read, write, admin");
+            addError(key + ".allow", "", token, "a list of read, write, admin, backup");
         }
         return List.copyOf(permissions);
     }

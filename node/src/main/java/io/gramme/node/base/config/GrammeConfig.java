@@ -248,7 +248,8 @@ public record GrammeConfig(
     public enum Permission {
         READ("read"),
         WRITE("write"),
-        ADMIN("admin");
+        ADMIN("admin"),
+        BACKUP("backup");
 
         private final String text;
 

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 
 /**
  * Encodes access tokens for the disk and the wire. The format is big-endian: version (1 byte), count (4); then per
- * token the hash (32), name, permissions (1: bits for read, write, admin), number of buckets (1) and their names,
+ * token the hash (32), name, permissions (1: one bit each, see {@link #bit}), number of buckets (1) and their names,
  * requests and bytes per second (8 each), creator, and the times of creation, expiry and revocation (8 each). A string
  * is its length (1) followed by UTF-8.
  */
@@ -77,6 +77,7 @@ final class AccessTokenCodec {
             case READ -> 1;
             case WRITE -> 2;
             case ADMIN -> 4;
+            case BACKUP -> 8;
         };
     }
 

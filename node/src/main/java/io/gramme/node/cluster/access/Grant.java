@@ -10,12 +10,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The permissions of a request.
  *
- * @param permissions the permissions; admin includes read
+ * @param permissions the permissions; admin includes read and backup
  * @param buckets UTF-8 bucket names; empty allows all buckets and cluster-wide operations
  */
 public record Grant(List<Permission> permissions, List<byte[]> buckets) {
     /** The grant of every request while the cluster has no access tokens. */
-    public static final Grant EVERYTHING = new Grant(List.of(Permission.values()), List.of());
+    public static final Grant EVERYTHING =
+            new Grant(List.of(Permission.READ, Permission.WRITE, Permission.ADMIN), List.of());
 
     static Grant of(Collection<Permission> permissions, List<String> buckets) {
         return new Grant(
@@ -28,7 +29,7 @@ public record Grant(List<Permission> permissions, List<byte[]> buckets) {
     /** @param bucket {@code null} for a cluster-wide operation, which a token restricted to buckets does not allow */
     public boolean allows(Permission permission, byte @Nullable [] bucket) {
         boolean hasPermission = permissions.contains(permission)
-                || (permission == Permission.READ && permissions.contains(Permission.ADMIN));
+                || (permission != Permission.WRITE && permissions.contains(Permission.ADMIN));
         return hasPermission && (buckets.isEmpty() || (bucket != null && includesBucket(bucket)));
     }
 

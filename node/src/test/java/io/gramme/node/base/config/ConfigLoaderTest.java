@@ -357,10 +357,10 @@ class ConfigLoaderTest {
                 .isEqualTo("""
                         6 faults in the configuration:
                           auth.tokens[0].hash = *** (gramme.yaml:3): must be sha256: and the 64 hex digits of the token's SHA-256
-                          auth.tokens[0].allow = wirte (gramme.yaml:3): must be one of read, write, admin
+                          auth.tokens[0].allow = wirte (gramme.yaml:3): must be one of read, write, admin, backup
                           auth.tokens[1].hahs (gramme.yaml:4): unknown key; did you mean hash?
                           auth.tokens[1].hash (gramme.yaml:4): is missing
-                          auth.tokens[1].allow (gramme.yaml:4): must be a list of read, write, admin
+                          auth.tokens[1].allow (gramme.yaml:4): must be a list of read, write, admin, backup
                           auth.tokens = app (gramme.yaml:4): is the name of two tokens""");
     }
 

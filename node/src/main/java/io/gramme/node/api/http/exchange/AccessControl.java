@@ -217,11 +217,14 @@ public final class AccessControl {
     }
 
     public static Problem forbidden(Permission permission, byte @Nullable [] bucket) {
-        String action = permission.text();
+        String action = switch (permission) {
+            case READ, WRITE -> permission.text();
+            case ADMIN -> "administer";
+            case BACKUP -> "back up";
+        };
         return Problem.of(
                 403,
                 "forbidden",
-                "the token has no permission to " + (permission == Permission.ADMIN ? "administer" : action)
-                        + (bucket == null ? " the cluster" : " this bucket"));
+                "the token has no permission to " + action + (bucket == null ? " the cluster" : " this bucket"));
     }
 }
