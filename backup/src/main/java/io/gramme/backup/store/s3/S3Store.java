@@ -1,0 +1,216 @@
+package io.gramme.backup.store.s3;
+
+import io.gramme.backup.store.ObjectStore;
+import io.gramme.backup.store.S3Settings;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.profiles.ProfileFile;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.utils.Md5Utils;
+
+/** Stores objects under a prefix of a bucket, with only the requests that every S3-compatible service supports. */
+public final class S3Store implements ObjectStore {
+    private static final Pattern LOCATION = Pattern.compile("(?i)s3://([\\w.-]+)(/.*)?");
+    private static final Duration CALL_TIMEOUT = Duration.ofMinutes(3);
+
+    private final S3Client client;
+    private final String service;
+    private final String bucket;
+    /** Empty, or ends with a slash. */
+    private final String root;
+
+    /** @throws IllegalArgumentException if the location or the settings are invalid */
+    public static ObjectStore open(String location, S3Settings settings) {
+        return new S3Store(location, settings, CALL_TIMEOUT);
+    }
+
+    S3Store(String location, S3Settings settings, Duration callTimeout) {
+        Matcher parts = LOCATION.matcher(location);
+        String path = parts.matches() ? (Objects.toString(parts.group(2), "") + "/").replaceAll("/+", "/") : "";
+        if (path.isEmpty() || path.contains("/./") || path.contains("/../")) {
+            throw new IllegalArgumentException("write it as s3://BUCKET or s3://BUCKET/PREFIX");
+        }
+        bucket = parts.group(1);
+        root = path.substring(1);
+        URI endpoint = settings.endpoint();
+        if (endpoint != null
+                && (endpoint.getHost() == null || !endpoint.toString().matches("(?i)https?://[^@?#]+"))) {
+            throw new IllegalArgumentException("--s3-endpoint must be a URL such as https://s3.example.com:9000");
+        }
+        service = endpoint == null ? "AWS S3" : endpoint.toString();
+        client = client(settings, callTimeout);
+    }
+
+    private static S3Client client(S3Settings settings, Duration callTimeout) {
+        // The JDK otherwise keeps five idle connections, and parallel reads would open a new one for most requests.
+        System.getProperties().putIfAbsent("http.maxConnections", "64");
+        UrlConnectionHttpClient.Builder http = UrlConnectionHttpClient.builder()
+                .connectionTimeout(Duration.ofSeconds(5))
+                .socketTimeout(Duration.ofSeconds(20));
+        String authorities = settings.variable("AWS_CA_BUNDLE", "");
+        if (!authorities.isEmpty()) {
+            TrustManager[] trusted = trust(Path.of(authorities));
+            http.tlsTrustManagersProvider(() -> trusted);
+        }
+        String region = settings.variable("AWS_REGION", settings.variable("AWS_DEFAULT_REGION", "us-east-1"));
+        S3ClientBuilder builder = S3Client.builder()
+                .httpClientBuilder(http)
+                .credentialsProvider(S3Credentials.provider(settings))
+                .region(Region.of(Objects.requireNonNullElse(settings.region(), region)))
+                // The mode "auto", which the environment could select, asks the cloud's metadata service.
+                .defaultsMode(DefaultsMode.STANDARD)
+                // Other services reject the SDK's checksums and chunks. Puts carry Content-MD5 instead.
+                .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+                .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+                .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false).expectContinueEnabled(false))
+                .overrideConfiguration(all -> all.apiCallTimeout(callTimeout)
+                        .defaultProfileFile(ProfileFile.aggregator().build()));
+        if (settings.endpoint() != null) {
+            builder.endpointOverride(settings.endpoint()).forcePathStyle(true);
+        }
+        return builder.build();
+    }
+
+    private static TrustManager[] trust(Path authorities) {
+        try (InputStream in = Files.newInputStream(authorities)) {
+            KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
+            trusted.load(null, null);
+            for (Certificate authority : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
+                trusted.setCertificateEntry("authority-" + trusted.size(), authority);
+            }
+            TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            factory.init(trusted);
+            return factory.getTrustManagers();
+        } catch (IOException | GeneralSecurityException e) {
+            throw new IllegalArgumentException(
+                    "AWS_CA_BUNDLE is " + authorities + ", which is no readable PEM file", e);
+        }
+    }
+
+    @Override
+    public String location() {
+        return ("s3://" + bucket + "/" + root).replaceFirst("/$", "");
+    }
+
+    @Override
+    public void put(String name, byte[] bytes) throws IOException {
+        RequestBody body = RequestBody.fromContentProvider(
+                () -> new ByteArrayInputStream(bytes), bytes.length, "application/octet-stream");
+        String md5 = Md5Utils.md5AsBase64(bytes);
+        try {
+            client.putObject(put -> put.bucket(bucket).key(root + name).contentMD5(md5), body);
+        } catch (RuntimeException e) {
+            throw failure("write " + name, e);
+        }
+    }
+
+    @Override
+    public byte[] get(String name) throws IOException {
+        return read(name, null);
+    }
+
+    @Override
+    public byte[] get(String name, long offset, int length) throws IOException {
+        // HTTP has no empty range.
+        byte[] bytes = read(name, "bytes=" + offset + "-" + (offset + Math.max(1, length) - 1));
+        return bytes.length > length ? Arrays.copyOf(bytes, length) : bytes;
+    }
+
+    private byte[] read(String name, @Nullable String range) throws IOException {
+        try {
+            return client.getObjectAsBytes(
+                            get -> get.bucket(bucket).key(root + name).range(range))
+                    .asByteArrayUnsafe();
+        } catch (RuntimeException e) {
+            return switch (S3Failures.code(e)) {
+                case "InvalidRange" -> new byte[0];
+                case "NoSuchKey" -> throw new NoSuchFileException(location() + "/" + name);
+                default -> throw failure("read " + name, e);
+            };
+        }
+    }
+
+    @Override
+    public SortedMap<String, Long> list(String prefix) throws IOException {
+        SortedMap<String, Long> objects = new TreeMap<>();
+        forEachPage(
+                prefix,
+                page -> page.contents().stream()
+                        // Web consoles represent a folder by an empty object.
+                        .filter(object -> !object.key().endsWith("/"))
+                        .forEach(object -> objects.put(object.key().substring(root.length()), object.size())));
+        return objects;
+    }
+
+    @Override
+    public List<String> directories() throws IOException {
+        List<String> names = new ArrayList<>();
+        forEachPage(
+                "",
+                page -> page.commonPrefixes().stream()
+                        .map(directory -> directory.prefix())
+                        .forEach(name -> names.add(name.substring(root.length(), name.length() - 1))));
+        return names;
+    }
+
+    private void forEachPage(String prefix, Consumer<ListObjectsV2Response> action) throws IOException {
+        try {
+            client.listObjectsV2Paginator(
+                            list -> list.bucket(bucket).prefix(root + prefix).delimiter("/"))
+                    .forEach(action);
+        } catch (RuntimeException e) {
+            throw failure("list the objects", e);
+        }
+    }
+
+    @Override
+    public void delete(String name) throws IOException {
+        try {
+            client.deleteObject(delete -> delete.bucket(bucket).key(root + name));
+        } catch (RuntimeException e) {
+            if (!S3Failures.code(e).equals("NoSuchKey")) {
+                throw failure("delete " + name, e);
+            }
+        }
+    }
+
+    private IOException failure(String action, RuntimeException cause) {
+        return new IOException(
+                "cannot " + action + " in " + location() + ": " + S3Failures.describe(cause, service), cause);
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}
