@@ -135,7 +135,8 @@ final class GenerationWriter {
     }
 
     void onPage(Page page) {
-        atMillis = Math.max(atMillis, page.atMillis());
+        // A commit's time is its alone, so that a restore to that time needs no later commit.
+        atMillis = Math.max(hasNewPages ? atMillis : atMillis + 1, page.atMillis());
         hasNewPages = true;
         long sizeBefore = buffer.size();
         for (Entry entry : page.entries()) {

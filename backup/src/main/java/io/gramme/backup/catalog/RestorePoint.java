@@ -33,7 +33,7 @@ public final class RestorePoint {
             for (Mark mark : commit.marks()) {
                 newest = mark.at() <= atMillis ? mark : newest;
             }
-            if (commit.at() > atMillis) {
+            if (commit.at() >= atMillis) {
                 break;
             }
         }
