@@ -1,6 +1,7 @@
 package io.gramme.cli;
 
 import io.gramme.cli.api.CliContext;
+import io.gramme.cli.backup.BackupCommand;
 import io.gramme.cli.bench.BenchCommand;
 import io.gramme.cli.cluster.AuditCommand;
 import io.gramme.cli.cluster.ClusterCommand;
@@ -78,6 +79,7 @@ final class Commands {
             "node",
             "repair",
             "hints",
+            "backup",
             "snapshot",
             "export",
             "import",
@@ -142,6 +144,7 @@ final class Commands {
             case "hints" -> new HintsCommand(cli).commandLine();
             case "node" -> new NodeCommand(cli).commandLine();
             case "repair" -> new RepairCommand(cli).commandLine();
+            case "backup" -> new BackupCommand(cli).commandLine();
             case "snapshot" -> new SnapshotCommand(cli).commandLine();
             case "profile" -> new ProfileCommand(cli).commandLine();
             case "cert" -> new CertCommand(cli).commandLine();

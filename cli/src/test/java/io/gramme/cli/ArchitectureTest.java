@@ -26,6 +26,7 @@ class ArchitectureTest {
                     ".local",
                     ".setup",
                     ".cluster",
+                    ".backup",
                     ".diagnostics",
                     "")
             .map(suffix -> "io.gramme.cli" + suffix)

@@ -163,6 +163,9 @@ public final class LocalCommand {
     @Command(name = "down", description = "Stops all nodes; with --purge, also deletes their data.")
     int down(@Option(names = "--purge", description = "Deletes the nodes' data.") boolean purge) throws IOException {
         LocalCluster cluster = requireCluster();
+        if (purge) {
+            stopBackupAgents(cluster);
+        }
         for (LocalNode node : cluster.nodes()) {
             cluster.stop(node, false);
         }
@@ -171,6 +174,15 @@ public final class LocalCommand {
         }
         cli.console().reportSuccess("all nodes have stopped" + (purge ? "; their data was deleted" : ""));
         return ExitCodes.OK;
+    }
+
+    private void stopBackupAgents(LocalCluster cluster) throws IOException {
+        List<URI> addresses = cluster.nodes().stream().map(LocalNode::dataUri).toList();
+        for (SavedBackup backup : SavedBackup.at(addresses).toList()) {
+            if (backup.stopAgent()) {
+                cli.console().note("the backup agent has stopped; the backup and its key file remain");
+            }
+        }
     }
 
     LocalCluster requireCluster() {

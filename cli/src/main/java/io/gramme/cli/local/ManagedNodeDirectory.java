@@ -18,21 +18,26 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
-/** The directory of a node that the CLI starts and stops. It holds the configuration, log and pid file. */
-public record ManagedNodeDirectory(Path directory) {
+/** The directory of a node or backup agent that the CLI starts and stops, with its configuration, log and pid file. */
+public record ManagedNodeDirectory(Path directory, String logName) {
     private static final int TAIL_BYTES = 16 << 10;
     private static final int LOG_LINES = 12;
 
     /** The time allowed for a graceful shutdown. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
+    public ManagedNodeDirectory(Path directory) {
+        this(directory, "node.log");
+    }
+
     public Path configFile() {
         return directory.resolve("gramme.yaml");
     }
 
     public Path logFile() {
-        return directory.resolve("node.log");
+        return directory.resolve(logName);
     }
 
     /** Holds the process id, its start time and the size of the log at that start, separated by spaces. */
@@ -88,19 +93,30 @@ public record ManagedNodeDirectory(Path directory) {
      * @param environment defaults for variables that the CLI's own environment does not set
      */
     public void start(Map<String, String> environment) throws IOException {
+        start(
+                List.of(
+                        "server",
+                        "-c",
+                        configFile().toString(),
+                        "--log.file",
+                        logFile().toString()),
+                inherited -> environment.forEach(inherited::putIfAbsent));
+    }
+
+    /** Starts {@code gramme} with these arguments, after {@code environment} has edited the inherited variables. */
+    public void start(List<String> arguments, Consumer<Map<String, String>> environment) throws IOException {
         List<String> command = new ArrayList<>();
         if (Files.isExecutable(Path.of("/usr/bin/setsid"))) {
             command.add("/usr/bin/setsid");
         }
         command.add(launcher().toString());
-        command.addAll(List.of(
-                "server", "-c", configFile().toString(), "--log.file", logFile().toString()));
+        command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(directory.toFile())
                 .redirectInput(new File("/dev/null"))
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile().toFile()));
-        environment.forEach(builder.environment()::putIfAbsent);
+        environment.accept(builder.environment());
         long logOffset = logFile().toFile().length();
         writePidFile(builder.start().toHandle(), logOffset);
     }

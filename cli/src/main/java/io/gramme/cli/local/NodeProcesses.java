@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -49,10 +50,12 @@ final class NodeProcesses {
         }
     }
 
-    /** Whether the process is a node whose working directory is this one, which also holds after a rename. */
+    /** Whether the process is a node or backup agent whose working directory is this one, even after a rename. */
     static boolean isNodeInDirectory(ProcessHandle process, Path directory) {
         try {
-            return configFileOf(arguments(process)).isPresent()
+            List<String> arguments = arguments(process);
+            boolean isAgent = Collections.indexOfSubList(arguments, List.of("backup", "run")) >= 0;
+            return (isAgent || configFileOf(arguments).isPresent())
                     && Files.isSameFile(procFile(process, "cwd"), directory);
         } catch (IOException inaccessible) {
             return false;
