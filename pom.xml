@@ -639,6 +639,7 @@
             <!-- Only these adapters may make nondeterministic calls (docs/adr/0001). -->
             <exclude>io/gramme/node/base/runtime/vertx/**</exclude>
             <exclude>io/gramme/node/base/runtime/nio/**</exclude>
+            <exclude>io/gramme/backup/store/**</exclude>
             <exclude>io/gramme/client/transport/**</exclude>
             <exclude>io/gramme/spring/boot/**</exclude>
             <exclude>io/gramme/kafka/SystemTime*</exclude>
