@@ -12,9 +12,17 @@ import io.gramme.node.store.causality.ValueBytes;
  * @param amountOrToken the amount of an add, or the token of a renewal or release
  * @param conditions the conditions of a put, delete or add
  * @param fencingToken the fencing token of a put, delete or add, or 0 for none
+ * @param restore whether a put or delete restores a saved state: the content's expiry time applies instead of a TTL,
+ *     and a fencing token below the key's fence is accepted and leaves the fence as it is
  */
 public record StrongCommand(
-        Kind kind, Content content, long ttlMillis, long amountOrToken, Preconditions conditions, long fencingToken) {
+        Kind kind,
+        Content content,
+        long ttlMillis,
+        long amountOrToken,
+        Preconditions conditions,
+        long fencingToken,
+        boolean restore) {
     private static final Content EMPTY = Content.value(ValueBytes.EMPTY, "", 0);
 
     /** Reads the key. */
@@ -53,12 +61,12 @@ public record StrongCommand(
     }
 
     private static StrongCommand of(Kind kind, long ttlMillis, long amountOrToken) {
-        return new StrongCommand(kind, EMPTY, ttlMillis, amountOrToken, Preconditions.NONE, 0);
+        return new StrongCommand(kind, EMPTY, ttlMillis, amountOrToken, Preconditions.NONE, 0, false);
     }
 
     /** @param ttlMillis 0 for the bucket's TTL */
     public static StrongCommand put(Content value, long ttlMillis) {
-        return new StrongCommand(Kind.PUT, value, ttlMillis, 0, Preconditions.NONE, 0);
+        return new StrongCommand(Kind.PUT, value, ttlMillis, 0, Preconditions.NONE, 0, false);
     }
 
     /** @param ttlMillis applies only if the add creates the key; 0 for the bucket's TTL */
@@ -68,7 +76,7 @@ public record StrongCommand(
 
     public static StrongCommand acquire(String owner, long ttlMillis) {
         Content ownerContent = Content.value(ValueBytes.of(owner), Leases.CONTENT_TYPE, 0);
-        return new StrongCommand(Kind.ACQUIRE, ownerContent, ttlMillis, 0, Preconditions.NONE, 0);
+        return new StrongCommand(Kind.ACQUIRE, ownerContent, ttlMillis, 0, Preconditions.NONE, 0, false);
     }
 
     public static StrongCommand renew(long token, long ttlMillis) {
@@ -81,7 +89,16 @@ public record StrongCommand(
 
     /** Returns this put, delete or add with conditions and a fencing token, which may be 0 for none. */
     public StrongCommand withConditions(Preconditions required, long token) {
-        return new StrongCommand(kind, content, ttlMillis, amountOrToken, required, token);
+        return new StrongCommand(kind, content, ttlMillis, amountOrToken, required, token, restore);
+    }
+
+    public StrongCommand withTtl(long millis) {
+        return new StrongCommand(kind, content, millis, amountOrToken, conditions, fencingToken, restore);
+    }
+
+    /** @param expiryMillis the expiry time of a put's value, or 0 for none */
+    public StrongCommand asRestore(long expiryMillis) {
+        return new StrongCommand(kind, content.expiringAt(expiryMillis), 0, 0, conditions, fencingToken, true);
     }
 
     /** Whether the command may change the key's value, and so must be applied at most once. */

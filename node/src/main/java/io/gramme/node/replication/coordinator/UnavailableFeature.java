@@ -21,6 +21,10 @@ public final class UnavailableFeature {
         return needsUpgrade("the operations set, replace, unset and renew", FeatureLevel.PATH_OPERATIONS, "", ring);
     }
 
+    public static RequestFailure restores(Ring ring) {
+        return needsUpgrade("restores", FeatureLevel.OVERSIZE_PUTS, "", ring);
+    }
+
     public static RequestFailure oversizePuts(Ring ring) {
         return needsUpgrade("oversize puts", FeatureLevel.OVERSIZE_PUTS, "", ring);
     }

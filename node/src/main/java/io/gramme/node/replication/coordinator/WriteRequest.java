@@ -46,7 +46,22 @@ public record WriteRequest(
 
     /** Whether this write changes a document, as far as the bucket's settings show. */
     public boolean changesDocument(BucketSettings bucket) {
-        return mutation instanceof Mutation.Patch || bucket.siblings() == BucketSettings.Siblings.MERGE;
+        return mutation instanceof Mutation.Patch
+                || (bucket.siblings() == BucketSettings.Siblings.MERGE && options.mode != Mode.RESTORE_VERBATIM);
+    }
+
+    /** The expiry time of the written value, or 0 for none. */
+    public long expiryMillis(BucketSettings bucket, long wallMillis) {
+        long explicitMillis = mutation.content().expiryMillis();
+        Long ttlMillis = bucket.ttlMillis();
+        return explicitMillis == 0 && ttlMillis != null && ttlMillis > 0 && !options.mode.isRestore()
+                ? wallMillis + ttlMillis
+                : explicitMillis;
+    }
+
+    /** Whether this write needs a context to overwrite a key. */
+    public boolean requiresContext(BucketSettings bucket) {
+        return Boolean.TRUE.equals(bucket.requireContext()) && !options.mode.isRestore();
     }
 
     @Override
@@ -79,7 +94,7 @@ public record WriteRequest(
      * @param returnBody respond with the merged record
      * @param regions how many regions must reach W, or {@code null} for the bucket's default
      * @param retryStatus whether an earlier attempt may have been applied
-     * @param oversize whether a put may exceed the limits on siblings and documents, as concurrent writes can
+     * @param mode the limits and bucket settings from which the write is exempt
      */
     public record Options(
             @Nullable Integer w,
@@ -88,7 +103,7 @@ public record WriteRequest(
             boolean returnBody,
             @Nullable RegionQuorum regions,
             RetryStatus retryStatus,
-            boolean oversize) {
+            Mode mode) {
         /** Leaves room for the writes of eight coordinators that could not reach each other. */
         public static final int OVERSIZE_FACTOR = 8;
 
@@ -117,25 +132,44 @@ public record WriteRequest(
                 boolean returnBody,
                 @Nullable RegionQuorum regions,
                 RetryStatus retryStatus) {
-            this(w, pw, preconditions, returnBody, regions, retryStatus, false);
+            this(w, pw, preconditions, returnBody, regions, retryStatus, Mode.ORDINARY);
         }
 
         /** Returns a limit on siblings, fields or a document's size as it applies to this write. */
         public int scaleLimit(int ordinaryLimit) {
-            return oversize ? OVERSIZE_FACTOR * ordinaryLimit : ordinaryLimit;
+            return mode == Mode.ORDINARY ? ordinaryLimit : OVERSIZE_FACTOR * ordinaryLimit;
         }
 
         public Options withRetryStatus(RetryStatus newStatus) {
-            return new Options(w, pw, preconditions, returnBody, regions, newStatus, oversize);
+            return new Options(w, pw, preconditions, returnBody, regions, newStatus, mode);
         }
 
         public Options withRegions(@Nullable RegionQuorum quorum) {
-            return new Options(w, pw, preconditions, returnBody, quorum, retryStatus, oversize);
+            return new Options(w, pw, preconditions, returnBody, quorum, retryStatus, mode);
+        }
+
+        public Options withMode(Mode newMode) {
+            return new Options(w, pw, preconditions, returnBody, regions, retryStatus, newMode);
         }
 
         /** Returns these options with a request for the merged record. */
         public Options returningBody() {
-            return new Options(w, pw, preconditions, true, regions, retryStatus, oversize);
+            return new Options(w, pw, preconditions, true, regions, retryStatus, mode);
+        }
+    }
+
+    /** The rules from which a write is exempt. Each mode includes the exemptions of those before it. */
+    public enum Mode {
+        ORDINARY,
+        /** May exceed the limits on siblings and documents, as concurrent writes can. */
+        OVERSIZE,
+        /** Ignores the bucket's {@code ttl}, {@code requireContext} and size limit, which may be newer than the value. */
+        RESTORE,
+        /** Stores a plain value even in a merge bucket, like one that was written before the bucket had that setting. */
+        RESTORE_VERBATIM;
+
+        public boolean isRestore() {
+            return this == RESTORE || this == RESTORE_VERBATIM;
         }
     }
 

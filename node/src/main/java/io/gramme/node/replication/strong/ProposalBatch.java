@@ -134,7 +134,7 @@ final class ProposalBatch {
     }
 
     private @Nullable Refusal writeRefusal(StrongCommand command, boolean leased) {
-        if (command.fencingToken() != 0 && command.fencingToken() < fence) {
+        if (command.fencingToken() != 0 && command.fencingToken() < fence && !command.restore()) {
             return Refusal.FENCED;
         } else if (!meetsConditions(command.conditions())) {
             return Refusal.PRECONDITION_FAILED;
@@ -179,7 +179,8 @@ final class ProposalBatch {
     /** Applies a command that is not refused. Returns the sum or the token, or 0. */
     private long applyChange(StrongCommand command, long newTimestamp) {
         Sibling value = value();
-        long expiryMillis = command.ttlMillis() == 0 ? 0 : nowMillis + command.ttlMillis();
+        long ttlEndMillis = command.ttlMillis() == 0 ? 0 : nowMillis + command.ttlMillis();
+        long expiryMillis = command.restore() ? command.content().expiryMillis() : ttlEndMillis;
         fence = Math.max(fence, command.fencingToken());
         long number = 0;
         switch (command.kind()) {

@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 final class ProposalCodec {
     private static final int REPEAT = 1;
     private static final int IF_ABSENT = 2;
+    /** Needs {@link io.gramme.ring.FeatureLevel#OVERSIZE_PUTS}. */
+    private static final int RESTORE = 4;
+
     private static final int MAX_TAGS = 64;
     private static final int MAX_TAG_BYTES = 256;
 
@@ -51,7 +54,9 @@ final class ProposalCodec {
         StrongCommand command = proposal.command();
         ByteSink sink = new ByteSink(128 + command.content().value().length());
         sink.fixed8(command.kind().code());
-        sink.fixed8((proposal.repeat() ? REPEAT : 0) | (command.conditions().ifNoneMatchAny() ? IF_ABSENT : 0));
+        sink.fixed8((proposal.repeat() ? REPEAT : 0)
+                | (command.conditions().ifNoneMatchAny() ? IF_ABSENT : 0)
+                | (command.restore() ? RESTORE : 0));
         sink.fixed64(proposal.fingerprint()).varint(proposal.since());
         sink.varint(command.ttlMillis()).fixed64(command.amountOrToken()).varint(command.fencingToken());
         sink.varint(command.conditions().ifMatch().size());
@@ -63,7 +68,7 @@ final class ProposalCodec {
     static Proposal decodeProposal(byte[] body) throws MalformedRecordException {
         ByteSource source = new ByteSource(body, 0);
         StrongCommand.Kind kind = readEnum(StrongCommand.Kind.values(), StrongCommand.Kind::code, source);
-        int flags = source.boundedInt(REPEAT | IF_ABSENT);
+        int flags = source.boundedInt(REPEAT | IF_ABSENT | RESTORE);
         long fingerprint = source.fixed64();
         long since = source.varint();
         long ttlMillis = source.varint();
@@ -76,7 +81,8 @@ final class ProposalCodec {
         Content content = ContentCodec.read(false, 0, source);
         source.requireEnd();
         Preconditions conditions = new Preconditions(tags, (flags & IF_ABSENT) != 0, false);
-        StrongCommand command = new StrongCommand(kind, content, ttlMillis, number, conditions, fence);
+        StrongCommand command =
+                new StrongCommand(kind, content, ttlMillis, number, conditions, fence, (flags & RESTORE) != 0);
         return new Proposal(command, fingerprint, since, (flags & REPEAT) != 0);
     }
 

@@ -186,17 +186,10 @@ final class StrongHandler {
 
     private StrongCommand withBucketTtl(Key key, StrongCommand command) {
         boolean applies = command.ttlMillis() == 0
+                && !command.restore()
                 && (command.kind() == StrongCommand.Kind.PUT || command.kind() == StrongCommand.Kind.ADD);
         Long ttlMillis = applies ? shard.ports.buckets().settings(key.bucket()).ttlMillis() : null;
-        return ttlMillis == null
-                ? command
-                : new StrongCommand(
-                        command.kind(),
-                        command.content(),
-                        ttlMillis,
-                        command.amountOrToken(),
-                        command.conditions(),
-                        command.fencingToken());
+        return ttlMillis == null ? command : command.withTtl(ttlMillis);
     }
 
     private StrongResult toResult(StrongRequest request, ProposalOutcome outcome) {

@@ -11,11 +11,17 @@ import org.jspecify.annotations.Nullable;
  * @param request the request id and value hash, if the request has an id
  * @param mode the bucket's setting; with {@code LWW} the write replaces every version in the record
  * @param maxSiblings the number of siblings that the write may leave
+ * @param maxRecordBytes the size of the record that the write may leave
  */
 public record Write(
-        Content content, CausalContext context, @Nullable RequestTag request, SiblingsMode mode, int maxSiblings) {
-    /** Creates a write within the ordinary limit. */
+        Content content,
+        CausalContext context,
+        @Nullable RequestTag request,
+        SiblingsMode mode,
+        int maxSiblings,
+        long maxRecordBytes) {
+    /** Creates a write within the ordinary limits. */
     public Write(Content content, CausalContext context, @Nullable RequestTag request, SiblingsMode mode) {
-        this(content, context, request, mode, WriteApplier.MAX_SIBLINGS);
+        this(content, context, request, mode, WriteApplier.MAX_SIBLINGS, WriteApplier.MAX_RECORD_BYTES);
     }
 }

@@ -79,7 +79,7 @@ public final class WriteApplier {
      * @param hlc the new dot's timestamp, which must be above {@link #timestampFloor}
      */
     public LocalWriteResult write(StoredRecord local, Write write, long hlc) {
-        return write(local, write, hlc, new Limits(write.maxSiblings(), MAX_RECORD_BYTES));
+        return write(local, write, hlc, new Limits(write.maxSiblings(), write.maxRecordBytes()));
     }
 
     LocalWriteResult write(StoredRecord local, Write write, long hlc, Limits limits) {

@@ -1326,6 +1326,11 @@ paths:
         `force`. Its result has `strong` and `version`, and that of an add has `sum`. Send 64-bit numbers as decimal strings or
         as JSON integers.
 
+        A put or delete with `"restore": true` writes a saved state back. It also needs the admin permission, and feature
+        level 5. It has the limits of `oversize`, and ignores the bucket's `ttl`, `requireContext` and size limit. In place of
+        `ttl`, it takes `expires`, such as `2026-01-31T12:00:00Z`. A merge bucket stores the value unchanged, like one from
+        before that setting, unless the put has `"document": true`. A strong key keeps the higher of its fence and `fence`.
+
         A result has `op`, `bucket`, `key` and `status` and, depending on the outcome, `context`, `etag`, `siblings` or
         `problem`. In a cluster of several regions, it also has `regions`, in the form of `Gramme-Regions`. With
         `application/x-ndjson`, each operation and each result is one line.

@@ -33,6 +33,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,9 +82,22 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Action act
             "ifMatch",
             "ifNoneMatch",
             "idempotencyKey",
+            "restore",
+            "expires",
             "repeat");
     private static final Set<String> PLAIN_MEMBERS = Set.of(
-            "sort", "sortBase64", "r", "w", "pw", "regions", "context", "siblings", "force", "patch", "sequence");
+            "sort",
+            "sortBase64",
+            "r",
+            "w",
+            "pw",
+            "regions",
+            "context",
+            "siblings",
+            "force",
+            "patch",
+            "sequence",
+            "document");
     private static final Set<String> STRONG_MEMBERS = Set.of("amount", "fence", "since");
     private static final List<String> VALUE_MEMBERS = List.of("value", "text", "base64", "contentType", "metadata");
     private static final List<String> PATCH_MEMBERS = List.of("patch", "sequence");
@@ -118,6 +132,10 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Action act
             if (!batch.grant.allows(permission, key.bucket())) {
                 throw new InvalidException(AccessControl.forbidden(permission, key.bucket()));
             }
+            check(RestoreOption.validate(json, name));
+            if (RestoreOption.isSet(json) && !batch.grant.allows(Permission.ADMIN, key.bucket())) {
+                throw new InvalidException(AccessControl.forbidden(Permission.ADMIN, key.bucket()));
+            }
             return new BatchOperation(
                     name, key, repeat, strong ? parseStrong(json, name, batch) : parsePlain(json, name, key, batch));
         } catch (InvalidException e) {
@@ -129,6 +147,12 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Action act
     boolean hasId() {
         return (action instanceof Write write && write.id() != null)
                 || (action instanceof Strong strong && strong.attempt().id() != null);
+    }
+
+    boolean isRestore() {
+        return (action instanceof Write write
+                        && write.writeOptions().options().mode().isRestore())
+                || (action instanceof Strong strong && strong.command().restore());
     }
 
     private static RetryStatus retryStatus(JsonNode json, BatchContext batch) {
@@ -219,6 +243,9 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Action act
         if (isPatch) {
             return patchParameters(json).parse(writeOptions, batch.nowMillis);
         }
+        if (RestoreOption.isSet(json)) {
+            writeOptions = writeOptions.restoring(RestoreOption.of(json));
+        }
         Mutation mutation =
                 isPut ? writeOptions.put(parseValue(json, batch.nowMillis)) : writeOptions.delete(batch.nowMillis);
         return new Write(mutation, writeOptions, requestId(json));
@@ -268,6 +295,9 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Action act
         check(options.problem());
         StrongCommand command =
                 name.equals("delete") ? StrongCommand.DELETE : parsePutOrAdd(json, new Query(members), batch);
+        if (RestoreOption.isSet(json)) {
+            command = command.asRestore(RestoreOption.of(json).expiryMillis());
+        }
         return new Strong(options.applyGuards(command), options.attempt());
     }
 
@@ -331,24 +361,28 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Action act
         String defaultType =
                 json.has("value") ? "application/json" : json.has("text") ? "text/plain; charset=utf-8" : "";
         String type = json.has("contentType") ? text(json, "contentType") : defaultType;
-        if (type.length() > WriteOptions.MAX_CONTENT_TYPE_BYTES || !HttpText.isPrintableAscii(type)) {
+        Predicate<String> isHeaderValue =
+                RestoreOption.isSet(json) ? RestoreOption::isHeaderValue : HttpText::isPrintableAscii;
+        if (type.getBytes(StandardCharsets.UTF_8).length > WriteOptions.MAX_CONTENT_TYPE_BYTES
+                || !isHeaderValue.test(type)) {
             throw new InvalidException(
                     Problem.invalidParameter("contentType must be a valid header value of at most 255 characters"));
         }
         byte[] value = json.has("value")
                 ? VerbatimJson.value(json).getBytes(StandardCharsets.UTF_8)
                 : json.has("text") ? utf8(json, "text") : base64(json, "base64");
-        return ValueBodies.content(value, type, parseMetadata(json.path("metadata")), nowMillis);
+        return ValueBodies.content(value, type, parseMetadata(json.path("metadata"), isHeaderValue), nowMillis);
     }
 
-    private static Map<String, String> parseMetadata(JsonNode json) throws InvalidException {
+    private static Map<String, String> parseMetadata(JsonNode json, Predicate<String> isHeaderValue)
+            throws InvalidException {
         if (!json.isObject() && !json.isMissingNode() && !json.isNull() && !(json.isArray() && json.isEmpty())) {
             throw new InvalidException(Problem.invalidParameter("metadata is not an object of names and values"));
         }
         Map<String, String> metadata = new TreeMap<>();
         for (Map.Entry<String, JsonNode> field : json.properties()) {
             String value = field.getValue().asText();
-            if (!HttpText.isToken(field.getKey()) || !HttpText.isPrintableAscii(value)) {
+            if (!HttpText.isToken(field.getKey()) || !isHeaderValue.test(value)) {
                 throw new InvalidException(
                         Problem.invalidParameter("metadata entry is not a valid HTTP header: " + field.getKey()));
             }

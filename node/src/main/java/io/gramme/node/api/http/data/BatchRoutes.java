@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.HttpExchange;
+import io.gramme.node.api.http.exchange.HttpSettings;
 import io.gramme.node.api.http.exchange.Json;
 import io.gramme.node.api.http.exchange.JsonLines;
 import io.gramme.node.api.http.exchange.Problem;
@@ -24,11 +25,14 @@ import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.StrongCommand;
 import io.gramme.node.replication.coordinator.StrongRequest;
 import io.gramme.node.replication.coordinator.StrongResult;
+import io.gramme.node.replication.coordinator.UnavailableFeature;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.Sibling;
+import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
+import io.gramme.ring.Ring;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import java.util.ArrayList;
@@ -178,7 +182,7 @@ public final class BatchRoutes {
             Key key = operation.key();
             Problem problem = operation.action() instanceof BatchOperation.Invalid invalid ? invalid.problem() : null;
             if (problem == null && key != null) {
-                problem = checkSize(key, operation);
+                problem = operation.isRestore() ? checkRestore(operation) : checkSize(key, operation);
             }
             if (problem != null || key == null) {
                 Problem rejection = problem == null ? Problem.invalidParameter("no key") : problem;
@@ -193,6 +197,21 @@ public final class BatchRoutes {
             phases[index] = exchange.timing().startOperation(now);
             dispatch(index, operation, key);
             return true;
+        }
+
+        private @Nullable Problem checkRestore(BatchOperation operation) {
+            Ring ring = services.views().current().ring();
+            if (ring == null) {
+                return Problem.noRing();
+            } else if (!ring.level().allows(FeatureLevel.OVERSIZE_PUTS)) {
+                return Problem.of(UnavailableFeature.restores(ring));
+            }
+            return operation.valueBytes() > HttpSettings.VALUE_LIMIT_BYTES
+                    ? Problem.of(
+                            413,
+                            "value-too-large",
+                            "the value has " + operation.valueBytes() + " bytes, but no bucket holds more than 8 MiB")
+                    : null;
         }
 
         private @Nullable Problem checkSize(Key key, BatchOperation operation) {

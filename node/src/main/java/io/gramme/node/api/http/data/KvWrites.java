@@ -58,7 +58,7 @@ final class KvWrites {
         ValueBodies.read(
                 services,
                 exchange,
-                new ValueBodies.Target(key, writeOptions.options().oversize()),
+                new ValueBodies.Target(key, writeOptions.options().mode() == WriteRequest.Mode.OVERSIZE),
                 writeOptions.problem(),
                 value -> send(
                         exchange,

@@ -10,6 +10,7 @@ import io.gramme.node.store.causality.Sibling;
 import io.gramme.node.store.causality.SiblingTag;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 
 /** Writes the array {@code siblings} of documents, batch results, pages and exports. Confined to one thread. */
@@ -30,7 +31,11 @@ final class SiblingsJson {
 
     void write(JsonGenerator out, LiveView view) throws IOException {
         out.writeStartArray();
-        for (Sibling sibling : view.siblings()) {
+        // Without tags, only the order shows which sibling wins if the bucket later becomes an lww or merge bucket.
+        List<Sibling> ordered = includeTags || view.siblings().size() < 2
+                ? view.siblings()
+                : view.siblings().stream().sorted(Sibling::byTimestamp).toList();
+        for (Sibling sibling : ordered) {
             out.writeStartObject();
             if (includeTags) {
                 out.writeFieldName(TAG);

@@ -43,8 +43,9 @@ record WriteOptions(
         boolean rejectSiblings = "reject".equals(siblings);
         Preconditions preconditions =
                 new Preconditions(conditions.ifMatch(), conditions.ifNoneMatchAny(), rejectSiblings);
+        WriteRequest.Mode mode = query.flag("oversize") ? WriteRequest.Mode.OVERSIZE : WriteRequest.Mode.ORDINARY;
         WriteRequest.Options options = new WriteRequest.Options(
-                w, pw, preconditions, query.flag("returnbody"), query.regions(), retryStatus, query.flag("oversize"));
+                w, pw, preconditions, query.flag("returnbody"), query.regions(), retryStatus, mode);
         boolean deleteWithoutContext = query.flag("force");
         Problem problem = query.problem() != null ? query.problem() : context.problem();
         if (problem == null) {
@@ -82,6 +83,12 @@ record WriteOptions(
         return problem != null || other == null
                 ? this
                 : new WriteOptions(options, context, expiryMillis, deleteWithoutContext, other);
+    }
+
+    /** Returns these options for a write of a restore. */
+    WriteOptions restoring(RestoreOption restore) {
+        return new WriteOptions(
+                options.withMode(restore.mode()), context, restore.expiryMillis(), deleteWithoutContext, problem);
     }
 
     Mutation put(Content value) {

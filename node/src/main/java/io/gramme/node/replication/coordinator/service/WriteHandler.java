@@ -61,7 +61,8 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
         ShardStore store = shard.store();
         RequestFailure refusal =
                 request.mutation() instanceof Mutation.Patch patch ? patchRefusal(request, patch, route) : null;
-        if (request.options().oversize() && !route.ring().level().allows(FeatureLevel.OVERSIZE_PUTS)) {
+        if (request.options().mode() == WriteRequest.Mode.OVERSIZE
+                && !route.ring().level().allows(FeatureLevel.OVERSIZE_PUTS)) {
             refusal = UnavailableFeature.oversizePuts(route.ring());
         }
         if (refusal == null) {

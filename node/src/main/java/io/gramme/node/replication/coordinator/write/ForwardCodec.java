@@ -6,6 +6,7 @@ import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.Preconditions;
 import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.node.replication.coordinator.WriteRequest.Mode;
 import io.gramme.node.replication.coordinator.WriteRequest.RetryStatus;
 import io.gramme.node.store.causality.ByteSource;
 import io.gramme.node.store.causality.CausalContext;
@@ -29,14 +30,15 @@ import org.jspecify.annotations.Nullable;
  * request = 1 | bucket | key | flags | [context] | [id(16)] | w+1 | pw+1 | n tags* | request id | content | [sequenced]
  * request = 2 | regions | bucket | ...     (from feature level 4 on, if the client specified the regions)
  * request = 3 | retry status | request of version 1 or 2     (from feature level 5 on, unless it is FIRST)
- * request = 4 | request of version 1, 2 or 3     (from feature level 5 on, for an oversize put)
+ * request = 4 | mode | request of version 1, 2 or 3     (from feature level 5 on, unless it is ORDINARY)
  * </pre>
  */
 public final class ForwardCodec {
     private static final int VERSION = 1;
     private static final int VERSION_WITH_REGIONS = 2;
     private static final int VERSION_OF_REPEAT = 3;
-    private static final int VERSION_OF_OVERSIZE = 4;
+    private static final int VERSION_WITH_MODE = 4;
+    private static final List<Mode> MODES = List.of(Mode.OVERSIZE, Mode.RESTORE, Mode.RESTORE_VERBATIM);
     private static final List<RetryStatus> RETRY_STATUSES =
             List.of(RetryStatus.REPEAT, RetryStatus.LATE, RetryStatus.POSSIBLE_COPY);
     private static final int TOMBSTONE = 1;
@@ -61,8 +63,8 @@ public final class ForwardCodec {
         WriteRequest.Options options = request.options();
         Preconditions preconditions = options.preconditions();
         ByteSink sink = new ByteSink(256 + content.value().length());
-        if (options.oversize()) {
-            sink.fixed8(VERSION_OF_OVERSIZE);
+        if (options.mode() != Mode.ORDINARY) {
+            sink.fixed8(VERSION_WITH_MODE).fixed8(MODES.indexOf(options.mode()));
         }
         if (options.retryStatus() != RetryStatus.FIRST) {
             sink.fixed8(VERSION_OF_REPEAT).fixed8(RETRY_STATUSES.indexOf(options.retryStatus()));
@@ -108,8 +110,9 @@ public final class ForwardCodec {
             throws MalformedRecordException {
         ByteSource source = new ByteSource(body, 0);
         int version = source.fixed8();
-        boolean oversize = version == VERSION_OF_OVERSIZE;
-        if (oversize) {
+        Mode mode = Mode.ORDINARY;
+        if (version == VERSION_WITH_MODE) {
+            mode = MODES.get(source.boundedInt(MODES.size() - 1));
             version = source.fixed8();
         }
         RetryStatus attempt = RetryStatus.FIRST;
@@ -141,7 +144,7 @@ public final class ForwardCodec {
         Preconditions preconditions =
                 new Preconditions(tags, hasFlag(flags, IF_NONE_MATCH_ANY), hasFlag(flags, REJECT_SIBLINGS));
         WriteRequest.Options options =
-                new WriteRequest.Options(w, pw, preconditions, hasFlag(flags, RETURN_BODY), regions, attempt, oversize);
+                new WriteRequest.Options(w, pw, preconditions, hasFlag(flags, RETURN_BODY), regions, attempt, mode);
         return new WriteRequest(key, mutation, context, id, options, budgetMillis, requestId, phases);
     }
 

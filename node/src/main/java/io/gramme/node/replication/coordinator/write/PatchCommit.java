@@ -307,7 +307,7 @@ final class PatchCommit {
         }
         boolean needsContext = request.mutation() instanceof Mutation.Put
                 && request.context() == null
-                && Boolean.TRUE.equals(patch.write.bucket().requireContext());
+                && request.requiresContext(patch.write.bucket());
         if (!needsContext && request.options().preconditions().isEmpty()) {
             return null;
         }

@@ -9,7 +9,6 @@ import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.replication.coordinator.quorum.ConsistencyLevel;
 import io.gramme.node.replication.coordinator.shard.RequestTimer;
-import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.DocumentEntry.PatchTag;
 import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.causality.RequestId;
@@ -94,11 +93,7 @@ final class PendingPatch implements RequestTimer.Timed {
     }
 
     private long expiryMillis(long wallMillis) {
-        Content content = request().mutation().content();
-        Long ttlMillis = write.bucket().ttlMillis();
-        return content.expiryMillis() == 0 && ttlMillis != null && ttlMillis > 0
-                ? wallMillis + ttlMillis
-                : content.expiryMillis();
+        return request().expiryMillis(write.bucket(), wallMillis);
     }
 
     DocumentEditor.Edit toEdit(long wallMillis) {
@@ -111,7 +106,7 @@ final class PendingPatch implements RequestTimer.Timed {
                 request().context(),
                 tag,
                 expiryMillis(wallMillis),
-                options.scaleLimit(maxBytes),
+                options.mode().isRestore() ? Integer.MAX_VALUE : options.scaleLimit(maxBytes),
                 options.scaleLimit(DocumentEditor.MAX_FIELDS));
     }
 

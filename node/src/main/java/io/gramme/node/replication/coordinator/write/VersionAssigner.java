@@ -36,6 +36,9 @@ final class VersionAssigner {
     /** Space for the siblings that a write replaces and retires, of which at most 8 are remembered. */
     private static final int RETIRED_BYTES = 64 * (KeyRecord.MAX_RETIRED + 1) + 64;
 
+    /** Leaves room for the request ids that a restore adds to a full record, which still fits into one message. */
+    private static final long MAX_RESTORED_RECORD_BYTES = WriteApplier.MAX_RECORD_BYTES + (512 << 10);
+
     private static final int RETRY_AFTER_MILLIS = 100;
 
     private final Shard shard;
@@ -96,7 +99,7 @@ final class VersionAssigner {
         LiveView view = shard.liveView(local, bucket);
         RequestFailure refusal = WriteConditions.check(request, view, route);
         boolean overwrites = context == null && !view.isNotFound();
-        if (refusal == null && overwrites && Boolean.TRUE.equals(bucket.requireContext())) {
+        if (refusal == null && overwrites && request.requiresContext(bucket)) {
             refusal = refused(Reason.CONTEXT_REQUIRED, WriteConditions.CONTEXT_TO_OVERWRITE, 0);
         }
         if (refusal != null) {
@@ -151,9 +154,9 @@ final class VersionAssigner {
     private Write toWrite(KeyRecord local, CausalContext context, long wallMillis) {
         Mutation mutation = request.mutation();
         Content content = mutation.content();
-        Long ttlMillis = bucket.ttlMillis();
-        if (mutation instanceof Mutation.Put && ttlMillis != null && ttlMillis > 0 && content.expiryMillis() == 0) {
-            content = content.expiringAt(wallMillis + ttlMillis);
+        long expiryMillis = request.expiryMillis(bucket, wallMillis);
+        if (mutation instanceof Mutation.Put && expiryMillis != content.expiryMillis()) {
+            content = content.expiringAt(expiryMillis);
         }
         RequestId id = request.id();
         if (tag == null && id != null) {
@@ -164,7 +167,8 @@ final class VersionAssigner {
                 context,
                 tag,
                 Shard.siblingsModeOf(bucket, local),
-                request.options().scaleLimit(WriteApplier.MAX_SIBLINGS));
+                request.options().scaleLimit(WriteApplier.MAX_SIBLINGS),
+                request.options().mode().isRestore() ? MAX_RESTORED_RECORD_BYTES : WriteApplier.MAX_RECORD_BYTES);
     }
 
     static RequestFailure storageFailure(LocalCopy.Refusal refusal, ShardStore store, Route route) {

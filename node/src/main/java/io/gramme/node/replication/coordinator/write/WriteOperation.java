@@ -5,6 +5,7 @@ import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
+import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.quorum.ConsistencyLevel;
 import io.gramme.node.replication.coordinator.quorum.Route;
 import io.gramme.node.replication.coordinator.read.QuorumRead;
@@ -133,7 +134,7 @@ final class WriteOperation {
             return;
         }
         StoredRecord base = preparation.baseRecord(local, quorumRecord);
-        if (base.record().isDocument()) {
+        if (base.record().isDocument() && write.request().options().mode() != WriteRequest.Mode.RESTORE_VERBATIM) {
             transitionTo(State.OVER);
             patchQueues.submit(write, route, level);
             return;

@@ -6,6 +6,7 @@ import io.gramme.node.api.http.exchange.CopyRisk;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.VerbatimJson;
 import io.gramme.node.cluster.access.Grant;
+import io.gramme.node.base.config.GrammeConfig.Permission;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.Preconditions;
 import io.gramme.node.replication.coordinator.WriteRequest;
@@ -21,12 +22,17 @@ class BatchOperationTest {
     private static final long NOW_MILLIS = 1_000;
 
     private static BatchOperation.Action parse(String op, String members) throws VerbatimJson.MalformedException {
+        return parse(op, members, Grant.EVERYTHING);
+    }
+
+    private static BatchOperation.Action parse(String op, String members, Grant grant)
+            throws VerbatimJson.MalformedException {
         String json = "{'op':'" + op + "','bucket':'b','key':'k'," + members + "}";
         byte[] line = json.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
         EncodedContexts contexts = new EncodedContexts(List.of(new byte[32]));
         return BatchOperation.parse(
                         VerbatimJson.parseLines(line, 1).get(0),
-                        new BatchOperation.BatchContext(contexts, Grant.EVERYTHING, NOW_MILLIS, null, CopyRisk.NONE))
+                        new BatchOperation.BatchContext(contexts, grant, NOW_MILLIS, null, CopyRisk.NONE))
                 .action();
     }
 
@@ -48,6 +54,18 @@ class BatchOperationTest {
                 .isInstanceOfSatisfying(
                         Mutation.Put.class,
                         value -> assertThat(value.content().expiryMillis()).isEqualTo(NOW_MILLIS + 2_000));
+    }
+
+    @Test
+    void aRestoreNeedsTheAdminPermission() throws VerbatimJson.MalformedException {
+        Grant writer = new Grant(List.of(Permission.READ, Permission.WRITE), List.of());
+        for (String kind : List.of("false", "true")) {
+            assertThat(parse("put", "'text':'v','restore':true,'strong':" + kind, writer))
+                    .isInstanceOfSatisfying(
+                            BatchOperation.Invalid.class,
+                            invalid -> assertThat(invalid.problem().status()).isEqualTo(403));
+        }
+        assertThat(parse("put", "'text':'v','restore':false", writer)).isInstanceOf(BatchOperation.Write.class);
     }
 
     @Test
