@@ -27,8 +27,8 @@ import picocli.CommandLine.Model.CommandSpec;
 class GoldenIT {
     private static final Path SCRIPTS = Path.of("src/test/resources/golden");
 
-    /** The tour is tested by {@code .ci/run}, and the shell in a separate process by {@link RealCliIT}. */
-    private static final Set<String> TESTED_ELSEWHERE = Set.of("demo", "shell", "archive-training");
+    /** {@code .ci/run} tests the tour, {@link RealCliIT} the shell, and {@link RealBackupIT} the agent. */
+    private static final Set<String> TESTED_ELSEWHERE = Set.of("demo", "shell", "backup run", "archive-training");
 
     @TempDir
     static Path home;

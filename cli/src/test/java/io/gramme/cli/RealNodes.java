@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 
 /**
  * Provides what {@code gramme local up} needs to start real nodes in a test: free ports, and a directory with a {@code
- * bin/gramme} that runs nodes from the test's class path. The nodes exit with the test's JVM, however it ends.
+ * bin/gramme} that runs nodes and backup agents from the test's class path. They exit with the test's JVM.
  */
 final class RealNodes implements AutoCloseable {
     private static final int MAX_NODES = 5;
@@ -35,10 +35,11 @@ final class RealNodes implements AutoCloseable {
         Path launcher = Files.createDirectories(home.resolve("bin")).resolve("gramme");
         Files.writeString(launcher, """
                 #!/bin/sh
-                ( while kill -0 $$ 2>/dev/null; do kill -0 %d 2>/dev/null || kill -9 $$; sleep 1; done ) >/dev/null 2>&1 &
+                ( while kill -0 $$ 2>/dev/null; do kill -0 %1$d 2>/dev/null || kill -9 $$; sleep 1; done ) >/dev/null 2>&1 &
+                [ "$1" = backup ] && exec %2$s -XX:TieredStopAtLevel=1 -cp '%3$s' io.gramme.cli.Gramme "$@"
                 options=$GRAMME_NODE_OPTS
                 unset GRAMME_NODE_OPTS GRAMME_ENDPOINTS GRAMME_PROFILE GRAMME_TOKEN GRAMME_DIR GRAMME_BASE_PORT
-                exec %s $options -XX:TieredStopAtLevel=1 -cp '%s' io.gramme.node.app.Main "$@"
+                exec %2$s $options -XX:TieredStopAtLevel=1 -cp '%3$s' io.gramme.node.app.Main "$@"
                 """.formatted(
                         ProcessHandle.current().pid(),
                         Path.of(System.getProperty("java.home"), "bin", "java"),

@@ -22,6 +22,10 @@ public record Credentials(
         @Nullable Path key) {
     public static final Credentials NONE = new Credentials(null, null, null, null);
 
+    public Credentials withToken(@Nullable String other) {
+        return new Credentials(other, ca, cert, key);
+    }
+
     /** Whether any TLS-specific option is set. */
     boolean hasTlsOptions() {
         return ca != null || cert != null;

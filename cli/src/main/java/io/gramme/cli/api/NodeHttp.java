@@ -127,7 +127,7 @@ public final class NodeHttp {
     }
 
     /** Thrown if no address accepted a connection, which means that the request was not sent. */
-    static final class NoNodeReachable extends CommandFailure {
+    public static final class NoNodeReachable extends CommandFailure {
         @Serial
         private static final long serialVersionUID = 1;
 
@@ -194,6 +194,11 @@ public final class NodeHttp {
             return firstRejection;
         }
         throw firstFailure == null ? new NoNodeReachable(unreachable.toString()) : firstFailure;
+    }
+
+    /** Prepares a GET whose response the caller reads as it arrives, and then disconnects. */
+    public HttpURLConnection openStream(URI baseUri, String path, Duration maxSilence) throws IOException {
+        return open(baseUri, CliRequest.get(path), maxSilence);
     }
 
     private @Nullable CliResponse fetchRing(URI baseUri) {

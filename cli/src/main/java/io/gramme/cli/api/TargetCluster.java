@@ -35,8 +35,7 @@ public record TargetCluster(List<URI> baseUris, @Nullable URI admin, Credentials
 
     static TargetCluster of(CliContext cli) {
         Profiles profiles = Profiles.open();
-        Optional<String> profile =
-                profiles.select(CliDirectory.firstNonBlank(cli.profile, System.getenv("GRAMME_PROFILE")));
+        Optional<String> profile = selectProfile(cli, profiles);
         Credentials credentials = credentials(cli, profiles, profile.orElse(null));
         if (cli.key != null && credentials.cert() == null) {
             throw new CommandFailure(ExitCodes.USAGE, "--key has no effect without a certificate", "add --cert FILE");
@@ -55,6 +54,15 @@ public record TargetCluster(List<URI> baseUris, @Nullable URI admin, Credentials
         }
         String admin = CliDirectory.firstNonBlank(cli.admin, storedAdmin);
         return new TargetCluster(baseUris, admin == null ? null : parseAddress(admin, scheme, ADMIN_PORT), credentials);
+    }
+
+    private static Optional<String> selectProfile(CliContext cli, Profiles profiles) {
+        return profiles.select(CliDirectory.firstNonBlank(cli.profile, System.getenv("GRAMME_PROFILE")));
+    }
+
+    public static @Nullable String profileTokenFile(CliContext cli) {
+        Profiles profiles = Profiles.open();
+        return profiles.setting(selectProfile(cli, profiles).orElse(null), "token-file");
     }
 
     private static List<URI> parseEndpoints(String endpoints, String scheme) {
@@ -99,6 +107,11 @@ public record TargetCluster(List<URI> baseUris, @Nullable URI admin, Credentials
         return LocalClusterFile.read(CliDirectory.localCluster())
                 .map(LocalClusterFile::dataAddresses)
                 .orElseGet(() -> List.of(parseAddress(DEFAULT_ENDPOINT)));
+    }
+
+    /** Reads and validates an access token; {@code null} if the file is empty. */
+    public static @Nullable String readValidToken(String file) {
+        return normalizeToken(readToken(file));
     }
 
     /** Reads an access token from a file. */

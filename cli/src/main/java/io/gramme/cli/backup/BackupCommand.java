@@ -14,6 +14,13 @@ public final class BackupCommand {
     }
 
     public CommandLine commandLine() {
-        return new CommandLine(this).addSubcommand(new CreateKeyCommand(cli));
+        return new CommandLine(this)
+                .addSubcommand(new StartCommand(cli))
+                .addSubcommand(new RunCommand(cli))
+                .addSubcommand(new StopCommand(cli))
+                .addSubcommand(new StatusCommand(cli))
+                .addSubcommand(new VerifyBackupCommand(cli))
+                .addSubcommand(new CreateKeyCommand(cli))
+                .addSubcommand(new RotateKeyCommand(cli));
     }
 }

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** Combines the transfer reports of the nodes that are receiving partitions into one line of text. */
-final class MoveProgress {
+public final class MoveProgress {
     private static final String[] SIZE_UNITS = {"B", "KiB", "MiB", "GiB", "TiB"};
 
     /** The last report of each receiver, by node index. A node that has finished still counts towards the total. */
@@ -120,7 +120,7 @@ final class MoveProgress {
         return String.format(Locale.ROOT, "%.1f", amount).replace(".0", "") + SIZE_UNITS[unit];
     }
 
-    private static String formatDuration(long seconds) {
+    public static String formatDuration(long seconds) {
         if (seconds < 120) {
             return seconds + "s";
         }

@@ -64,6 +64,10 @@ public record SavedBackup(Path directory) {
         return settings;
     }
 
+    public boolean hasEndpoints(List<URI> endpoints) {
+        return String.join(",", authorities(endpoints)).equals(read().getProperty(ENDPOINTS));
+    }
+
     public void save(Map<String, String> settings, List<URI> endpoints) throws IOException {
         Properties properties = new Properties();
         properties.putAll(settings);

@@ -1,0 +1,207 @@
+package io.gramme.cli.backup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.backup.agent.AgentPorts.FeedTarget;
+import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.Member;
+import io.gramme.cli.api.NodeHttp;
+import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.api.Region;
+import io.gramme.cli.api.TargetCluster;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.output.Json;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The agent's way to the nodes of one cluster, whose addresses, token and certificates change while it runs. The first
+ * response determines the cluster, and an address that leads to another one counts as failed. One thread calls
+ * {@link #fetchSource}; the rest is thread-safe.
+ */
+final class ClusterLink {
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final int POLLS_PER_RING = 5;
+    private static final String RING = "/v1/ring";
+
+    /** @param home the data addresses of the home region's live members */
+    private record Addresses(List<URI> home, List<URI> data, List<URI> admin) {}
+
+    private final TargetCluster target;
+    private final @Nullable String tokenFile;
+    private @Nullable String token;
+    private @Nullable URI lastRingAddress;
+    private int pollsSinceRing;
+    private volatile @Nullable URI lastAdminAddress;
+    private volatile @Nullable String cluster;
+    private volatile Addresses members = new Addresses(List.of(), List.of(), List.of());
+    private volatile NodeHttp http;
+
+    /** @param tokenFile replaces the target's token, and is read again for each poll */
+    ClusterLink(TargetCluster target, @Nullable String tokenFile) {
+        this.target = target;
+        this.tokenFile = tokenFile;
+        this.token = tokenFile == null ? target.token() : TargetCluster.readValidToken(tokenFile);
+        this.http = newHttp();
+    }
+
+    private NodeHttp newHttp() {
+        return new NodeHttp(TIMEOUT, target.credentials().withToken(token));
+    }
+
+    NodeHttp http() {
+        return http;
+    }
+
+    /** Returns the source document of the first node that serves it. */
+    JsonNode fetchSource() {
+        renewToken();
+        try {
+            CommandFailure ringFailure = pollsSinceRing++ % POLLS_PER_RING == 0 ? refreshAddresses() : null;
+            List<URI> configured = Stream.ofNullable(target.admin()).toList();
+            if (ringFailure != null && configured.isEmpty() && members.admin.isEmpty()) {
+                throw ringFailure;
+            }
+            CliResponse source = first(inOrder(lastAdminAddress, configured, members.admin), this::fetchSourceAt);
+            lastAdminAddress = source.baseUri();
+            return source.json();
+        } catch (CommandFailure failure) {
+            pollsSinceRing = 0;
+            // A new client loads renewed certificates.
+            http = newHttp();
+            throw failure;
+        }
+    }
+
+    private void renewToken() {
+        try {
+            String current = tokenFile == null ? token : TargetCluster.readValidToken(tokenFile);
+            if (!Objects.equals(current, token)) {
+                token = current;
+                http = newHttp();
+            }
+        } catch (CommandFailure beingReplaced) {
+            // The previous token may still be valid; if it is not, the nodes report that.
+        }
+    }
+
+    private @Nullable CommandFailure refreshAddresses() {
+        try {
+            CliResponse ring = first(inOrder(lastRingAddress, target.baseUris(), members.data), this::fetchRingAt);
+            lastRingAddress = ring.baseUri();
+            members = addressesOf(ring.json(), ring.baseUri());
+            return null;
+        } catch (CommandFailure failure) {
+            return failure;
+        }
+    }
+
+    private static Addresses addressesOf(JsonNode ring, URI reachedAt) {
+        String home = Json.list(ring.path("regions"), Region::of).stream()
+                .filter(Region::home)
+                .map(Region::name)
+                .findFirst()
+                .orElse("");
+        List<Member> inHome = new ArrayList<>();
+        List<Member> all = new ArrayList<>();
+        for (String list : List.of("members", "remoteMembers")) {
+            for (JsonNode entry : ring.path(list)) {
+                Member member = Member.of(entry);
+                all.add(member);
+                String region = entry.path("region").asText(ring.path("region").asText());
+                if (member.isAlive() && region.equals(home)) {
+                    inHome.add(member);
+                }
+            }
+        }
+        all.removeAll(inHome);
+        all.addAll(0, inHome);
+        Function<String, URI> parse = address -> TargetCluster.parseAdvertised(address, reachedAt);
+        return new Addresses(
+                inHome.stream().map(Member::dataAddress).map(parse).toList(),
+                all.stream().map(Member::dataAddress).map(parse).toList(),
+                all.stream().map(Member::adminAddress).map(parse).toList());
+    }
+
+    private static Set<URI> inOrder(@Nullable URI last, List<URI> configured, List<URI> discovered) {
+        Set<URI> addresses = new LinkedHashSet<>(Stream.ofNullable(last).toList());
+        addresses.addAll(configured);
+        addresses.addAll(discovered);
+        return addresses;
+    }
+
+    /** If all addresses fail, a node's refusal explains more than a node that is down. */
+    private static CliResponse first(Set<URI> addresses, Function<URI, CliResponse> fetch) {
+        CommandFailure failure = null;
+        for (URI address : addresses) {
+            try {
+                return fetch.apply(address);
+            } catch (CommandFailure e) {
+                boolean isRefusal = e.exitCode() != ExitCodes.UNAVAILABLE && e.exitCode() != ExitCodes.TIMEOUT;
+                failure = failure == null || (isRefusal && failure.exitCode() != ExitCodes.AUTH) ? e : failure;
+            }
+        }
+        throw failure == null ? new CommandFailure(ExitCodes.UNAVAILABLE, "the ring has no member") : failure;
+    }
+
+    /** Also fails if the address leads to another cluster. */
+    CliResponse fetchRingAt(URI address) {
+        return requireCluster(http.send(address, CliRequest.get(RING)).orFail());
+    }
+
+    private CliResponse fetchSourceAt(URI address) {
+        try {
+            return requireCluster(BackupRoutes.require(http.send(address, CliRequest.get(BackupRoutes.SOURCE))));
+        } catch (NodeHttp.NoNodeReachable e) {
+            throw new CommandFailure(
+                    e.exitCode(),
+                    e.getMessage() + " (if the nodes are up, pass a reachable admin address with --admin)");
+        }
+    }
+
+    private CliResponse requireCluster(CliResponse response) {
+        String actual = response.json().path("cluster").asText();
+        if (cluster == null) {
+            cluster = actual;
+        } else if (!actual.equals(cluster)) {
+            throw new CommandFailure(
+                    ExitCodes.ERROR, response.baseUri() + " belongs to another cluster (" + actual + ")");
+        }
+        return response;
+    }
+
+    /** Sends a report to the node that served the last source document. */
+    void report(String route, JsonNode report) {
+        http.send(Objects.requireNonNull(lastAdminAddress), CliRequest.json("PUT", route, report))
+                .orFail();
+    }
+
+    /** A member of the home region, and then a configured endpoint, which may be the only way to reach any member. */
+    List<URI> feedAddresses(FeedTarget feed) {
+        int turn = feed.part() + feed.attempt();
+        return Stream.of(members.home, target.baseUris())
+                .filter(addresses -> !addresses.isEmpty())
+                .map(addresses -> addresses.get(Math.floorMod(turn, addresses.size())))
+                .distinct()
+                .toList();
+    }
+
+    /** Words a failure for the agent's log and reports. */
+    static String describe(CommandFailure failure) {
+        if (failure.exitCode() == ExitCodes.AUTH) {
+            return failure.getMessage()
+                    + "; the agent needs a token with the backup permission: run gramme backup start"
+                    + " again, or put the output of gramme token create NAME --allow backup into its --token-file";
+        }
+        boolean hasRemedy = failure.nextStep() != null && failure.exitCode() == ExitCodes.ERROR;
+        return failure.getMessage() + (hasRemedy ? "; " + failure.nextStep() : "");
+    }
+}

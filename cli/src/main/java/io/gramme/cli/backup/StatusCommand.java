@@ -1,0 +1,69 @@
+package io.gramme.cli.backup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.cli.api.AdminClient;
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.local.SavedBackup;
+import io.gramme.cli.output.Json;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** Shows the state of backups. */
+@Command(
+        name = "status",
+        description = "Shows the restorable times, gaps and lag; exits with 1 if backups are stalled or damaged. Reads"
+                + " the store instead of the cluster with --from, or if no node responds.")
+final class StatusCommand implements Callable<Integer> {
+    /** The lag at which the nodes raise their alert. */
+    private static final long STALLED_MILLIS = 5 * 60_000;
+
+    private final CliContext cli;
+
+    @Mixin
+    BackupOptions options = new BackupOptions();
+
+    StatusCommand(CliContext cli) {
+        this.cli = cli;
+    }
+
+    @Override
+    public Integer call() {
+        ObjectNode report = options.isAnyGiven() ? fromStore() : fromCluster();
+        BackupReport.print(cli.console(), report);
+        if (report.path("state").asText().equals("off")) {
+            cli.console().suggestNext("gramme backup start LOCATION");
+        } else if (report.path("state").asText().equals("on") && !BackgroundAgent.hasLiveAgent(report)) {
+            cli.console().suggestNext("see the agent's log; gramme backup start restarts an agent that it launched");
+        }
+        return report.path("stalled").asBoolean() || BackupReport.isDamaged(report) ? ExitCodes.ERROR : ExitCodes.OK;
+    }
+
+    private ObjectNode fromCluster() {
+        try {
+            JsonNode status = BackupRoutes.require(AdminClient.of(cli).get(BackupRoutes.STATUS))
+                    .json();
+            return Json.object().put("source", "cluster").setAll((ObjectNode) status);
+        } catch (CommandFailure failure) {
+            boolean isDown = failure.exitCode() == ExitCodes.UNAVAILABLE || failure.exitCode() == ExitCodes.TIMEOUT;
+            if (!isDown || SavedBackup.at(cli.baseUris()).findAny().isEmpty()) {
+                throw failure;
+            }
+            cli.console().warn(failure.getMessage() + "; reading the store instead");
+            return fromStore();
+        }
+    }
+
+    private ObjectNode fromStore() {
+        long nowMillis = System.currentTimeMillis();
+        ObjectNode report = options.withRepository(cli, repository -> BackupReport.examine(repository, false));
+        long lagMillis = nowMillis - report.path("complete").asLong();
+        if (report.has("complete")) {
+            report.put("lagMillis", Math.max(0, lagMillis));
+        }
+        return report.put("stalled", Math.abs(lagMillis) >= STALLED_MILLIS);
+    }
+}

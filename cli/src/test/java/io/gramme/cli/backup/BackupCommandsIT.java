@@ -1,0 +1,380 @@
+package io.gramme.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.gramme.backup.agent.AgentSettings;
+import io.gramme.backup.format.BackupKey;
+import io.gramme.backup.format.Repository;
+import io.gramme.backup.store.DirectoryStore;
+import io.gramme.backup.store.ObjectStore;
+import io.gramme.cli.ClosedPort;
+import io.gramme.cli.FakeNode;
+import io.gramme.cli.Gramme;
+import io.gramme.cli.InProcessCli;
+import io.gramme.cli.InProcessCli.Result;
+import io.gramme.cli.api.Credentials;
+import io.gramme.cli.api.TargetCluster;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.output.Json;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The backup commands with a directory and a fake node. */
+@Timeout(120)
+class BackupCommandsIT {
+    private static final String SOURCE = "GET /v1/admin/backup/source";
+
+    @TempDir
+    Path dir;
+
+    private FakeCluster cluster;
+    private Path store;
+    private Path key;
+
+    @BeforeEach
+    void start() throws IOException {
+        System.setProperty("gramme.dir", dir.resolve("cli").toString());
+        cluster = new FakeCluster("ours");
+        store = dir.resolve("store");
+        key = dir.resolve("backup.key");
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+        System.clearProperty("gramme.dir");
+    }
+
+    private Result backup(Object... words) {
+        List<String> args = new ArrayList<>(List.of("backup"));
+        Stream.of(words).map(Object::toString).forEach(args::add);
+        if (!args.contains("-e")) {
+            args.addAll(List.of("-e", cluster.node.address()));
+        }
+        return InProcessCli.run(args);
+    }
+
+    private Result prepare() {
+        return backup("start", store, "--key-file", key, "--no-agent", "--yes");
+    }
+
+    private static void assertExit(Result result, int code, String message) {
+        assertThat(result.code()).as(result.toString()).isEqualTo(code);
+        assertThat(result.out() + result.err()).contains(message);
+    }
+
+    private void setStatus(String state, Path location, String more) {
+        cluster.setStatus("{\"state\":\"%s\",\"location\":\"%s\"%s}".formatted(state, location, more));
+    }
+
+    /** Runs the agent with the saved settings until the condition holds, and stops it. */
+    private Result runAgentUntil(Callable<Boolean> condition) throws Exception {
+        FutureTask<Result> agent = new FutureTask<>(() -> backup("run", "-o", "json"));
+        Thread thread = new Thread(agent);
+        thread.start();
+        try {
+            await().atMost(Duration.ofMinutes(1)).until(() -> agent.isDone() || condition.call());
+        } finally {
+            thread.interrupt();
+        }
+        assertExit(agent.get(), ExitCodes.OK, "\"message\":\"Stopped.\"");
+        return agent.get();
+    }
+
+    private boolean hasCommitted() {
+        return cluster.requests("PUT /v1/admin/backup/progress").stream()
+                .anyMatch(request -> request.body().contains("\"complete\""));
+    }
+
+    private void backUpOneKey() throws Exception {
+        assertExit(prepare(), ExitCodes.OK, "keep: 14d");
+        cluster.setFeed(FakeCluster.value("k", "v"));
+        runAgentUntil(this::hasCommitted);
+    }
+
+    private List<Path> objects(String kind) throws IOException {
+        try (Stream<Path> files = Files.walk(store)) {
+            return files.filter(file -> file.getParent().endsWith(kind))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    @Test
+    void startsNothingUntilTheKeyIsSaved() throws IOException {
+        assertExit(backup("start", store, "--key-file", key, "--no-agent"), ExitCodes.USAGE, "confirm with --yes");
+        assertExit(backup("start", store, "--key-file", key, "--no-agent"), ExitCodes.USAGE, "confirm with --yes");
+        assertThat(store).doesNotExist();
+        assertThat(cluster.requests("PUT")).isEmpty();
+        String saved = Files.readString(key);
+
+        assertExit(prepare(), ExitCodes.OK, "no agent was launched");
+        assertExit(backup("start", "--no-agent"), ExitCodes.OK, "location: " + store);
+
+        assertThat(key).hasContent(saved);
+        assertThat(Files.getPosixFilePermissions(key)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        assertThat(store.toFile().list()).containsExactly(ObjectStore.MARKER);
+        assertExit(backup("create-key", key), ExitCodes.CONFLICT, "already exists");
+    }
+
+    @Test
+    void refusesTheWrongKeyAndAnotherClustersLocation() throws IOException {
+        prepare();
+        String marker = Files.readString(store.resolve(ObjectStore.MARKER));
+        Path wrong = dir.resolve("wrong.key");
+        cluster.node.requests.clear();
+        assertExit(backup("start", store, "--key-file", wrong, "-y"), ExitCodes.ERROR, "already holds a backup");
+        assertThat(wrong).doesNotExist();
+        backup("create-key", wrong);
+        for (String command : List.of("start", "run")) {
+            assertExit(backup(command, store, "--key-file", wrong, "-y"), ExitCodes.ERROR, "does not open the backup");
+        }
+        assertExit(backup("verify", "--key-file", wrong), ExitCodes.ERROR, "does not open the backup");
+
+        cluster.become("theirs");
+        for (String command : List.of("start", "run")) {
+            assertExit(backup(command, store, "--key-file", key, "-y"), ExitCodes.ERROR, "backup of another cluster");
+        }
+        assertThat(store.resolve(ObjectStore.MARKER)).hasContent(marker);
+        assertThat(cluster.requests("PUT")).isEmpty();
+    }
+
+    @Test
+    void savedSettingsDoNotApplyToAnotherCluster() {
+        prepare();
+        assertExit(backup("verify", "-e", ClosedPort.ADDRESS), ExitCodes.USAGE, "--from LOCATION is missing");
+        cluster.become("theirs");
+        assertExit(backup("verify"), ExitCodes.USAGE, "an earlier cluster at this address was backed up to " + store);
+        assertExit(backup("rotate-key", "-y"), ExitCodes.USAGE, "--key-file is missing");
+    }
+
+    @Test
+    void refusesAKeyFileInsideTheBackup() throws IOException {
+        Path link = Files.createSymbolicLink(dir.resolve("link"), Files.createDirectory(store));
+        assertExit(backup("start", store, "--key-file", link.resolve("k"), "-y"), ExitCodes.USAGE, "inside the backup");
+        assertThat(store).isEmptyDirectory();
+    }
+
+    @Test
+    void refusesAnotherLocationOnlyWhileAnAgentIsLive() {
+        setStatus("on", dir.resolve("other"), ",\"agent\":\"a\",\"agentSilentMillis\":29000");
+        assertExit(prepare(), ExitCodes.CONFLICT, "an agent is backing up this cluster to");
+        setStatus("on", dir.resolve("other"), ",\"agent\":\"a\",\"agentSilentMillis\":30000");
+        assertExit(prepare(), ExitCodes.OK, "location: " + store);
+    }
+
+    @Test
+    void doesNotBeginAgainWhereTheRecordedBackupHasVanished() {
+        backup("create-key", key);
+        setStatus("on", store, "");
+        assertExit(backup("run", store, "--key-file", key, "--keep", "1d"), ExitCodes.ERROR, "may not be mounted");
+        assertExit(prepare(), ExitCodes.ERROR, "may not be mounted");
+        assertThat(store).doesNotExist();
+        setStatus("stopped", store, "");
+        assertExit(prepare(), ExitCodes.OK, "location: " + store);
+    }
+
+    @Test
+    void neverGuessesTheRetentionOfAnExistingBackup() {
+        assertExit(
+                backup("start", store, "--key-file", key, "--keep", "Forever", "--no-agent", "-y"), 0, "keep: forever");
+        assertExit(prepare(), ExitCodes.OK, "keep: forever");
+        System.setProperty("gramme.dir", dir.resolve("another machine").toString());
+        assertExit(prepare(), ExitCodes.USAGE, "--keep, such as 14d or forever, is missing");
+        assertExit(
+                backup("run", store, "--key-file", key), ExitCodes.USAGE, "--keep, such as 14d or forever, is missing");
+        assertExit(backup("run", store, "--keep", "14"), ExitCodes.USAGE, "the unit is missing");
+        assertExit(backup("run", store, "--keep", "0"), ExitCodes.USAGE, "it would keep nothing");
+    }
+
+    @Test
+    void createsATokenOnlyIfTheClusterRequiresOne() {
+        prepare();
+        assertThat(cluster.requests("POST")).isEmpty();
+
+        cluster.node.enqueue(SOURCE, 401, Map.of(), "{}");
+        cluster.on("POST /v1/admin/tokens", "{\"token\":\"secret\"}");
+        Result result = backup("start", "--no-agent", "--token", "operator");
+
+        assertExit(result, ExitCodes.OK, "--token-file");
+        assertThat(result.toString()).doesNotContain("secret", "operator");
+        assertThat(cluster.requests("POST"))
+                .singleElement()
+                .extracting(FakeNode.Request::body)
+                .asString()
+                .contains("[\"backup\"]");
+        assertThat(dir.resolve("cli/backup/ours/token")).hasContent("secret");
+    }
+
+    @Test
+    void explainsALowFeatureLevelAndWarnsOfASharedDisk() {
+        cluster.refuse(SOURCE, 409, "older-members");
+        assertExit(prepare(), ExitCodes.ERROR, "gramme cluster upgrade");
+        assertThat(key).doesNotExist();
+
+        cluster.become("ours");
+        cluster.on(
+                "GET /v1/admin/config", "{\"settings\":[{\"key\":\"node.dataDir\",\"value\":\"%s\"}]}".formatted(dir));
+        assertExit(prepare(), ExitCodes.OK, "same file system as a node's data");
+    }
+
+    @Test
+    void needsToDeleteOnlyIfTheRetentionIsLimited() throws IOException {
+        prepare();
+        ObjectStore appendOnly = failingAt("delete", new IOException("access denied"));
+        StartCommand.test(appendOnly, false);
+        assertThatThrownBy(() -> StartCommand.test(appendOnly, true)).hasMessageContaining("--keep forever");
+    }
+
+    private ObjectStore failingAt(String method, Throwable failure) throws IOException {
+        ObjectStore real = new DirectoryStore(store);
+        return (ObjectStore) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {ObjectStore.class}, (proxy, called, arguments) -> {
+                    if (called.getName().equals(method)) {
+                        throw failure;
+                    }
+                    return called.invoke(real, arguments);
+                });
+    }
+
+    @Test
+    void theAgentEndsAfterAnUnexpectedErrorOnAnotherThread() throws IOException {
+        prepare();
+        Repository repository =
+                Repository.open(failingAt("put", new OutOfMemoryError("test")), KeyFile.read(key), Runnable::run);
+        TargetCluster target =
+                new TargetCluster(List.of(TargetCluster.parseAddress(cluster.node.address())), null, Credentials.NONE);
+        AgentShell shell = new AgentShell(new ClusterLink(target, null), message -> {});
+
+        assertThatThrownBy(() -> shell.runAgent(repository, AgentSettings.keeping(1), key))
+                .hasCauseInstanceOf(OutOfMemoryError.class);
+    }
+
+    @Test
+    void theAgentWaitsForTheClusterAndExplainsAMissingToken() throws Exception {
+        prepare();
+        cluster.node.requests.clear();
+        cluster.refuse(SOURCE, 401, "unauthorized");
+        Result result = runAgentUntil(() -> {
+            if (!cluster.requests(SOURCE).isEmpty()) {
+                cluster.become("ours");
+            }
+            return hasCommitted();
+        });
+
+        assertThat(result.out()).contains("Waiting for the cluster", "--allow backup");
+        List<FakeNode.Request> reports = cluster.requests("PUT /v1/admin/backup/progress");
+        assertThat(reports.get(reports.size() - 1).body())
+                .as("the last report lets another agent take over")
+                .doesNotContain("\"agent\"");
+    }
+
+    @Test
+    void aRotatedKeyTakesEffectAfterTheConfirmationAndOpensOlderData() throws Exception {
+        backUpOneKey();
+        Path old = Files.copy(key, dir.resolve("old.key"));
+        assertExit(backup("rotate-key"), ExitCodes.USAGE, "confirm with --yes");
+        assertThat(key).hasSameTextualContentAs(old);
+        String saved = Files.readString(dir.resolve("backup.key.rotated"));
+
+        cluster.node.requests.clear();
+        Result agent = runAgentUntil(() -> {
+            if (hasCommitted() && Files.mismatch(key, old) < 0) {
+                assertExit(backup("rotate-key", "--yes"), ExitCodes.OK, "rotated");
+            }
+            return Files.mismatch(key, old) >= 0
+                    && backup("verify", "--key-file", old).out().contains("newer key file");
+        });
+
+        assertThat(agent.out()).contains("Switched to the rotated key.");
+        assertThat(key).hasContent(saved);
+        assertExit(backup("verify"), ExitCodes.OK, "the backup is intact");
+    }
+
+    @Test
+    void doesNotInstallAnUnrelatedKeyAsTheRotatedOne() {
+        backup("create-key", key);
+        KeyFile.create(dir.resolve("backup.key.rotated"), BackupKey.generate());
+        assertExit(backup("rotate-key", "--key-file", key, "-y"), ExitCodes.CONFLICT, "lacks the current key");
+    }
+
+    @Test
+    void anEmptyBackupIsNoSuccessAndClearsNoAlert() {
+        prepare();
+        setStatus("on", store, "");
+        assertExit(backup("verify"), ExitCodes.ERROR, "no complete copy");
+        assertExit(backup("status", "--from", store), ExitCodes.ERROR, "no complete copy");
+        assertThat(cluster.requests("PUT /v1/admin/backup/verification")).isEmpty();
+    }
+
+    @Test
+    void namesEachDamagedObjectAndReportsItOnlyToItsOwnCluster() throws Exception {
+        backUpOneKey();
+        Path object = objects("data").get(0);
+        Files.write(object, new byte[(int) Files.size(object)]);
+        Files.delete(store.resolve(ObjectStore.MARKER));
+        String name = store.relativize(object).toString();
+
+        setStatus("on", dir.resolve("other"), "");
+        assertExit(backup("verify"), ExitCodes.ERROR, name + " is damaged");
+        cluster.become("theirs");
+        setStatus("on", store, "");
+        assertExit(backup("verify", "--from", store), ExitCodes.ERROR, ObjectStore.MARKER + " is missing");
+        assertThat(cluster.requests("PUT /v1/admin/backup/verification")).isEmpty();
+
+        cluster.become("ours");
+        setStatus("on", store, "");
+        assertExit(backup("verify"), ExitCodes.ERROR, "the backup is damaged");
+        String report =
+                cluster.requests("PUT /v1/admin/backup/verification").get(0).body();
+        assertThat(Json.strings(Json.read(report).path("damaged"))).containsExactly(name, ObjectStore.MARKER);
+    }
+
+    @Test
+    void noticesMissingNewestCommitsAndWorksWithoutTheCluster() throws Exception {
+        backUpOneKey();
+        String generation =
+                objects("commits").get(0).getParent().getParent().getFileName().toString();
+        setStatus("on", store, ",\"generation\":\"%s\",\"complete\":%d".formatted(generation, Long.MAX_VALUE));
+        assertExit(backup("verify"), ExitCodes.ERROR, "lacks its newest commits");
+
+        cluster.node.dropConnectionOn("GET /v1/ring");
+        assertExit(backup("verify"), ExitCodes.OK, "verifying without the cluster");
+        assertExit(backup("status"), ExitCodes.OK, "restorable ");
+    }
+
+    @Test
+    void buildingAllCommandsLoadsNeitherTinkNorTheAwsSdk() throws Exception {
+        Process help = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-verbose:class",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Gramme.class.getName(),
+                        "--help")
+                .redirectErrorStream(true)
+                .start();
+        List<String> loaded = help.inputReader().lines().toList();
+
+        assertThat(loaded).anyMatch(line -> line.contains(StartCommand.class.getName()));
+        assertThat(loaded).noneMatch(line -> line.contains("crypto.tink") || line.contains("awssdk"));
+    }
+}
