@@ -54,7 +54,8 @@ class ArchitectureTest {
             clocks: causality membership ring transport runtime metrics
             metadata: gossip ring transport membership runtime
             buckets: metadata ring transport membership runtime
-            access: config metadata transport runtime
+            access: config ring metadata transport runtime
+            backup: gossip ring metadata transport membership runtime
             topology: ring register transport membership runtime metrics
             coordinator: causality document ring storage transport membership buckets admission requests runtime metrics traces
             handoff: causality ring storage transport membership background coordinator runtime metrics

@@ -68,6 +68,7 @@ class FrozenCodesTest {
             owner, target, fallback
             owner_silent, owner_differs, owner_not_now, member_silent, hints_kept, data_unpushed
             on, optional, off
+            off, on, stopped
             precondition-failed 1, fenced 2, not-a-number 3, lock-held 4, lock-lost 5, conflict 6
             read, read-hint, write, write-hint, forward, repair, relay, relay-read
             read, write, admin, backup

@@ -30,7 +30,7 @@ final class TokenCreateCommand implements Callable<Integer> {
             required = true,
             split = ",",
             paramLabel = "WHAT",
-            description = "Permissions: one or more of read, write and admin.")
+            description = "Permissions: one or more of read, write, admin and backup.")
     List<String> permissions = List.of();
 
     @Option(

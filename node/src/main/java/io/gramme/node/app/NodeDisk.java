@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * meta/peers       the last known addresses and disk positions of ring members
  * meta/buckets     bucket settings
  * meta/tokens      access tokens created at run time
+ * meta/backup      the state of continuous backups, once they have been enabled
  * meta/tenures     this node's role for each partition, and the progress of transfers
  * meta/doubts      untrusted partitions: lost or restored, and not repaired yet
  * meta/keys        hash keys fixed at bootstrap
@@ -57,6 +58,7 @@ record NodeDisk(
         Optional<byte[]> peers,
         Optional<byte[]> buckets,
         Optional<byte[]> tokens,
+        Optional<byte[]> backup,
         Optional<byte[]> horizons,
         Optional<byte[]> untrustedPartitions,
         SavedOwnerships savedRoles,
@@ -77,6 +79,7 @@ record NodeDisk(
         PEERS("peers", "the list of known peers"),
         BUCKETS("buckets", "the bucket settings"),
         TOKENS("tokens", "the access tokens"),
+        BACKUP("backup", "the state of the backup"),
         PURGE_HORIZONS("fences", "the purge horizons"),
         PARTITION_OWNERSHIP("tenures", "this node's partition roles"),
         UNTRUSTED_PARTITIONS("doubts", "the list of untrusted partitions"),
@@ -181,6 +184,7 @@ record NodeDisk(
                 Cell.PEERS.in(files).read(),
                 Cell.BUCKETS.in(files).read(),
                 Cell.TOKENS.in(files).read(),
+                Cell.BACKUP.in(files).read(),
                 Cell.PURGE_HORIZONS.in(files).read(),
                 Cell.UNTRUSTED_PARTITIONS.in(files).read(),
                 SavedOwnerships.read(Cell.PARTITION_OWNERSHIP.in(files)),

@@ -5,7 +5,9 @@ import io.gramme.node.api.http.HttpAssembly;
 import io.gramme.node.api.http.admin.AdminRoutes;
 import io.gramme.node.api.http.admin.AdminServices;
 import io.gramme.node.api.http.admin.AuditRoutes;
+import io.gramme.node.api.http.admin.BackupRoutes;
 import io.gramme.node.api.http.admin.BootstrapRoutes;
+import io.gramme.node.api.http.admin.ClusterHealthGauges;
 import io.gramme.node.api.http.admin.DrainRoutes;
 import io.gramme.node.api.http.admin.EventRoutes;
 import io.gramme.node.api.http.admin.OperatorRoutes;
@@ -25,12 +27,14 @@ import io.gramme.node.api.http.audit.AuditTrail;
 import io.gramme.node.api.http.exchange.HttpSettings;
 import io.gramme.node.base.background.Tasks;
 import io.gramme.node.base.config.GrammeConfig;
+import io.gramme.node.base.metrics.ClusterHealthSample;
 import io.gramme.node.base.metrics.dropwizard.DropwizardMetrics;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.Worker;
 import io.gramme.node.base.runtime.nio.SystemRandomness;
 import io.gramme.node.cluster.access.AccessTokenTable;
+import io.gramme.node.cluster.backup.BackupStatus;
 import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.cluster.membership.JoinCandidates;
 import io.gramme.node.cluster.transport.Transport;
@@ -133,6 +137,16 @@ final class NodeHttpSource implements HttpAssembly.ComponentSource {
     }
 
     @Override
+    public BackupStatus backup() {
+        return node.metadataMaps.backup().status();
+    }
+
+    /** Returns the current values of the health metrics. Control loop only. */
+    ClusterHealthSample healthSample() {
+        return ClusterHealthGauges.sample(views().current(), unjoinedWithKeys(), hints(), lag(), backup());
+    }
+
+    @Override
     public Tasks tasks() {
         return node.tasks();
     }
@@ -166,7 +180,8 @@ final class NodeHttpSource implements HttpAssembly.ComponentSource {
                 new SnapshotRoutes(snapshots),
                 new DrainRoutes(node.shards.drain()),
                 new EventRoutes(node.events()),
-                new TokenRoutes(node.metadataMaps.tokens(), new SystemRandomness()),
+                new TokenRoutes(node.metadataMaps.tokens(), new SystemRandomness(), views()),
+                new BackupRoutes(BackupWiring.documents(node), node.metadataMaps.backup(), views()),
                 new AuditRoutes(node.audit(), node.control(), node.clock()),
                 new PlanRoutes(node.rebalancer().plans(), views()),
                 new BootstrapRoutes(node.ringService()),

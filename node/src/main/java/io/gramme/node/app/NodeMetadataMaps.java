@@ -3,6 +3,7 @@ package io.gramme.node.app;
 import io.gramme.gossip.Announcement;
 import io.gramme.node.base.config.GrammeConfig;
 import io.gramme.node.cluster.access.AccessTokenRegistry;
+import io.gramme.node.cluster.backup.BackupRegistry;
 import io.gramme.node.cluster.buckets.BucketRegistry;
 import io.gramme.node.cluster.membership.ClusterEvents;
 import io.gramme.node.cluster.membership.ClusterViewPublisher;
@@ -14,10 +15,11 @@ import io.gramme.ring.NodeId;
 import io.gramme.ring.Ring;
 import java.util.List;
 
-/** The small maps replicated to every node: bucket settings and access tokens. Confined to the control loop. */
+/** The small maps on every node: bucket settings, access tokens and backup state. Confined to the control loop. */
 final class NodeMetadataMaps {
     private final BucketRegistry buckets;
     private final AccessTokenRegistry tokens;
+    private final BackupRegistry backup;
     private final List<MetadataReplicator> replicators;
 
     /** The maps' dependencies. */
@@ -31,6 +33,11 @@ final class NodeMetadataMaps {
                 disk.buckets());
         tokens = new AccessTokenRegistry(
                 map(ports, shared, NodeDisk.Cell.TOKENS), config.auth().tokens(), disk.tokens(), disk.ring() != null);
+        backup = new BackupRegistry(
+                map(ports, shared, NodeDisk.Cell.BACKUP),
+                replicatorPorts(ports, shared, "backup"),
+                shared.membership(),
+                disk.backup());
         replicators = List.of(
                 new MetadataReplicator(
                         buckets.map(),
@@ -75,16 +82,23 @@ final class NodeMetadataMaps {
         return tokens;
     }
 
+    BackupRegistry backup() {
+        return backup;
+    }
+
     /** Starts replication. Call once a ring is known and this node is a member or is joining. */
     void start() {
         replicators.forEach(MetadataReplicator::start);
+        backup.start();
     }
 
     void stop() {
         replicators.forEach(MetadataReplicator::stop);
+        backup.stop();
     }
 
     void onAnnouncement(Announcement announcement, NodeId from) {
         replicators.forEach(replicator -> replicator.onAnnouncement(announcement, from));
+        backup.onAnnouncement(announcement, from);
     }
 }

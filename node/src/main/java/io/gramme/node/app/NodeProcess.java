@@ -7,7 +7,6 @@ import io.gramme.node.api.http.HttpAssembly;
 import io.gramme.node.api.http.HttpServers;
 import io.gramme.node.api.http.HttpTls;
 import io.gramme.node.api.http.StartupParts;
-import io.gramme.node.api.http.admin.ClusterHealthGauges;
 import io.gramme.node.api.http.admin.OperatorRoutes;
 import io.gramme.node.base.config.Address;
 import io.gramme.node.base.config.ConfigResult.Loaded;
@@ -362,8 +361,7 @@ final class NodeProcess {
         OperatorRoutes.Settings effectiveSettings =
                 new OperatorRoutes.Settings(loaded.settings(), Logging::setLevel, Logging::recentLines);
         NodeHttpSource source = new NodeHttpSource(node, snapshots, effectiveSettings);
-        metrics.setClusterHealthSource(() -> ClusterHealthGauges.sample(
-                source.views().current(), source.unjoinedWithKeys(), source.hints(), source.lag()));
+        metrics.setClusterHealthSource(source::healthSample);
         return source;
     }
 

@@ -27,6 +27,8 @@ final class SnapshotCells {
             cell(NodeDisk.Cell.BUCKETS, AFTER),
             // A restored cluster must still require authentication.
             cell(NodeDisk.Cell.TOKENS, AFTER),
+            // A restored cluster must still report that its backup has stalled.
+            cell(NodeDisk.Cell.BACKUP, AFTER),
             cell(NodeDisk.Cell.PEERS, AFTER));
 
     private SnapshotCells() {}

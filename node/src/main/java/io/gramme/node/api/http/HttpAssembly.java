@@ -33,6 +33,7 @@ import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.base.runtime.Worker;
 import io.gramme.node.base.traces.Tracer;
 import io.gramme.node.cluster.access.AccessTokenTable;
+import io.gramme.node.cluster.backup.BackupStatus;
 import io.gramme.node.cluster.buckets.BucketEditor;
 import io.gramme.node.cluster.buckets.BucketViews;
 import io.gramme.node.cluster.membership.ClusterViews;
@@ -102,6 +103,9 @@ public final class HttpAssembly {
 
         /** Returns the replication lag between the regions. Thread-safe. */
         ReplicationLag lag();
+
+        /** Returns the state of the backup. Control loop only. */
+        BackupStatus backup();
 
         /** Returns the tasks that operators have started. Control loop only. */
         Tasks tasks();
@@ -251,6 +255,7 @@ public final class HttpAssembly {
                 source::unjoinedNodes,
                 source::unjoinedWithKeys,
                 source::lag,
+                source::backup,
                 staticServices.quorum(),
                 staticServices.settings(),
                 staticServices.clock(),

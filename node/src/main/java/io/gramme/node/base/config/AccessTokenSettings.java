@@ -68,13 +68,17 @@ final class AccessTokenSettings {
         if (!hash.isEmpty() && !hash.matches("sha256:[0-9a-f]{64}")) {
             addError(key + ".hash", "***", node, "sha256: and the 64 hex digits of the token's SHA-256");
         }
-        return new Token(
+        Token token = new Token(
                 name,
                 hash.replace("sha256:", ""),
                 permissions(key, fields, node),
                 buckets(key, fields),
                 limit(key, "requests", fields, AccessTokenLimits.REQUESTS),
                 limit(key, "bytes", fields, AccessTokenLimits.BYTES));
+        if (token.permissions().contains(Permission.BACKUP) && !token.buckets().isEmpty()) {
+            addError(key + ".buckets", "", node, "left out, because backup applies to the whole cluster");
+        }
+        return token;
     }
 
     /** The limit, or 0 if none is set. */

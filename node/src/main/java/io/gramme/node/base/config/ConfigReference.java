@@ -37,7 +37,7 @@ public final class ConfigReference {
             |---|---|---|
             | `name` | 1 to 64 letters, digits, '.', '_' or '-' | Unique name of the client, shown in logs. |
             | `hash` | `sha256:` and 64 hex digits | SHA-256 of the token; the token itself is not stored. |
-            | `allow` | list of `read`, `write`, `admin` | The token's permissions. |
+            | `allow` | list of `read`, `write`, `admin`, `backup` | The token's permissions. |
             | `buckets` | list of names | Buckets that the token may access; all if omitted. |
             | `requests` | a rate, such as `100/s` | Maximum requests per second on this node; unlimited if omitted. |
             | `bytes` | a rate, such as `10MiB/s` | Maximum body bytes per second on this node, both ways; unlimited if omitted. |

@@ -1,6 +1,7 @@
 package io.gramme.node.base.metrics;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A snapshot of the cluster's health, as one node sees it.
@@ -10,11 +11,20 @@ import java.util.List;
  * @param withoutQuorum the number of partitions without a majority of their owners
  * @param problems the problems, by member; empty if the cluster is healthy
  * @param oldestHintSeconds the age of this node's oldest hint, or 0 if it has none
+ * @param backup {@code null} unless backups are on
  */
 public record ClusterHealthSample(
-        int fullyAvailable, int degraded, int withoutQuorum, List<MemberProblem> problems, long oldestHintSeconds) {
+        int fullyAvailable,
+        int degraded,
+        int withoutQuorum,
+        List<MemberProblem> problems,
+        long oldestHintSeconds,
+        @Nullable Backup backup) {
     /** The value before anything is known. */
-    public static final ClusterHealthSample NONE = new ClusterHealthSample(0, 0, 0, List.of(), 0);
+    public static final ClusterHealthSample NONE = new ClusterHealthSample(0, 0, 0, List.of(), 0, null);
+
+    /** The state of continuous backups. */
+    public record Backup(long lagSeconds, int damagedObjects) {}
 
     /**
      * One problem of one member.

@@ -19,6 +19,9 @@ public interface AccessTokenEditor {
      */
     record Applied(boolean firstToken, long expiresMillis, ReplicationResult replication) implements EditResult {}
 
+    /** The tokens of a backup were merged. */
+    record Merged(AccessTokenMerge merge, Applied applied) implements EditResult {}
+
     /** Nothing was changed. */
     record Refused(Reason reason, String message) implements EditResult {}
 
@@ -76,6 +79,16 @@ public interface AccessTokenEditor {
             long lifetimeMillis,
             AccessTokenCreator creator,
             Consumer<EditResult> onEdited);
+
+    /** Encodes the hashes and revocations of the tokens created at runtime. Equal on all nodes that are up to date. */
+    byte[] export();
+
+    /**
+     * Merges any cluster's {@link #export}. Like {@link #create}, this requires a reachable majority.
+     *
+     * @throws IllegalArgumentException if the bytes are malformed
+     */
+    void merge(byte[] exported, AccessTokenCreator caller, Consumer<EditResult> onEdited);
 
     /**
      * Revokes all tokens with this name. Does not require a majority.

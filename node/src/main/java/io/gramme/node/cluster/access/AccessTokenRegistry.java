@@ -18,10 +18,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -221,6 +223,18 @@ public final class AccessTokenRegistry implements AccessTokenEditor {
             onEdited.accept(earlyRefusal);
             return;
         }
+        withMajority(creator, onEdited, () -> {
+            Refused refusal = validate(spec, lifetimeMillis);
+            if (refusal == null) {
+                addToken(hash, spec, lifetimeMillis, creator.name(), onEdited);
+            } else {
+                onEdited.accept(refusal);
+            }
+        });
+    }
+
+    /** Runs an edit once the copies of a majority are merged, if they still authorize the caller. */
+    private void withMajority(AccessTokenCreator creator, Consumer<EditResult> onEdited, Runnable edit) {
         map.edit(map.entries(), replication -> {
             if (replication.diskFull()) {
                 onEdited.accept(
@@ -230,9 +244,8 @@ public final class AccessTokenRegistry implements AccessTokenEditor {
             // Authorize the caller against the state just merged from the peers.
             map.whenApplied(() -> {
                 Refused refusal = checkAllowed(replication, creator);
-                refusal = refusal == null ? validate(spec, lifetimeMillis) : refusal;
                 if (refusal == null) {
-                    addToken(hash, spec, lifetimeMillis, creator.name(), onEdited);
+                    edit.run();
                 } else {
                     onEdited.accept(refusal);
                 }
@@ -305,6 +318,57 @@ public final class AccessTokenRegistry implements AccessTokenEditor {
                             ? new Refused(Reason.CONFLICT, "the token was revoked concurrently")
                             : new Applied(firstToken, expiresMillis, replication));
         });
+    }
+
+    @Override
+    public byte[] export() {
+        return AccessTokenCodec.encode(map.entries());
+    }
+
+    @Override
+    public void merge(byte[] exported, AccessTokenCreator caller, Consumer<EditResult> onEdited) {
+        SortedMap<AccessTokenHash, AccessTokenEntry> saved = AccessTokenMerge.decode(exported);
+        withMajority(caller, onEdited, () -> {
+            long now = clock.wallMillis();
+            AccessTokenMerge merge = new AccessTokenMerge(map.entries(), saved, takenNames(saved), now);
+            boolean firstToken = hasNoTokens() && !merge.entries.isEmpty();
+            Refused refusal = validateMerge(merge.entries, firstToken);
+            if (refusal == null) {
+                map.edit(
+                        AccessTokenRules.evictExcess(merge.entries, now),
+                        replication -> onEdited.accept(new Merged(merge, new Applied(firstToken, 0, replication))));
+            } else {
+                onEdited.accept(refusal);
+            }
+        });
+    }
+
+    /** A token that the backup revokes gives up its name, which its successor in the backup may have. */
+    private Set<String> takenNames(SortedMap<AccessTokenHash, AccessTokenEntry> saved) {
+        long now = clock.wallMillis();
+        Stream<String> created = map.entries().entrySet().stream()
+                .filter(own -> own.getValue().isLive(now)
+                        && !saved.getOrDefault(own.getKey(), own.getValue()).isRevoked())
+                .map(own -> own.getValue().spec().name());
+        return Stream.concat(created, configured.values().stream().map(AccessTokenState::name))
+                .collect(Collectors.toSet());
+    }
+
+    private @Nullable Refused validateMerge(SortedMap<AccessTokenHash, AccessTokenEntry> next, boolean firstToken) {
+        if (lastAdminExpiry(next) < (firstToken ? Long.MAX_VALUE : minAdminExpiry())) {
+            return new Refused(
+                    Reason.NO_ADMIN_LEFT,
+                    "with the backup's tokens, the cluster would have no token that allows admin on all buckets and"
+                            + " does not expire; create one with gramme token create first");
+        }
+        long now = clock.wallMillis();
+        long live = next.values().stream().filter(entry -> entry.isLive(now)).count();
+        return live <= AccessTokenRules.MAX_LIVE
+                ? null
+                : new Refused(
+                        Reason.CONFLICT,
+                        "the cluster would have " + live + " tokens, but the limit is " + AccessTokenRules.MAX_LIVE
+                                + "; revoke some first");
     }
 
     @Override

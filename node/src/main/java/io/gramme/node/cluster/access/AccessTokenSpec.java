@@ -19,6 +19,8 @@ public record AccessTokenSpec(
         String name, Set<Permission> permissions, List<String> buckets, long requestsPerSecond, long bytesPerSecond) {
     /** Maximum number of buckets per token, so that all tokens fit into one message. */
     public static final int MAX_BUCKETS = 32;
+    /** The regular expression that names match. */
+    public static final String NAME_PATTERN = "[A-Za-z0-9][A-Za-z0-9._-]{0,63}";
 
     public AccessTokenSpec {
         if (name.isEmpty() || permissions.isEmpty() || requestsPerSecond < 0 || bytesPerSecond < 0) {

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.UnaryOperator;
@@ -64,6 +65,11 @@ public final class BucketRegistry {
     /** Returns a shard's editor, for use on its event loop. */
     public BucketEditor editor(int shard) {
         return shards.get(shard);
+    }
+
+    /** Visits the buckets that have settings, in the order of their names. */
+    public void forEach(BiConsumer<byte[], BucketSettings> visitor) {
+        BucketRules.effective(map.entries()).forEach((name, settings) -> visitor.accept(name.bytes(), settings));
     }
 
     /** The replicated metadata map of the bucket settings. */

@@ -20,6 +20,7 @@ public sealed interface Message
                 GossipMessage,
                 BucketMessage,
                 AccessTokenMessage,
+                BackupMessage,
                 PurgeMessage,
                 TransferMessage,
                 AdminMessage,

@@ -1816,6 +1816,83 @@ paths:
       x-examples:
         - {path: /v1/admin/tokens/none, status: 404, problem: no-such-token}
         - {path: "/v1/admin/tokens/none?force=perhaps", status: 400, problem: invalid-parameter}
+  /v1/admin/backup:
+    parameters: [{$ref: "#/components/parameters/node"}]
+    get:
+      tags: [operations]
+      operationId: backup
+      summary: Returns the state of continuous backups. Needs the read or the backup permission.
+      x-elsewhere: {statuses: ["409"], test: BackupRouteTest}
+      responses: {"200": {$ref: "#/components/responses/BackupStatus"}, "401": {$ref: "#/components/responses/Unauthorized"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "429": {$ref: "#/components/responses/RateLimited"}, "503": {$ref: "#/components/responses/Unavailable"}}
+      x-examples:
+        - {path: /v1/admin/backup, status: 200, contains: '"state":"off"'}
+    put:
+      tags: [operations]
+      operationId: startBackup
+      summary: Turns backups on. An agent must run as well.
+      requestBody: {required: true, content: {application/json: {schema: {type: object, required: [location], properties: {location: {type: string, maxLength: 1000}}}}}}
+      x-elsewhere: {statuses: ["409"], test: BackupRouteTest}
+      responses: {"200": {$ref: "#/components/responses/BackupStatus"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}, "429": {$ref: "#/components/responses/RateLimited"}, "503": {$ref: "#/components/responses/Unavailable"}, "507": {$ref: "#/components/responses/Problem"}}
+      x-examples:
+        - {path: /v1/admin/backup, body: '{"location":"/mnt/backup"}', status: 200, contains: '"state":"on"'}
+        - {path: /v1/admin/backup, body: '{}', status: 400, problem: invalid-parameter}
+        - {path: /v1/admin/backup, repeat: 300000, status: 413, problem: value-too-large}
+    delete:
+      tags: [operations]
+      operationId: stopBackup
+      summary: Stops backups, which ends their alarms and makes the agents idle. Nothing is deleted.
+      x-elsewhere: {statuses: ["409"], test: BackupRouteTest}
+      responses: {"200": {$ref: "#/components/responses/BackupStatus"}, "401": {$ref: "#/components/responses/Unauthorized"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "429": {$ref: "#/components/responses/RateLimited"}, "503": {$ref: "#/components/responses/Unavailable"}, "507": {$ref: "#/components/responses/Problem"}}
+      x-examples:
+        - {path: /v1/admin/backup, status: 200, contains: '"state":"stopped"'}
+  /v1/admin/backup/source:
+    parameters: [{$ref: "#/components/parameters/node"}]
+    get:
+      tags: [operations]
+      operationId: backupSource
+      summary: Returns what an agent stores besides the change feed. Needs the backup permission. A node that may be outdated responds with 503.
+      x-elsewhere: {statuses: ["409"], test: BackupRouteTest}
+      responses: {"200": {description: The bucket settings and access tokens., content: {application/json: {schema: {$ref: "#/components/schemas/BackupSource"}}}}, "401": {$ref: "#/components/responses/Unauthorized"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "429": {$ref: "#/components/responses/RateLimited"}, "503": {$ref: "#/components/responses/Unavailable"}}
+      x-examples:
+        - {path: /v1/admin/backup/source, status: 200, contains: '"tokens"'}
+  /v1/admin/backup/progress:
+    parameters: [{$ref: "#/components/parameters/node"}]
+    put:
+      tags: [operations]
+      operationId: reportBackupProgress
+      summary: Records an agent's progress. It turns backups on unless they were stopped. Needs the backup permission, and is not audited.
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/BackupProgress"}}}}
+      x-elsewhere: {statuses: ["409"], test: BackupRouteTest}
+      responses: {"200": {$ref: "#/components/responses/BackupStatus"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}, "429": {$ref: "#/components/responses/RateLimited"}, "503": {$ref: "#/components/responses/Unavailable"}, "507": {$ref: "#/components/responses/Problem"}}
+      x-examples:
+        - {path: /v1/admin/backup/progress, body: '{"location":"/mnt/backup","copied":0.25}', status: 200, contains: '"copied":0.25'}
+        - {path: /v1/admin/backup/progress, body: '{}', status: 400, problem: invalid-parameter}
+        - {path: /v1/admin/backup/progress, repeat: 300000, status: 413, problem: value-too-large}
+  /v1/admin/backup/verification:
+    parameters: [{$ref: "#/components/parameters/node"}]
+    put:
+      tags: [operations]
+      operationId: reportBackupVerification
+      summary: Records damaged objects for 24 hours, or until an empty list arrives. Needs the backup permission.
+      requestBody: {required: true, content: {application/json: {schema: {type: object, required: [damaged], properties: {damaged: {type: array, maxItems: 20, items: {type: string, maxLength: 200}}, detail: {type: string}}}}}}
+      x-elsewhere: {statuses: ["409"], test: BackupRouteTest}
+      responses: {"200": {$ref: "#/components/responses/BackupStatus"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}, "429": {$ref: "#/components/responses/RateLimited"}, "503": {$ref: "#/components/responses/Unavailable"}, "507": {$ref: "#/components/responses/Problem"}}
+      x-examples:
+        - {path: /v1/admin/backup/verification, body: '{"damaged":[]}', status: 200}
+        - {path: /v1/admin/backup/verification, body: '{}', status: 400, problem: invalid-parameter}
+        - {path: /v1/admin/backup/verification, repeat: 300000, status: 413, problem: value-too-large}
+  /v1/admin/backup/tokens:
+    parameters: [{$ref: "#/components/parameters/node"}]
+    post:
+      tags: [operations]
+      operationId: restoreTokens
+      summary: Merges any cluster's access tokens into this cluster's. Revocations on either side hold. Refused if no permanent admin token would remain.
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/BackupTokens"}}}}
+      x-elsewhere: {statuses: ["409"], test: BackupTokensTest}
+      responses: {"200": {description: What the merge changed., content: {application/json: {schema: {$ref: "#/components/schemas/MergedTokens"}}}}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "429": {$ref: "#/components/responses/RateLimited"}, "503": {$ref: "#/components/responses/Unavailable"}, "507": {$ref: "#/components/responses/Problem"}}
+      x-examples:
+        - {path: /v1/admin/backup/tokens, body: '{"encoded":"AQAAAAA="}', status: 200, contains: '"added":[]'}
+        - {path: /v1/admin/backup/tokens, body: '{}', status: 400, problem: invalid-parameter}
   /v1/admin/audit:
     parameters: [{$ref: "#/components/parameters/node"}]
     get:
@@ -2298,6 +2375,9 @@ components:
     Expires: {schema: {type: string, format: date-time}, description: "The value's expiry time, if it has a TTL."}
     Ttl: {schema: {type: string}, description: "The `ttl` with which a write keeps the key's expiry time, such as `1799500ms`; with siblings, that of the last to expire, or of the one that `sibling` selects. Absent if that value never expires or has its bucket's default TTL, which restarts with every write."}
   responses:
+    BackupStatus:
+      description: The state of continuous backups.
+      content: {application/json: {schema: {$ref: "#/components/schemas/BackupStatus"}}}
     Throttle:
       description: The limit in effect, the limit that applies after a restart, and the current share of transfers, repair and hints.
       content: {application/json: {schema: {type: object, properties: {limitBytesPerSecond: {type: integer, format: int64}, configuredBytesPerSecond: {type: integer, format: int64}, allowedBytesPerSecond: {type: integer, format: int64}}}}}
@@ -2574,7 +2654,7 @@ components:
       required: [name, allow]
       properties:
         name: {type: string, pattern: "^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$"}
-        allow: {type: array, items: {type: string, enum: [read, write, admin]}}
+        allow: {type: array, items: {type: string, enum: [read, write, admin, backup]}}
         buckets: {type: array, maxItems: 32, items: {type: string}, description: Restricts the token to these buckets. Defaults to all buckets.}
         expires: {type: string, description: "The period after which the token expires, such as `90d`. By default it never expires."}
         requests: {type: string, description: "The maximum request rate on each node, such as `100/s`."}
@@ -2602,13 +2682,77 @@ components:
             from: {type: string, enum: [cluster, configuration]}
             state: {type: string, enum: [active, expired, replaced], description: "`replaced` means that the configuration has a token with the same name."}
             lastUsed: {type: string, format: date-time, description: The last use on this node since it started.}
+    BackupRanges:
+      type: array
+      maxItems: 20
+      description: The newest restorable periods, oldest first.
+      items: {type: object, required: [from, until], properties: {from: {type: integer, format: int64}, until: {type: integer, format: int64}}}
+    BackupProgress:
+      type: object
+      description: If `generation`, `complete` or `ranges` is absent, the previous value for this location stays.
+      required: [location]
+      properties:
+        location: {type: string, maxLength: 1000}
+        agent: {type: string, maxLength: 200}
+        generation: {type: string, maxLength: 200}
+        complete: {type: integer, format: int64}
+        ranges: {$ref: "#/components/schemas/BackupRanges"}
+        copied: {type: number, minimum: 0, maximum: 1}
+        problem: {type: string, description: "Shortened to 1,000 characters."}
+    BackupStatus:
+      type: object
+      description: Times are the cluster's, in milliseconds since the Unix epoch.
+      required: [state, time, stalled, ranges, damaged]
+      properties:
+        state: {type: string, enum: ["off", "on", stopped], description: "`off` means that backups were never on."}
+        time: {type: integer, format: int64}
+        location: {type: string}
+        agent: {type: string, description: The id of the active agent.}
+        agentSilentMillis: {type: integer, format: int64, description: The age of the last report.}
+        generation: {type: string}
+        complete: {type: integer, format: int64, description: The time up to which the backup is complete.}
+        lagMillis: {type: integer, format: int64, description: "The age of `complete`; during the first copy, the time since it advanced."}
+        stalled: {type: boolean, description: "The lag is five minutes or more, or counts from a time in the future."}
+        copied: {type: number, description: The finished fraction of a running copy.}
+        ranges: {$ref: "#/components/schemas/BackupRanges"}
+        problem: {type: string, description: The agent's current problem.}
+        damaged: {type: array, items: {type: string}, description: The objects at which a verification failed.}
+        damage: {type: string, description: What that verification reported.}
+        pendingNodes: {type: array, items: {type: string}, description: "After a change, the nodes that have not received it yet."}
+    BackupTokens:
+      type: object
+      description: The hashes and revocations of the tokens that were created at run time. Opaque.
+      required: [encoded]
+      properties: {encoded: {type: string}}
+    BackupSource:
+      type: object
+      required: [cluster, time, members, partitions, buckets, tokens, regionLagMillis, backup]
+      properties:
+        cluster: {type: string}
+        time: {type: integer, format: int64}
+        members: {type: integer, description: The number of members in the home region.}
+        partitions: {type: integer}
+        buckets: {type: array, items: {type: object, required: [settings], properties: {bucket: {type: string}, bucketBase64: {type: string}, settings: {type: object}}}}
+        tokens: {$ref: "#/components/schemas/BackupTokens"}
+        regionLagMillis: {type: object, additionalProperties: {type: integer, format: int64}, description: "Each other region's lag towards the home region, if it is known."}
+        backup: {$ref: "#/components/schemas/BackupStatus"}
+    MergedTokens:
+      type: object
+      required: [added, revoked, skipped]
+      properties:
+        added: {type: array, items: {type: string}}
+        revoked: {type: array, items: {type: string}, description: This cluster's tokens that the backup records as revoked.}
+        skipped: {type: array, items: {type: object, properties: {name: {type: string}, reason: {type: string}}}}
+        pendingNodes: {type: array, items: {type: string}}
+        olderNodes: {type: array, items: {type: string}}
+        notes: {type: array, items: {type: string}}
     Whoami:
       type: object
       required: [name, open, allow, buckets]
       properties:
         name: {type: string, description: "The token's name, otherwise the client certificate's subject, otherwise `anyone`."}
         open: {type: boolean, description: "True if no tokens exist yet, so access is unrestricted."}
-        allow: {type: array, items: {type: string, enum: [read, write, admin]}}
+        allow: {type: array, items: {type: string, enum: [read, write, admin, backup]}}
         buckets: {type: array, items: {type: string}, description: The buckets to which the token is restricted; empty means all buckets.}
     ClusterHealth:
       type: object
@@ -2624,7 +2768,7 @@ components:
             type: object
             required: [member, reason, since, text, next]
             properties:
-              member: {type: string, description: "A node's name, or a region's if the reason starts with `region-`."}
+              member: {type: string, description: "A node's name, or a region's if the reason starts with `region-`. Empty if it starts with `backup-`; those problems leave the cluster healthy."}
               reason: {type: string, description: "A code, such as `dead` or `disk-full`."}
               since: {type: string, format: date-time, description: The time when this node first observed the problem.}
               text: {type: string}

@@ -14,6 +14,7 @@ import io.gramme.node.app.Node;
 import io.gramme.node.base.metrics.HttpMetrics;
 import io.gramme.node.base.runtime.SeededRandomness;
 import io.gramme.node.base.runtime.Worker;
+import io.gramme.node.cluster.backup.BackupStatus;
 import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminReply;
 import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminRequest;
 import io.gramme.node.cluster.transport.Failure;
@@ -58,6 +59,7 @@ class UnresponsivePeerTest {
                 List::of,
                 List::of,
                 () -> ReplicationLag.NONE,
+                () -> BackupStatus.OFF,
                 new AdminServices.Quorum(OptionalInt.empty(), OptionalInt.empty()),
                 new HttpSettings("shop", 1_000, 1_000, "9.9", List.of()),
                 cluster.clock(0),

@@ -15,6 +15,7 @@ import io.gramme.node.base.config.GrammeConfig.Permission;
 import io.gramme.node.base.metrics.HttpMetrics;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.base.runtime.Worker;
+import io.gramme.node.cluster.backup.BackupStatus.Alarm;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.replication.handoff.HintTarget;
 import io.gramme.ring.Member;
@@ -28,6 +29,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 
 /** Serves the admin port: health, metrics and this node's view of the cluster. Confined to the control loop. */
@@ -92,7 +94,7 @@ public final class AdminApi {
         exchange.setEpoch(services.views().current().epoch());
         RouteTable.Entry entry = routes.find(exchange.path());
         if (entry != null) {
-            auditTrail.observe(exchange, entry.pattern());
+            audit(exchange, entry);
         }
         if (!authorize(exchange)) {
             return;
@@ -137,15 +139,22 @@ public final class AdminApi {
         if (handler == null) {
             exchange.methodNotAllowed(entry.allowedMethods());
         } else {
-            auditTrail.observe(exchange, entry.pattern());
+            audit(exchange, entry);
             handler.accept(exchange);
+        }
+    }
+
+    /** The backup agent's periodic reports would displace the operators' actions from the audit log. */
+    private void audit(HttpExchange exchange, RouteTable.Entry entry) {
+        if (!entry.pattern().equals(BackupRoutes.PROGRESS)) {
+            auditTrail.observe(exchange, entry.pattern());
         }
     }
 
     /**
      * Authorizes a request. Health, version, the API description and the console's files are public, for load balancers
      * and browsers. Metrics accept any access token. Routes under {@code /v1/admin} need read or admin permission for
-     * all buckets. Logs and thread dumps need admin permission.
+     * all buckets. Logs and thread dumps need admin permission, and the backup agent's routes backup permission.
      */
     private boolean authorize(HttpExchange exchange) {
         String path = exchange.path();
@@ -157,6 +166,14 @@ public final class AdminApi {
             return false;
         }
         boolean isRead = exchange.isHead() || exchange.method().name().equals("GET");
+        if (BackupRoutes.AGENT_PATHS.contains(path)) {
+            return AccessControl.permits(exchange, Permission.BACKUP, null);
+        }
+        if (isRead
+                && BackupRoutes.READABLE_PATHS.contains(path)
+                && exchange.grant().allows(Permission.BACKUP, null)) {
+            return true;
+        }
         boolean needsOnlyRead = isRead && !OperatorRoutes.ADMIN_ONLY_PATHS.contains(path);
         return !isAdminPath
                 || AccessControl.permits(exchange, needsOnlyRead ? Permission.READ : Permission.ADMIN, null);
@@ -195,17 +212,19 @@ public final class AdminApi {
                 .put("withoutQuorum", health.withoutQuorum());
         ArrayNode reasons = json.putArray("reasons");
         ArrayNode problems = json.putArray("troubles");
-        for (HealthReason reason : health.reasons()) {
+        ObjLongConsumer<HealthReason> add = (reason, sinceMillis) -> {
             reasons.add(reason.textWithRemedy());
             problems.addObject()
                     .put("member", reason.member())
                     .put("reason", reason.reason())
-                    .put(
-                            "since",
-                            Instant.ofEpochMilli(healthTracker.sinceMillis(reason))
-                                    .toString())
+                    .put("since", Instant.ofEpochMilli(sinceMillis).toString())
                     .put("text", reason.text())
                     .put("next", reason.remedy());
+        };
+        health.reasons().forEach(reason -> add.accept(reason, healthTracker.sinceMillis(reason)));
+        // These leave the cluster healthy, because restarts and recoveries wait for that and need no backup.
+        for (Alarm alarm : services.backup().get().alarms()) {
+            add.accept(new HealthReason("", alarm.reason(), alarm.text(), alarm.remedy()), alarm.sinceMillis());
         }
     }
 

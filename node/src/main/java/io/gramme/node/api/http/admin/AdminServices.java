@@ -4,6 +4,7 @@ import io.gramme.node.api.http.exchange.HttpSettings;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.Worker;
+import io.gramme.node.cluster.backup.BackupStatus;
 import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.replication.handoff.HintTarget;
 import io.gramme.ring.plan.JoiningNode;
@@ -35,6 +36,7 @@ public record AdminServices(
         Supplier<List<JoiningNode>> unjoinedNodes,
         Supplier<List<String>> unjoinedWithKeys,
         Supplier<ReplicationLag> lag,
+        Supplier<BackupStatus> backup,
         Quorum quorum,
         HttpSettings settings,
         Clock clock,

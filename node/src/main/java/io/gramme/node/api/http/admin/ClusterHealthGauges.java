@@ -2,10 +2,12 @@ package io.gramme.node.api.http.admin;
 
 import io.gramme.node.base.metrics.ClusterHealthSample;
 import io.gramme.node.base.metrics.ClusterHealthSample.MemberProblem;
+import io.gramme.node.cluster.backup.BackupStatus;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.replication.handoff.HintTarget;
 import io.gramme.ring.Ring;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Converts the result of {@code GET /health/cluster} to metric values. */
 public final class ClusterHealthGauges {
@@ -18,18 +20,35 @@ public final class ClusterHealthGauges {
      * @param hints the pending hints by target node
      */
     public static ClusterHealthSample sample(
-            ClusterView view, List<String> unjoinedWithKeys, List<HintTarget> hints, ReplicationLag lag) {
+            ClusterView view,
+            List<String> unjoinedWithKeys,
+            List<HintTarget> hints,
+            ReplicationLag lag,
+            BackupStatus backup) {
         long oldestHintSeconds =
                 hints.stream().mapToLong(HintTarget::oldestAgeSeconds).max().orElse(0);
         Ring ring = view.ring();
         if (ring == null) {
-            return new ClusterHealthSample(0, 0, 0, List.of(), oldestHintSeconds);
+            return new ClusterHealthSample(0, 0, 0, List.of(), oldestHintSeconds, null);
         }
         ClusterHealth health = ClusterHealth.of(view, ring, unjoinedWithKeys, lag);
         List<MemberProblem> problems = health.reasons().stream()
                 .map(reason -> new MemberProblem(reason.member(), reason.reason()))
                 .toList();
         return new ClusterHealthSample(
-                health.healthy(), health.degraded(), health.withoutQuorum(), problems, oldestHintSeconds);
+                health.healthy(),
+                health.degraded(),
+                health.withoutQuorum(),
+                problems,
+                oldestHintSeconds,
+                backupSample(backup));
+    }
+
+    private static ClusterHealthSample.@Nullable Backup backupSample(BackupStatus backup) {
+        return backup.lagMillis().isEmpty()
+                ? null
+                : new ClusterHealthSample.Backup(
+                        backup.lagMillis().getAsLong() / 1_000,
+                        backup.damagedObjects().size());
     }
 }

@@ -35,7 +35,7 @@ record CreateTokenRequest(AccessTokenSpec spec, long lifetimeMillis) {
             }
         });
         String name = json.path("name").asText("");
-        if (!name.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}")) {
+        if (!name.matches(AccessTokenSpec.NAME_PATTERN)) {
             throw new IllegalArgumentException("name must be 1 to 64 letters, digits, '.', '_' or '-', beginning with a"
                     + " letter or digit, not \"" + name + "\"");
         }
@@ -45,6 +45,9 @@ record CreateTokenRequest(AccessTokenSpec spec, long lifetimeMillis) {
                 parseBuckets(json.path("buckets")),
                 parseLimit(json, "requests", AccessTokenLimits.REQUESTS),
                 parseLimit(json, "bytes", AccessTokenLimits.BYTES));
+        if (spec.permissions().contains(Permission.BACKUP) && !spec.buckets().isEmpty()) {
+            throw new IllegalArgumentException("backup applies to the whole cluster; create the token without buckets");
+        }
         return new CreateTokenRequest(spec, parseLifetimeMillis(json.path("expires")));
     }
 
@@ -55,10 +58,10 @@ record CreateTokenRequest(AccessTokenSpec spec, long lifetimeMillis) {
                     .filter(permission -> permission.text().equals(permissionName.toLowerCase(Locale.ROOT)))
                     .findFirst()
                     .orElseThrow(() -> new IllegalArgumentException("allow contains the unknown permission \""
-                            + permissionName + "\"; use one or more of read, write and admin")));
+                            + permissionName + "\"; use one or more of read, write, admin and backup")));
         }
         if (allow.isEmpty()) {
-            throw new IllegalArgumentException("allow is missing: use one or more of read, write and admin");
+            throw new IllegalArgumentException("allow is missing: use one or more of read, write, admin and backup");
         }
         return allow;
     }

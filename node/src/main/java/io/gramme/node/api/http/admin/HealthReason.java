@@ -3,7 +3,7 @@ package io.gramme.node.api.http.admin;
 /**
  * One problem of one node or region.
  *
- * @param member the node's name, or the region's for a problem of a whole region
+ * @param member the node's name, or the region's for a problem of a whole region; empty for one of the backup
  * @param reason a stable code for programs, such as {@code dead}
  * @param text a description that contains that name
  * @param remedy the remedy: a command to run or a place to check

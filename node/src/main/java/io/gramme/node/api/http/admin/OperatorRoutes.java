@@ -74,7 +74,11 @@ public final class OperatorRoutes implements AdminRoutes {
 
     /** Reads an optional JSON object. */
     static void withBody(HttpExchange exchange, Consumer<JsonNode> handler) {
-        exchange.readBody(MAX_DOCUMENT_BYTES, body -> {
+        withBody(exchange, MAX_DOCUMENT_BYTES, handler);
+    }
+
+    static void withBody(HttpExchange exchange, int maxBytes, Consumer<JsonNode> handler) {
+        exchange.readBody(maxBytes, body -> {
             JsonNode json = body.length == 0 ? Json.object() : Json.parse(body);
             if (json == null || !json.isObject()) {
                 exchange.problem(Json.notAnObject(body));

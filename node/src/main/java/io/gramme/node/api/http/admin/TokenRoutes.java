@@ -1,5 +1,6 @@
 package io.gramme.node.api.http.admin;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.common.text.Units;
@@ -15,29 +16,35 @@ import io.gramme.node.cluster.access.AccessTokenEditor.AccessTokenCreator;
 import io.gramme.node.cluster.access.AccessTokenEditor.Applied;
 import io.gramme.node.cluster.access.AccessTokenEditor.EditResult;
 import io.gramme.node.cluster.access.AccessTokenEditor.ListedToken;
+import io.gramme.node.cluster.access.AccessTokenEditor.Merged;
 import io.gramme.node.cluster.access.AccessTokenEditor.Refused;
 import io.gramme.node.cluster.access.AccessTokenHash;
 import io.gramme.node.cluster.access.AccessTokenSpec;
 import io.gramme.node.cluster.access.AccessTokenTable.AccessTokenStatus;
+import io.gramme.node.cluster.membership.ClusterViews;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 
-/** {@code /v1/admin/tokens}: creates, lists and revokes access tokens at run time. */
+/** {@code /v1/admin/tokens}: creates, lists and revokes access tokens at run time, and restores them. */
 public final class TokenRoutes implements AdminRoutes {
     private static final String TOKENS = "/v1/admin/tokens";
     /** Makes tokens recognizable to people and to secret scanners. */
     private static final String PREFIX = "gt_";
 
     private static final int SECRET_LONGS = 4;
+    /** Fits the largest export. */
+    private static final int MAX_EXPORT_BYTES = 16 << 20;
 
     private final AccessTokenEditor tokens;
     private final Randomness secureRandom;
+    private final ClusterViews views;
 
     /** @param secureRandom a cryptographically secure source of randomness */
-    public TokenRoutes(AccessTokenEditor tokens, Randomness secureRandom) {
+    public TokenRoutes(AccessTokenEditor tokens, Randomness secureRandom, ClusterViews views) {
+        this.views = views;
         this.tokens = tokens;
         this.secureRandom = secureRandom;
     }
@@ -56,6 +63,32 @@ public final class TokenRoutes implements AdminRoutes {
                     }
                 }));
         routes.on("DELETE", TOKENS + "/", this::revoke);
+        routes.on("POST", BackupRoutes.PATH + "/tokens", exchange -> {
+            if (BackupRoutes.isSupported(exchange, views)) {
+                OperatorRoutes.withBody(exchange, MAX_EXPORT_BYTES, json -> merge(exchange, json));
+            }
+        });
+    }
+
+    private void merge(HttpExchange exchange, JsonNode json) {
+        try {
+            byte[] exported = Base64.getDecoder().decode(json.path("encoded").asText());
+            tokens.merge(exported, caller(exchange), exchange.withErrorResponse(result -> {
+                if (result instanceof Merged merged) {
+                    exchange.json(200, putPropagation(describe(merged), merged.applied()));
+                } else {
+                    exchange.problem(problem(result));
+                }
+            }));
+        } catch (IllegalArgumentException e) {
+            exchange.problem(Problem.invalidParameter(
+                    "the body must be the unchanged value of tokens from GET /v1/admin/backup/source"));
+        }
+    }
+
+    private static AccessTokenCreator caller(HttpExchange exchange) {
+        return new AccessTokenCreator(
+                exchange.callerName(), () -> exchange.caller().isValid());
     }
 
     private void list(HttpExchange exchange) {
@@ -91,6 +124,17 @@ public final class TokenRoutes implements AdminRoutes {
         return Instant.ofEpochMilli(millis).toString();
     }
 
+    private static ObjectNode describe(Merged merged) {
+        ObjectNode json = Json.object();
+        addNames(json.putArray("added"), merged.merge().added());
+        addNames(json.putArray("revoked"), merged.merge().revoked());
+        ArrayNode skipped = json.putArray("skipped");
+        merged.merge()
+                .skipped()
+                .forEach((name, reason) -> skipped.addObject().put("name", name).put("reason", reason));
+        return json;
+    }
+
     private static void describe(ObjectNode json, AccessTokenSpec spec, long expiresMillis) {
         json.put("name", spec.name());
         ArrayNode allow = json.putArray("allow");
@@ -109,13 +153,16 @@ public final class TokenRoutes implements AdminRoutes {
     }
 
     private void create(HttpExchange exchange, CreateTokenRequest request) {
+        // An older release would drop the permission, or reject the whole list of tokens.
+        if (request.spec().permissions().contains(Permission.BACKUP) && !BackupRoutes.isSupported(exchange, views)) {
+            return;
+        }
         String token = generateToken();
         tokens.create(
                 AccessTokenHash.of(token),
                 request.spec(),
                 request.lifetimeMillis(),
-                new AccessTokenCreator(
-                        exchange.callerName(), () -> exchange.caller().isValid()),
+                caller(exchange),
                 exchange.withErrorResponse(result -> {
                     if (result instanceof Applied applied) {
                         ObjectNode json = Json.object().put("token", token);

@@ -59,6 +59,10 @@ final class AuditActions {
                 "POST /v1/admin/tokens",
                 request -> "token create " + request.text("name") + request.formatFields(LOGGED_TOKEN_FIELDS));
         put("DELETE /v1/admin/tokens/", request -> "token revoke " + request.decodedSuffix() + request.redactedQuery());
+        put("PUT /v1/admin/backup", request -> "backup start " + request.text("location"));
+        put("DELETE /v1/admin/backup", request -> "backup stop");
+        put("PUT /v1/admin/backup/verification", request -> "backup verify" + request.formatFields(List.of("damaged")));
+        put("POST /v1/admin/backup/tokens", request -> "backup restore tokens");
         put(
                 "PUT /v1/buckets/",
                 request -> "bucket replace " + request.decodedSuffix() + request.formatFields(request.fieldNames()));

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param settings the resulting settings
  * @param problem the first validation error, or {@code null}
  */
-record BucketSettingsJson(BucketSettings settings, @Nullable String problem) {
+public record BucketSettingsJson(
+        BucketSettings settings, @Nullable String problem) {
     private static final List<String> READ_ONLY = List.of("bucket", "bucketBase64", "n", "pendingNodes");
     private static final long MAX_TTL_MILLIS = 20L * 366 * 86_400_000;
 
@@ -215,7 +216,7 @@ record BucketSettingsJson(BucketSettings settings, @Nullable String problem) {
     }
 
     /** Adds the settings to a document; unset ones are {@code null}. */
-    static void write(ObjectNode json, BucketSettings settings) {
+    public static void write(ObjectNode json, BucketSettings settings) {
         json.put("r", settings.r());
         json.put("w", settings.w());
         json.put("pr", settings.pr());

@@ -37,5 +37,13 @@ final class ClusterRecorder {
                 .settableGauge(Families.MEMBER_PROBLEMS, problem.member(), problem.reason())
                 .set(1));
         published = problems;
+        ClusterHealthSample.Backup backup = sample.backup();
+        if (backup == null) {
+            instruments.remove(Families.BACKUP_LAG);
+            instruments.remove(Families.BACKUP_DAMAGED);
+        } else {
+            instruments.settableGauge(Families.BACKUP_LAG).set(backup.lagSeconds());
+            instruments.settableGauge(Families.BACKUP_DAMAGED).set(backup.damagedObjects());
+        }
     }
 }

@@ -235,6 +235,12 @@ final class Families {
             "1 for each current problem that this node sees on a member or region; absent if the cluster is healthy.",
             "member",
             "reason");
+    static final Family BACKUP_LAG = Family.gauge(
+            "gramme_backup_lag_seconds",
+            "How far the backup is behind; during the first copy, the time since it advanced. Absent unless backups are on.");
+    static final Family BACKUP_DAMAGED = Family.gauge(
+            "gramme_backup_damaged_objects",
+            "Damaged or missing objects that a verification reported within 24 hours, up to 20. Absent unless backups are on.");
     static final Family PROBES_FAILED = Family.counter(
             "gramme_gossip_probes_failed_total", "Probes that received neither a direct nor an indirect response.");
     static final Family REFUTATIONS =
@@ -357,6 +363,8 @@ final class Families {
             BACKGROUND_BUDGET,
             MEMBERS,
             MEMBER_PROBLEMS,
+            BACKUP_LAG,
+            BACKUP_DAMAGED,
             PARTITIONS,
             PROBES_FAILED,
             REFUTATIONS,

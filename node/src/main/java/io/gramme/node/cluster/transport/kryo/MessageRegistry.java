@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.transport.kryo;
 
+import static io.gramme.ring.FeatureLevel.BACKUPS;
 import static io.gramme.ring.FeatureLevel.CHANGE_FEEDS;
 import static io.gramme.ring.FeatureLevel.COLLECTIONS;
 import static io.gramme.ring.FeatureLevel.PURGE_NOTICES;
@@ -26,6 +27,8 @@ import io.gramme.node.cluster.transport.AntiEntropyMessage.LeavesRequest;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.RecordList;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.RecordsRequest;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.TreeNodes;
+import io.gramme.node.cluster.transport.BackupMessage.BackupPush;
+import io.gramme.node.cluster.transport.BackupMessage.BackupReply;
 import io.gramme.node.cluster.transport.BucketMessage.SettingsPush;
 import io.gramme.node.cluster.transport.BucketMessage.SettingsReply;
 import io.gramme.node.cluster.transport.ClockMessage.ClockReply;
@@ -196,6 +199,18 @@ public final class MessageRegistry {
             new Entry<>(227, HashKeysReply.class, ClusterWire::writeKeys, ClusterWire::readKeys),
             new Entry<>(240, AccessTokensPush.class, AccessTokenWire::writePush, AccessTokenWire::readPush),
             new Entry<>(241, AccessTokensReply.class, AccessTokenWire::writeReply, AccessTokenWire::readReply),
+            new Entry<>(
+                            352,
+                            BackupPush.class,
+                            (output, push) -> BoundedInput.writeBytes(output, push.body()),
+                            input -> new BackupPush(BoundedInput.readBody(input)))
+                    .fromLevel(BACKUPS),
+            new Entry<>(
+                            353,
+                            BackupReply.class,
+                            (output, reply) -> BoundedInput.writeBytes(output, reply.body()),
+                            input -> new BackupReply(BoundedInput.readBody(input)))
+                    .fromLevel(BACKUPS),
             new Entry<>(256, Traced.class, TraceWire::write, TraceWire::read).fromLevel(TRACING),
             new Entry<>(272, Prepare.class, StrongWire::writePrepare, StrongWire::readPrepare).fromLevel(STRONG_KEYS),
             new Entry<>(273, Promise.class, StrongWire::writePromise, StrongWire::readPromise).fromLevel(STRONG_KEYS),

@@ -53,7 +53,7 @@ class AuditActionsTest {
                 .isEqualTo("token create shop allow=read,write requests=5/s");
     }
 
-    /** Covers every route in openapi.yaml that may change something other than values. */
+    /** Covers every route in openapi.yaml that may change something other than values or the backup's progress. */
     @Test
     void everyMutatingRouteHasAnAction() throws IOException {
         Path file = Path.of("src/main/resources/io/gramme/node/api/http/openapi.yaml");
@@ -68,6 +68,7 @@ class AuditActionsTest {
                         .contains(pattern);
                 if (List.of("PUT", "POST", "PATCH", "DELETE").contains(name)
                         && !isValueRoute
+                        && !pattern.equals("/v1/admin/backup/progress")
                         && !AuditActions.hasDescription(name, pattern)) {
                     undescribed.add(name + " " + pattern);
                 }

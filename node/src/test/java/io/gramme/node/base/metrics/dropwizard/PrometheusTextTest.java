@@ -64,18 +64,25 @@ class PrometheusTextTest {
 
     @Test
     void aProblemIsExportedAsLongAsItLasts() {
-        AtomicReference<ClusterHealthSample> health = new AtomicReference<>(
-                new ClusterHealthSample(1, 2, 3, List.of(new ClusterHealthSample.MemberProblem("n2", "dead")), 60));
+        AtomicReference<ClusterHealthSample> health = new AtomicReference<>(new ClusterHealthSample(
+                1,
+                2,
+                3,
+                List.of(new ClusterHealthSample.MemberProblem("n2", "dead")),
+                60,
+                new ClusterHealthSample.Backup(12, 1)));
         metrics.setClusterHealthSource(health::get);
         ExpositionParser unhealthy = ExpositionParser.parse(metrics.prometheusText());
+        assertThat(unhealthy.value("gramme_backup_lag_seconds", Map.of())).isEqualTo(12);
+        assertThat(unhealthy.value("gramme_backup_damaged_objects", Map.of())).isEqualTo(1);
         assertThat(unhealthy.value("gramme_member_trouble", Map.of("member", "n2", "reason", "dead")))
                 .isOne();
         assertThat(unhealthy.value("gramme_ring_partitions", Map.of("state", "without_quorum")))
                 .isEqualTo(3);
         assertThat(unhealthy.value("gramme_hints_oldest_seconds", Map.of())).isEqualTo(60);
-        health.set(new ClusterHealthSample(6, 0, 0, List.of(), 0));
+        health.set(new ClusterHealthSample(6, 0, 0, List.of(), 0, null));
         assertThat(metrics.prometheusText())
-                .doesNotContain("gramme_member_trouble")
+                .doesNotContain("gramme_member_trouble", "gramme_backup")
                 .contains("gramme_ring_partitions{state=\"whole\"} 6");
     }
 
@@ -142,8 +149,13 @@ class PrometheusTextTest {
 
     private void recordAll() {
         metrics.antiEntropy().regions().lag("us", 200, 1);
-        metrics.setClusterHealthSource(() ->
-                new ClusterHealthSample(1, 2, 3, List.of(new ClusterHealthSample.MemberProblem("n2", "dead")), 60));
+        metrics.setClusterHealthSource(() -> new ClusterHealthSample(
+                1,
+                2,
+                3,
+                List.of(new ClusterHealthSample.MemberProblem("n2", "dead")),
+                60,
+                new ClusterHealthSample.Backup(12, 1)));
         CoordinatorMetrics coordinator = metrics.coordinator();
         coordinator.finished(CoordinatorMetrics.Operation.GET, CoordinatorMetrics.Result.OK, 1_000_000);
         coordinator.finished(CoordinatorMetrics.Operation.GET, CoordinatorMetrics.Result.OK, 3_000_000);

@@ -11,6 +11,8 @@ import io.gramme.node.cluster.transport.AdminMessage.Scan;
 import io.gramme.node.cluster.transport.AdminMessage.ScanNames;
 import io.gramme.node.cluster.transport.AdminMessage.ScanReply;
 import io.gramme.node.cluster.transport.AntiEntropyMessage;
+import io.gramme.node.cluster.transport.BackupMessage.BackupPush;
+import io.gramme.node.cluster.transport.BackupMessage.BackupReply;
 import io.gramme.node.cluster.transport.BucketMessage.SettingsPush;
 import io.gramme.node.cluster.transport.BucketMessage.SettingsReply;
 import io.gramme.node.cluster.transport.ClockMessage.ClockReply;
@@ -240,6 +242,8 @@ final class MessageSamples {
             new HashKeysReply(bytes("0123456789abcdef0123456789abcdef")),
             new AccessTokensPush(bytes("tokens")),
             new AccessTokensReply(bytes("more")),
+            new BackupPush(bytes("backup")),
+            new BackupReply(bytes("backup")),
             new Traced(
                     new TraceContext(0x4bf92f3577b34da6L, 0xa3ce929d0e0e4736L, 0xf067aa0ba902b7L, true),
                     new Forward(7, bytes("operation"))));

@@ -1,0 +1,21 @@
+package io.gramme.node.app;
+
+import io.gramme.node.api.http.admin.BackupDocuments;
+
+/** Connects the backup's documents to a node, for the admin routes and for agents in the simulator. */
+public final class BackupWiring {
+    private BackupWiring() {}
+
+    /** Returns the node's documents, for use on its control loop. */
+    public static BackupDocuments documents(Node node) {
+        NodeMetadataMaps maps = node.metadataMaps;
+        return new BackupDocuments(
+                maps.backup(),
+                new BackupDocuments.Sources(
+                        node.views(0),
+                        () -> Readiness.unmetConditions(node),
+                        maps.buckets(),
+                        maps.tokens(),
+                        node::regionStatus));
+    }
+}
