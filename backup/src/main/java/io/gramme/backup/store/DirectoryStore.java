@@ -1,10 +1,10 @@
 package io.gramme.backup.store;
 
+import io.gramme.common.text.FileErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
@@ -73,10 +73,7 @@ public final class DirectoryStore implements ObjectStore {
             sync(parent(file));
         } catch (IOException e) {
             temporary.toFile().delete();
-            boolean full = root.toFile().getTotalSpace() > 0 && root.toFile().getUsableSpace() <= bytes.length;
-            throw full
-                    ? new IOException("the disk of " + root + " is full; free some space, or shorten --keep", e)
-                    : failure("write", name, e);
+            throw failure("write", name, e);
         }
     }
 
@@ -169,7 +166,9 @@ public final class DirectoryStore implements ObjectStore {
             stream.forEach(entries::add);
         } catch (NoSuchFileException e) {
             // A directory exists only while it has objects.
-        } catch (IOException | DirectoryIteratorException e) {
+        } catch (DirectoryIteratorException e) {
+            throw failure("list", "the objects", Objects.requireNonNull(e.getCause()));
+        } catch (IOException e) {
             throw failure("list", "the objects", e);
         }
         return entries;
@@ -210,13 +209,8 @@ public final class DirectoryStore implements ObjectStore {
         return Objects.requireNonNull(file.getParent());
     }
 
-    private IOException failure(String action, String name, Exception cause) {
-        String reason = cause.getMessage() == null ? cause.toString() : cause.getMessage();
-        if (cause instanceof AccessDeniedException) {
-            reason = "the user " + System.getProperty("user.name") + " has no permission for " + reason;
-        } else if (cause instanceof NoSuchFileException) {
-            reason += " has disappeared";
-        }
-        return new IOException("cannot " + action + " " + name + " in " + root + ": " + reason, cause);
+    private IOException failure(String action, String name, IOException cause) {
+        return new IOException(
+                "cannot " + action + " " + name + " in " + root + ": " + FileErrors.describe(cause), cause);
     }
 }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What every store must do. It tests a directory, or the server that {@code .ci/with-s3} has started. */
+/** What every store must do. It tests a directory, or the server that {@code build/with-s3} has started. */
 @Timeout(120)
 class ObjectStoreContractIT {
     private static final String ENDPOINT = System.getenv("TEST_S3_ENDPOINT");

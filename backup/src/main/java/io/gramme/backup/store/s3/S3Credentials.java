@@ -1,8 +1,9 @@
 package io.gramme.backup.store.s3;
 
 import io.gramme.backup.store.S3Settings;
+import io.gramme.common.text.FileErrors;
+import io.gramme.common.text.TextDecoding;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -45,7 +46,7 @@ final class S3Credentials {
     private static AwsCredentials read(Path file, String profile) {
         Map<String, Map<String, String>> profiles = new HashMap<>();
         String current = profile;
-        for (String line : text(file).replace("\uFEFF", "").lines().toList()) {
+        for (String line : text(file).lines().toList()) {
             Matcher section = SECTION.matcher(line.strip());
             Matcher setting = SETTING.matcher(line.strip());
             if (section.matches()) {
@@ -66,14 +67,10 @@ final class S3Credentials {
 
     private static String text(Path file) {
         try {
-            byte[] bytes = Files.readAllBytes(file);
-            // Windows PowerShell saves UTF-16, with a byte order mark.
-            boolean wide = bytes.length > 0 && (bytes[0] & 0xFE) == 0xFE;
-            return new String(bytes, wide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
+            return TextDecoding.decode(Files.readAllBytes(file));
         } catch (IOException e) {
-            throw new IllegalArgumentException(
-                    "the credentials file " + file + (Files.notExists(file) ? " does not exist" : " cannot be read"),
-                    e);
+            throw new IllegalArgumentException("cannot read the credentials: "
+                    + FileErrors.ofSecretFile(file.toString(), e).getMessage());
         }
     }
 

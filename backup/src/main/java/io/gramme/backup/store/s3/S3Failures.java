@@ -8,10 +8,13 @@ import java.security.cert.CertificateException;
 import java.util.Objects;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
+import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** Describes the SDK's failures for an operator: the cause, the remedy and the service's own words. */
 final class S3Failures {
+    static final String NOT_S3 = "the response is not from an S3 service; check --s3-endpoint";
+
     private S3Failures() {}
 
     /** The error code of the service's response, or an empty string. */
@@ -19,6 +22,13 @@ final class S3Failures {
         return failure instanceof S3Exception response && response.awsErrorDetails() != null
                 ? Objects.requireNonNullElse(response.awsErrorDetails().errorCode(), "")
                 : "";
+    }
+
+    /** Whether a connection failed, other than by a timeout. */
+    static boolean isBrokenConnection(RuntimeException failure) {
+        return failure instanceof SdkClientException
+                && failure.getCause() instanceof IOException cause
+                && !(cause instanceof SocketTimeoutException);
     }
 
     static String describe(RuntimeException failure, String service) {
@@ -40,7 +50,7 @@ final class S3Failures {
                         + "); for a private certificate authority, set AWS_CA_BUNDLE to its PEM file";
             }
         }
-        return root instanceof IOException && !(failure instanceof IllegalArgumentException)
+        return root instanceof IOException
                 ? "cannot reach " + service + " (" + root.getMessage() + "); check --s3-endpoint and the network"
                 : String.valueOf(failure.getMessage());
     }
@@ -66,7 +76,7 @@ final class S3Failures {
                     case 507 -> "the store is full; raise its quota, or shorten --keep";
                     default ->
                         code(response).isEmpty() && response.statusCode() < 500
-                                ? "the response is not from an S3 service; check --s3-endpoint"
+                                ? NOT_S3
                                 : "the service reports an error";
                 };
         };

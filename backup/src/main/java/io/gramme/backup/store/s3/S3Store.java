@@ -4,15 +4,9 @@ import io.gramme.backup.store.ObjectStore;
 import io.gramme.backup.store.S3Settings;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
+import java.net.HttpURLConnection;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,19 +17,23 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.pagination.sync.SdkIterable;
 import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.services.s3.model.CommonPrefix;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.S3Object;
+import software.amazon.awssdk.utils.FunctionalUtils;
 import software.amazon.awssdk.utils.Md5Utils;
 
 /** Stores objects under a prefix of a bucket, with only the requests that every S3-compatible service supports. */
@@ -72,19 +70,9 @@ public final class S3Store implements ObjectStore {
     }
 
     private static S3Client client(S3Settings settings, Duration callTimeout) {
-        // The JDK otherwise keeps five idle connections, and parallel reads would open a new one for most requests.
-        System.getProperties().putIfAbsent("http.maxConnections", "64");
-        UrlConnectionHttpClient.Builder http = UrlConnectionHttpClient.builder()
-                .connectionTimeout(Duration.ofSeconds(5))
-                .socketTimeout(Duration.ofSeconds(20));
-        String authorities = settings.variable("AWS_CA_BUNDLE", "");
-        if (!authorities.isEmpty()) {
-            TrustManager[] trusted = trust(Path.of(authorities));
-            http.tlsTrustManagersProvider(() -> trusted);
-        }
         String region = settings.variable("AWS_REGION", settings.variable("AWS_DEFAULT_REGION", "us-east-1"));
         S3ClientBuilder builder = S3Client.builder()
-                .httpClientBuilder(http)
+                .httpClient(http(settings))
                 .credentialsProvider(S3Credentials.provider(settings))
                 .region(Region.of(Objects.requireNonNullElse(settings.region(), region)))
                 // The mode "auto", which the environment could select, asks the cloud's metadata service.
@@ -101,20 +89,20 @@ public final class S3Store implements ObjectStore {
         return builder.build();
     }
 
-    private static TrustManager[] trust(Path authorities) {
-        try (InputStream in = Files.newInputStream(authorities)) {
-            KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-            trusted.load(null, null);
-            for (Certificate authority : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-                trusted.setCertificateEntry("authority-" + trusted.size(), authority);
+    private static SdkHttpClient http(S3Settings settings) {
+        // The JDK otherwise keeps five idle connections, and parallel reads would open a new one for most requests.
+        System.getProperties().putIfAbsent("http.maxConnections", "64");
+        TlsSockets sockets = new TlsSockets(settings.variable("AWS_CA_BUNDLE", ""));
+        return UrlConnectionHttpClient.create(uri -> {
+            HttpURLConnection connection = (HttpURLConnection)
+                    FunctionalUtils.invokeSafely(() -> uri.toURL().openConnection());
+            connection.setConnectTimeout(5_000);
+            connection.setReadTimeout(20_000);
+            if (connection instanceof HttpsURLConnection https) {
+                https.setSSLSocketFactory(sockets);
             }
-            TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            factory.init(trusted);
-            return factory.getTrustManagers();
-        } catch (IOException | GeneralSecurityException e) {
-            throw new IllegalArgumentException(
-                    "AWS_CA_BUNDLE is " + authorities + ", which is no readable PEM file", e);
-        }
+            return connection;
+        });
     }
 
     @Override
@@ -130,6 +118,14 @@ public final class S3Store implements ObjectStore {
         try {
             client.putObject(put -> put.bucket(bucket).key(root + name).contentMD5(md5), body);
         } catch (RuntimeException e) {
+            if (S3Failures.isBrokenConnection(e)) {
+                // A service may refuse an upload by closing the connection. A small request shows the reason.
+                list(name);
+                throw new IOException(
+                        "cannot write " + name + " in " + location() + ": " + service + " closed the connection;"
+                                + " check the permission to write, the quota and the network",
+                        e);
+            }
             throw failure("write " + name, e);
         }
     }
@@ -166,8 +162,7 @@ public final class S3Store implements ObjectStore {
         forEachPage(
                 prefix,
                 page -> page.contents().stream()
-                        // Web consoles represent a folder by an empty object.
-                        .filter(object -> !object.key().endsWith("/"))
+                        .filter(S3Store::isObject)
                         .forEach(object -> objects.put(object.key().substring(root.length()), object.size())));
         return objects;
     }
@@ -178,16 +173,36 @@ public final class S3Store implements ObjectStore {
         forEachPage(
                 "",
                 page -> page.commonPrefixes().stream()
-                        .map(directory -> directory.prefix())
+                        .map(CommonPrefix::prefix)
+                        .filter(this::hasObjects)
                         .forEach(name -> names.add(name.substring(root.length(), name.length() - 1))));
         return names;
+    }
+
+    /** SeaweedFS lists a directory for minutes after its last object was deleted. */
+    private boolean hasObjects(String directory) {
+        SdkIterable<S3Object> objects = client.listObjectsV2Paginator(
+                        list -> list.bucket(bucket).prefix(directory).maxKeys(10))
+                .contents();
+        return objects.stream().anyMatch(S3Store::isObject);
+    }
+
+    /** Web consoles represent a folder by an empty object. */
+    private static boolean isObject(S3Object object) {
+        return !object.key().endsWith("/");
     }
 
     private void forEachPage(String prefix, Consumer<ListObjectsV2Response> action) throws IOException {
         try {
             client.listObjectsV2Paginator(
                             list -> list.bucket(bucket).prefix(root + prefix).delimiter("/"))
-                    .forEach(action);
+                    .forEach(page -> {
+                        // The SDK parses any well-formed page, such as a web console's, as an empty list.
+                        if (page.name() == null && page.isTruncated() == null) {
+                            throw new IllegalStateException(S3Failures.NOT_S3);
+                        }
+                        action.accept(page);
+                    });
         } catch (RuntimeException e) {
             throw failure("list the objects", e);
         }
