@@ -16,9 +16,9 @@
   </licenses>
 
   <!-- Allowed module dependencies: cli -> client -> ring (node in tests); node -> ring, gossip; chaos -> node, client,
-       ring, gossip; testkit -> node, client; bench and chaos/system -> testkit; examples -> client (testkit in tests);
-       client/spring-boot-starter and client/kafka-connect -> client. dist has no code and assembles the node and cli
-       jars. docker has only tests and depends on node.
+       ring, gossip; cli and chaos -> backup; testkit -> node, client; bench and chaos/system -> testkit; examples ->
+       client (testkit in tests); client/spring-boot-starter and client/kafka-connect -> client. dist has no code and
+       assembles the node, cli and backup jars. docker has only tests and depends on node.
        build has no code and checks sizes and names in all sources. -->
   <modules>
     <module>common</module>

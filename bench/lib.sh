@@ -10,7 +10,7 @@ tls_port=$((port + 340))
 # Prints the class path of the benchmarks, after compiling them if a source file has changed.
 bench_classpath() (
   cd "$root" || exit
-  local file=bench/target/quick/classpath sources=(pom.xml {common,ring,gossip,history,node,client,cli,testkit,bench}/{pom.xml,src})
+  local file=bench/target/quick/classpath sources=(pom.xml {common,ring,gossip,history,backup,node,client,cli,testkit,bench}/{pom.xml,src})
   if [ ! -f $file ] || [ -n "$(find "${sources[@]}" -newer $file -print -quit)" ]; then
     ./mvnw -q -Dquick test-compile dependency:build-classpath -pl bench -am -Dmdep.outputFile=target/quick/classpath >&2 || exit
     touch $file

@@ -25,8 +25,10 @@
       <artifactId>gramme-history</artifactId>
     </dependency>
     <dependency>
+      <!-- The launcher adds lib/backup. In this jar's manifest, those jars would also reach the node's class path. -->
       <groupId>io.gramme</groupId>
       <artifactId>gramme-backup</artifactId>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

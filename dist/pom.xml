@@ -16,6 +16,8 @@
     <gramme.archive>true</gramme.archive>
     <!-- The launcher sets this to none, because only a distribution that is passed on needs the libraries' licences. -->
     <gramme.licenses.phase>package</gramme.licenses.phase>
+    <!-- The groups of the libraries that only backups use. They go to lib/backup, off the node's class path. -->
+    <gramme.backup.groups>software.amazon,org.reactivestreams,com.google.crypto.tink,com.google.protobuf,com.google.code.gson</gramme.backup.groups>
   </properties>
 
   <dependencies>
@@ -27,6 +29,25 @@
       <groupId>io.gramme</groupId>
       <artifactId>gramme-cli</artifactId>
       <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.gramme</groupId>
+      <artifactId>gramme-backup</artifactId>
+      <!-- These contain only annotations. -->
+      <exclusions>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>annotations</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>com.google.errorprone</groupId>
+          <artifactId>error_prone_annotations</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>com.google.code.findbugs</groupId>
+          <artifactId>jsr305</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
   </dependencies>
 
@@ -46,8 +67,22 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
+              <excludeGroupIds>${gramme.backup.groups}</excludeGroupIds>
               <outputDirectory>${gramme.home}/lib</outputDirectory>
               <overWriteSnapshots>true</overWriteSnapshots>
+              <silent>true</silent>
+            </configuration>
+          </execution>
+          <execution>
+            <id>lib-backup</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <includeGroupIds>${gramme.backup.groups}</includeGroupIds>
+              <outputDirectory>${gramme.home}/lib/backup</outputDirectory>
               <silent>true</silent>
             </configuration>
           </execution>
@@ -107,6 +142,7 @@
                 <includedLicense>EPL-2.0</includedLicense>
                 <includedLicense>LGPL-2.1-only</includedLicense>
                 <includedLicense>MIT</includedLicense>
+                <includedLicense>MIT-0</includedLicense>
               </includedLicenses>
             </configuration>
           </execution>
@@ -149,6 +185,20 @@
                   </fileset>
                 </delete>
                 <move file="${gramme.home}/lib/gramme-cli-${project.version}.jar" tofile="${gramme.home}/lib/gramme-cli.jar"/>
+                <move file="${gramme.home}/lib/gramme-backup-${project.version}.jar" todir="${gramme.home}/lib/backup"/>
+                <!-- This path also follows the jars' manifests, as the node's JVM does. -->
+                <path id="node">
+                  <fileset dir="${gramme.home}/lib" includes="*.jar"/>
+                </path>
+                <fail message="The node's class path contains a library of the backups, which belongs in lib/backup.">
+                  <condition>
+                    <or>
+                      <available classpathref="node" resource="io/gramme/backup/store/ObjectStore.class"/>
+                      <available classpathref="node" resource="com/google/crypto/tink/Aead.class"/>
+                      <available classpathref="node" resource="software/amazon/awssdk/core/SdkClient.class"/>
+                    </or>
+                  </condition>
+                </fail>
                 <copy todir="${gramme.home}">
                   <fileset dir="${project.basedir}/src"/>
                   <fileset dir="${gramme.root}" includes="LICENSE"/>

@@ -52,7 +52,8 @@ class LauncherIT {
     private Path install(Path home) throws IOException {
         Path launcher = home.resolve("bin/gramme");
         Files.createDirectories(launcher.getParent());
-        Files.createDirectories(home.resolve("lib"));
+        Files.createDirectories(home.resolve("lib/backup"));
+        Files.writeString(home.resolve("lib/backup/s3.jar"), "");
         Files.copy(SCRIPT, launcher);
         Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwxr-xr-x"));
         for (String name : List.of("gramme-cli.jar", "node.jar", "gramme-tool.jsa", "gramme-node.jsa")) {
@@ -109,7 +110,8 @@ class LauncherIT {
             assertThat(run(environment, cliCommand))
                     .contains("[-XX:SharedArchiveFile=" + home + "/lib/gramme-tool.jsa]\n")
                     .contains("[-Dgramme.home=" + home + "]\n")
-                    .endsWith("[-jar]\n[" + home + "/lib/gramme-cli.jar]\n[put]\n[t/k]\n[two  words]\n[*]\n[]\n");
+                    .contains("[-cp]\n[" + home + "/lib/gramme-cli.jar:" + home + "/lib/backup/*]\n")
+                    .endsWith("[io.gramme.cli.Gramme]\n[put]\n[t/k]\n[two  words]\n[*]\n[]\n");
             List<String> serverCommand = new ArrayList<>(invocation);
             serverCommand.addAll(List.of("server", "-c", "my file.yaml"));
             assertThat(run(environment, serverCommand))
@@ -151,6 +153,27 @@ class LauncherIT {
         write("cgroup/" + row.getString(2), (row.getLong(3) << 20) + "\n");
         assertThat(run(Map.of(), List.of(launcher.toString(), "server")))
                 .contains("[-Xmx" + row.getString(4) + "m]", "[-XX:MaxDirectMemorySize=" + row.getString(5) + "m]");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "backup run /mnt/backup, 16384, 1024, false",
+        "-p shop backup restore cart, 1024, 768, false",
+        "backup -o json verify, 300, 128, false",
+        "backup export cart, 1280, 1024, false",
+        "backup status, 16384, 256, true",
+        "export backup, 16384, 256, true"
+    })
+    void givesLongBackupCommandsTheOptimizingCompilerAndALargerHeap(
+            String arguments, long machineMiB, int heapMiB, boolean shortLived) throws Exception {
+        Path launcher = install(dir.resolve("g"));
+        Files.writeString(launcher, Files.readString(launcher).replace("/proc/", "./proc/"));
+        write("proc/meminfo", "MemTotal:  " + machineMiB * 1024 + " kB\n");
+
+        String flags = run(Map.of(), List.of("sh", "-c", "g/bin/gramme " + arguments));
+
+        assertThat(flags).contains("[-Xmx" + heapMiB + "m]");
+        assertThat(flags.contains("TieredStopAtLevel")).isEqualTo(shortLived);
     }
 
     private void write(String path, String text) throws IOException {

@@ -284,10 +284,9 @@ class LockRunIT {
     @Test
     void passesVariablesWhoseNamesAShellRejects() throws Exception {
         Path launcher = Files.createDirectories(dir.resolve("bin")).resolve("gramme");
-        String jar = "-jar \"$_lib/gramme-cli.jar\" \"$@\"";
-        String mainClass = "-cp \"$CLASSES\" " + Gramme.class.getName() + " \"$@\"";
+        String jars = "$_lib/gramme-cli.jar:$_lib/backup/*";
         Files.writeString(
-                launcher, Files.readString(Path.of("../dist/src/bin/gramme")).replace(jar, mainClass));
+                launcher, Files.readString(Path.of("../dist/src/bin/gramme")).replace(jars, "$CLASSES"));
         List<String> command = new ArrayList<>(List.of("sh", launcher.toString(), "lock", "run", "jobs/nightly"));
         command.addAll(List.of("--ttl", "1h", "--timeout", "1m", "-e", node.address(), "--", "env"));
         ProcessBuilder builder = new ProcessBuilder(command)
