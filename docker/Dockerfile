@@ -17,8 +17,8 @@ RUN --mount=type=cache,target=/root/.m2/repository \
 FROM ${JRE}
 RUN echo 'gramme:x:10001:10001:Gramme:/home/gramme:/bin/sh' >>/etc/passwd \
     && echo 'gramme:x:10001:' >>/etc/group \
-    && mkdir -p /home/gramme /var/lib/gramme /etc/gramme \
-    && chown 10001:10001 /home/gramme /var/lib/gramme \
+    && mkdir -p /home/gramme /var/lib/gramme /var/backups/gramme /etc/gramme \
+    && chown 10001:10001 /home/gramme /var/lib/gramme /var/backups/gramme \
     && ln -s /opt/gramme/bin/gramme /usr/local/bin/gramme
 COPY --from=build /opt/gramme /opt/gramme
 # Class data sharing (CDS) archives halve the startup time of nodes and commands. They are specific to one JVM, so they

@@ -92,6 +92,26 @@ services:
       GRAMME_TLS_KEY: /keys/n3.key
     volumes: ["keys:/keys:ro", "n3:/var/lib/gramme"]
 
+  # docker compose -f docker/compose.yaml --profile backup up --wait
+  backup:
+    <<: *node
+    profiles: [backup]
+    environment:
+      GRAMME_DIR: /keys
+      GRAMME_ENDPOINTS: https://n1:7070,https://n2:7070,https://n3:7070
+      BACKUP_ARGUMENTS: ${BACKUP_ARGUMENTS:-/var/backups/gramme --keep 14d}
+      AWS_ACCESS_KEY_ID: ${AWS_ACCESS_KEY_ID:-}
+      AWS_SECRET_ACCESS_KEY: ${AWS_SECRET_ACCESS_KEY:-}
+    volumes: ["keys:/keys:ro", "backup-key:/home/gramme", "backup:/var/backups/gramme"]
+    working_dir: /home/gramme
+    # The image's check is for a node. The nodes raise an alert if backups stall.
+    healthcheck: {disable: true}
+    entrypoint: ["/bin/sh", "-eufc"]
+    command:
+      - |
+        [ -f backup.key ] || gramme backup create-key backup.key
+        exec gramme backup run --key-file backup.key $$BACKUP_ARGUMENTS
+
   # docker compose -f docker/compose.yaml --profile monitoring up --wait, then http://127.0.0.1:3000
   prometheus:
     image: prom/prometheus:v3.5.0
@@ -127,6 +147,8 @@ services:
 
 volumes:
   keys:
+  backup:
+  backup-key:
   prometheus:
   n1:
   n2:

@@ -47,6 +47,7 @@
         </tokenfilter>
       </filterchain>
     </copy>
+    <copy file="${gramme.root}/dist/packages/deb/gramme-backup.service" todir="${gramme.deb}/usr/lib/systemd/system"/>
     <copy todir="${doc}/licenses">
       <fileset dir="${gramme.home}/licenses"/>
     </copy>

@@ -170,6 +170,22 @@ scene_storage() {
   [ "$(founder_ids)" = "$before" ] || fail "changing storage.size restarted the pods"
 }
 
+is_restorable() { gramme backup status -o json | grep '"until"'; }
+
+scene_backup() {
+  require_release
+  quietly gramme backup create-key /tmp/backup.key
+  kubectl exec shop-gramme-0 -- cat /tmp/backup.key >"$work/backup.key"
+  quietly kubectl create secret generic backup-key --from-file "$work/backup.key"
+  under_load "enabling backups" roll --set backup.enabled=true,backup.location=/backup,backup.keySecret=backup-key \
+    --set backup.volume.emptyDir.sizeLimit=1Gi,backup.resources.requests.memory=128Mi
+  await 600 is_restorable
+  quietly kubectl exec deployment/shop-gramme-backup -- gramme backup verify --from /backup --key-file /backup-key/backup.key
+  say "the agent has made the cluster restorable"
+  quietly gramme --yes backup stop
+  quietly upgrade --set backup.enabled=false
+}
+
 scene_upgrade() {
   local i
   install "$work/old/$CHART"

@@ -66,9 +66,9 @@ storage:
   className: ""
 
 # An existing Secret with the keys secret, tokens.yaml, admin.token, ca.crt, tls.crt and tls.key, plus metrics.token for
-# the ServiceMonitor and secret.previous during a rotation. If empty, the chart generates a Secret and preserves it
-# across upgrades. `helm template` cannot look up that Secret and generates a new one each time, so set this value if
-# you install that way (as Argo CD does).
+# the ServiceMonitor, backup.token for the backup agent and secret.previous during a rotation. If empty, the chart
+# generates a Secret and preserves it across upgrades. `helm template` cannot look up that Secret and generates a new one
+# each time, so set this value if you install that way (as Argo CD does).
 secretName: ""
 
 # The DNS domain of the Kubernetes cluster, for the full names in the certificate.
@@ -91,6 +91,35 @@ service:
 # The Service that gives each pod its DNS name. Annotate it to have ExternalDNS publish the pods under region.domain.
 headlessService:
   annotations: {}
+
+# The agent of continuous backups. Enabling it restarts the nodes once, to load its access token.
+backup:
+  enabled: false
+  # s3://BUCKET/PREFIX, or the absolute path at which to mount backup.volume.
+  location: ""
+  # The period that stays restorable, or forever.
+  keep: 14d
+  # An existing Secret with the key backup.key, from `gramme backup create-key`. Keep a copy outside Kubernetes.
+  keySecret: ""
+  # For a directory, for example {persistentVolumeClaim: {claimName: backups}}.
+  volume: {}
+  s3:
+    # Defaults to AWS.
+    endpoint: ""
+    region: ""
+    # An existing Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+    credentialsSecret: ""
+    # Use the role of the service account or the machine instead.
+    awsRoles: false
+    # An existing Secret with the key ca.crt, for an endpoint with a private certificate authority.
+    caSecret: ""
+  serviceAccount:
+    # For example {eks.amazonaws.com/role-arn: ...}.
+    annotations: {}
+  # The heap is the memory limit less 256 MiB, up to 1 GiB.
+  resources:
+    requests: {cpu: 100m, memory: 512Mi}
+    limits: {memory: 1280Mi}
 
 # At most one pod is evicted at a time.
 disruptionBudget:

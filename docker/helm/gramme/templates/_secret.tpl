@@ -14,7 +14,7 @@ values for the missing ones. The result is cached in .Values, so that all templa
 {{- if not (get $copy "secret") -}}
 {{- fail (printf "region.join.secretName is %s, but namespace %s has no such Secret with the key secret; copy it from the first release" $name .Release.Namespace) -}}
 {{- end -}}
-{{- $data = pick $copy "secret" "secret.previous" "admin.token" "metrics.token" "tokens.yaml" "ca.crt" "ca.key" -}}
+{{- $data = pick $copy "secret" "secret.previous" "admin.token" "metrics.token" "backup.token" "tokens.yaml" "ca.crt" "ca.key" -}}
 {{- end -}}
 {{- $admin := get $data "admin.token" | b64dec | trim | default (randAlphaNum 48) -}}
 {{- $metrics := get $data "metrics.token" | b64dec | trim | default (randAlphaNum 48) -}}
@@ -22,10 +22,32 @@ values for the missing ones. The result is cached in .Values, so that all templa
 {{- range $key, $value := dict "secret" (randAlphaNum 48) "secret.previous" "" "admin.token" $admin "metrics.token" $metrics "tokens.yaml" $tokens -}}
 {{- $_ := set $data $key (get $data $key | default (b64enc $value)) -}}
 {{- end -}}
+{{- if get (.Values.backup | default dict) "enabled" -}}
+{{- include "gramme.addBackupToken" $data -}}
+{{- end -}}
 {{- end -}}
 {{- $_ := set .Values "_secretData" $data -}}
 {{- end -}}
 {{- toJson (get .Values "_secretData") -}}
+{{- end }}
+
+{{- /* Adds the backup agent's token to the Secret's data, and its hash to tokens.yaml in place of an earlier one. */ -}}
+{{- define "gramme.addBackupToken" -}}
+{{- $token := get . "backup.token" | b64dec | trim | default (randAlphaNum 48) -}}
+{{- $_ := set . "backup.token" (b64enc $token) -}}
+{{- $text := get . "tokens.yaml" | b64dec -}}
+{{- if not (contains (sha256sum $token) $text) -}}
+{{- $tokens := list -}}
+{{- range fromYamlArray $text -}}
+{{- if not (kindIs "map" .) -}}
+{{- fail "cannot add the backup agent's token, because tokens.yaml in the Secret is not a list of tokens" -}}
+{{- else if ne (toString .name) "backup-agent" -}}
+{{- $tokens = append $tokens . -}}
+{{- end -}}
+{{- end -}}
+{{- $entry := dict "name" "backup-agent" "hash" (print "sha256:" (sha256sum $token)) "allow" (list "backup") -}}
+{{- $_ := set . "tokens.yaml" (append $tokens $entry | toYaml | printf "%s\n" | b64enc) -}}
+{{- end -}}
 {{- end }}
 
 {{- /*

@@ -53,7 +53,7 @@ class ChartIT {
             "extraEnv[0].name", "GRAMME_LOG_FORMAT",
             "extraEnv[0].value", "json");
 
-    private static void assertMatchesSchema(Chart chart) {
+    static void assertMatchesSchema(Chart chart) {
         assertThat(chart.objects()).isNotEmpty().allSatisfy(object -> {
             assertThat(object).isNotInstanceOf(GenericKubernetesResource.class);
             assertThat(UnknownFields.in(object)).as(object.getKind()).isEmpty();
@@ -69,7 +69,7 @@ class ChartIT {
     }
 
     /** Loads the configuration as a pod does: the node's identity from its environment, and the rest from files. */
-    private static GrammeConfig loadConfig(Chart chart, int pod) {
+    static GrammeConfig loadConfig(Chart chart, int pod) {
         Map<String, String> environment = new HashMap<>();
         for (EnvVar variable : node(chart).getEnv()) {
             String value = variable.getValue() == null ? NAME + "-" + pod : variable.getValue();
