@@ -66,7 +66,7 @@ class ArchitectureTest {
             repair: causality tree ring storage transport membership background restore runtime metrics
             rebalance: causality tree ring storage transport membership topology background restore runtime metrics
             strong: causality ring storage transport membership buckets coordinator admission requests runtime metrics
-            feed: causality gossip ring storage transport membership buckets coordinator admission requests runtime metrics
+            feed: causality gossip ring storage transport membership buckets coordinator admission background requests runtime metrics
             region: causality tree ring storage transport membership topology coordinator handoff purge restore repair admission runtime metrics
             snapshot: causality document ring storage membership buckets topology background handoff runtime
             audit: runtime

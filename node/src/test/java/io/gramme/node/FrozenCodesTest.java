@@ -44,7 +44,7 @@ class FrozenCodesTest {
             get, put, delete, range, strong_get, strong_write, lock, patch, feed
             value, deleted, expired, purged
             group, interval
-            hints, repair, transfer, compaction, purge, scrub
+            hints, repair, transfer, compaction, purge, scrub, feed
             inflight, queue_delay, deadline, draining, cross_region
             keep, lww
             keep, lww, merge

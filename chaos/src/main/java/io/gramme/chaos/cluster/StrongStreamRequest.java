@@ -50,6 +50,8 @@ record StrongStreamRequest(
             case PUT, RENEW -> "PUT";
             case ADD, ACQUIRE -> "POST";
             case DELETE, RELEASE -> "DELETE";
+            case FEED_GET, FEED_SETTLE ->
+                throw new IllegalArgumentException("only a change feed sends " + command.kind());
         };
         byte[] body = command.kind() == Kind.PUT ? command.content().value().toByteArray() : new byte[0];
         return new Frame.Request(id, method, target(command), fields(command), body);
@@ -57,7 +59,7 @@ record StrongStreamRequest(
 
     private String target(StrongCommand command) {
         String argument = switch (command.kind()) {
-            case GET, PUT, DELETE -> "";
+            case GET, PUT, DELETE, FEED_GET, FEED_SETTLE -> "";
             case SETTLE -> "&settle";
             case ADD -> "&add=" + command.amountOrToken();
             case ACQUIRE -> "&owner=" + Leases.owner(command.content());

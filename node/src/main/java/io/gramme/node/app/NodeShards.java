@@ -1,6 +1,7 @@
 package io.gramme.node.app;
 
 import io.gramme.gossip.MemberView;
+import io.gramme.node.base.background.BackgroundBudget;
 import io.gramme.node.base.background.Tasks;
 import io.gramme.node.base.config.GrammeConfig;
 import io.gramme.node.base.requests.NodeRequests;
@@ -111,7 +112,7 @@ final class NodeShards {
                 node.slowSyncs());
         this.rejoins = monitorRejoins(node, membership);
         this.notices = serveNotices(node, membership);
-        this.feeds = connectFeeds(shardCoordinators, membership);
+        this.feeds = connectFeeds(shardCoordinators, membership, node.budget());
     }
 
     /**
@@ -150,7 +151,8 @@ final class NodeShards {
                 config.repair().ledgerRetention().toMillis());
     }
 
-    private NodeFeeds connectFeeds(List<ShardCoordinator> shardCoordinators, Membership membership) {
+    private NodeFeeds connectFeeds(
+            List<ShardCoordinator> shardCoordinators, Membership membership, BackgroundBudget budget) {
         return new NodeFeeds(
                 new NodeFeeds.Parts(
                         ports.loops(),
@@ -160,6 +162,7 @@ final class NodeShards {
                         partitions(),
                         member -> membership.member(member).map(MemberView::marks),
                         () -> awaitsNewTerm(membership)),
+                budget,
                 config.limits().feeds());
     }
 

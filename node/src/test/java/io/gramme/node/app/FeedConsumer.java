@@ -44,6 +44,11 @@ public final class FeedConsumer implements FeedSink {
         this.selection = selection;
     }
 
+    /** Follows all buckets and kinds. The tests' bucket names have one letter. */
+    public static FeedConsumer ofCluster(SimCluster cluster) {
+        return new FeedConsumer(cluster, FeedSelection.ofCluster(1, 1));
+    }
+
     public static FeedSelection selection(String prefix, int part, int parts) {
         return new FeedSelection(new byte[] {'b'}, prefix.getBytes(StandardCharsets.UTF_8), part, parts);
     }

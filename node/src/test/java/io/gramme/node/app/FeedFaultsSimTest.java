@@ -395,7 +395,8 @@ class FeedFaultsSimTest {
                 lastCursor.completeUntilMillis() + 5_000,
                 lastCursor.purgeHorizonMillis(),
                 lastCursor.positions(),
-                null);
+                null,
+                0);
         FeedRequest request = new FeedRequest(FeedConsumer.WHOLE_BUCKET, aheadCursor, 5_000);
         consumer.pages.clear();
 

@@ -95,7 +95,7 @@ final class BudgetCore {
         this.refilledNanos = nowNanos;
         for (Task task : Task.values()) {
             Bucket share = switch (task) {
-                case TRANSFER, REPAIR, HINTS -> recovery;
+                case TRANSFER, REPAIR, HINTS, FEED -> recovery;
                 case COMPACTION, PURGE, SCRUB -> maintenance;
             };
             queues.put(task, new TaskQueue(task, share));

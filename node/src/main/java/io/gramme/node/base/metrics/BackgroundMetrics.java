@@ -22,7 +22,8 @@ public interface BackgroundMetrics {
         TRANSFER("transfer"),
         COMPACTION("compaction"),
         PURGE("purge"),
-        SCRUB("scrub");
+        SCRUB("scrub"),
+        FEED("feed");
 
         private final String text;
 

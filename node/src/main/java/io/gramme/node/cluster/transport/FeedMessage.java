@@ -40,13 +40,21 @@ public sealed interface FeedMessage extends Message {
     /**
      * Requests the next notices for a bucket's keys. The reply is {@link Notices}.
      *
+     * @param bucket empty for all buckets, which needs feature level 5
      * @param firstPartition the first selected partition
      * @param endPartition the partition after the last selected one
      * @param waitMillis how long the member waits for a notice before it replies without one
+     * @param strong whether to include strong keys, which needs feature level 5
      */
     @SuppressWarnings("ArrayRecordComponent") // messages are never compared
     record NoticeRequest(
-            byte[] bucket, byte[] prefix, int firstPartition, int endPartition, FeedPosition from, int waitMillis)
+            byte[] bucket,
+            byte[] prefix,
+            int firstPartition,
+            int endPartition,
+            FeedPosition from,
+            int waitMillis,
+            boolean strong)
             implements FeedMessage, Request {
         public NoticeRequest {
             WireLimits.checkPartition(firstPartition);

@@ -30,6 +30,11 @@ public record StrongCommand(
     /** Reads the key and rewrites it, so that no write that has reached only some owners can appear later. */
     public static final StrongCommand SETTLE = of(Kind.SETTLE, 0, 0);
 
+    /** Like {@link #GET}, for a change feed. The result is a {@link StrongResult.State}. Needs feature level 5. */
+    public static final StrongCommand FEED_GET = of(Kind.FEED_GET, 0, 0);
+    /** Like {@link #FEED_GET}, with the rewrite of {@link #SETTLE}. */
+    public static final StrongCommand FEED_SETTLE = of(Kind.FEED_SETTLE, 0, 0);
+
     public static final StrongCommand DELETE = of(Kind.DELETE, 0, 0);
 
     /** The kinds of commands. Their codes must not change. */
@@ -41,7 +46,9 @@ public record StrongCommand(
         ADD(4, Operation.STRONG_WRITE),
         ACQUIRE(5, Operation.LOCK),
         RENEW(6, Operation.LOCK),
-        RELEASE(7, Operation.LOCK);
+        RELEASE(7, Operation.LOCK),
+        FEED_GET(8, Operation.FEED),
+        FEED_SETTLE(9, Operation.FEED);
 
         private final int code;
         private final Operation operation;
@@ -103,6 +110,15 @@ public record StrongCommand(
 
     /** Whether the command may change the key's value, and so must be applied at most once. */
     public boolean isChange() {
-        return kind != Kind.GET && kind != Kind.SETTLE;
+        return kind.operation != Operation.STRONG_GET && !isForFeed();
+    }
+
+    public boolean isForFeed() {
+        return kind.operation == Operation.FEED;
+    }
+
+    /** Whether the command writes nothing if the owners agree. */
+    public boolean isGet() {
+        return kind == Kind.GET || kind == Kind.FEED_GET;
     }
 }

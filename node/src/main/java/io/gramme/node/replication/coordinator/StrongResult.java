@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** The result of a {@link StrongRequest}. */
 public sealed interface StrongResult
         permits StrongResult.Read,
+                StrongResult.State,
                 StrongResult.Applied,
                 StrongResult.Refused,
                 StrongResult.OutsideReceiptWindow,
@@ -20,6 +21,18 @@ public sealed interface StrongResult
         public LiveView view() {
             return new LiveView(value == null ? List.of() : List.of(value), CausalContext.EMPTY);
         }
+    }
+
+    /**
+     * What a change feed reads.
+     *
+     * @param version the key's value or tombstone; {@code null} if the key has no record
+     * @param timestamp no record with this timestamp or a lower one can become the key's state later
+     * @param fence the highest fencing token of an accepted write, or 0
+     * @param lockToken the highest token of a lease that the key's receipts still record, or 0
+     */
+    record State(@Nullable Sibling version, long timestamp, long fence, long lockToken) implements StrongResult {
+        public static final State ABSENT = new State(null, 0, 0, 0);
     }
 
     /**

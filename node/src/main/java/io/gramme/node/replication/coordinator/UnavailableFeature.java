@@ -33,6 +33,10 @@ public final class UnavailableFeature {
         return needsUpgrade("change feeds", FeatureLevel.CHANGE_FEEDS, "", ring);
     }
 
+    public static RequestFailure strongFeeds(Ring ring) {
+        return needsUpgrade("backups and change feeds with strong keys", FeatureLevel.BACKUPS, "", ring);
+    }
+
     public static RequestFailure strongKeys(Ring ring) {
         String enable = "gramme cluster enable strong";
         return ring.level().allows(FeatureLevel.STRONG_KEYS)

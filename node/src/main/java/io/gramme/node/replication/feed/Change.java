@@ -9,9 +9,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of a key after a change.
  *
- * @param view the live siblings and their context; {@code null} unless the kind is {@link Kind#VALUE}
+ * @param view the live siblings and their context; {@code null} unless the kind is {@link Kind#VALUE}. The value of a
+ *     strong key may be a lease, but only in the cluster's feed
+ * @param document whether the value was rendered from a document
+ * @param fence the fence of a strong key, or 0
+ * @param lockToken the token of a strong key's lease, or of a recent one that has ended; otherwise 0
  */
-public record Change(Key key, @Nullable LiveView view, Kind kind) {
+public record Change(Key key, @Nullable LiveView view, Kind kind, boolean document, long fence, long lockToken) {
+    /** A change of a key that is neither a document nor strong. */
+    public Change(Key key, @Nullable LiveView view, Kind kind) {
+        this(key, view, kind, false, 0, 0);
+    }
+
     /** Whether the key has a value, and why not. */
     public enum Kind {
         VALUE("value"),

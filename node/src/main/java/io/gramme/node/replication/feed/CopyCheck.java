@@ -1,5 +1,6 @@
 package io.gramme.node.replication.feed;
 
+import io.gramme.node.base.metrics.BackgroundMetrics.Task;
 import io.gramme.node.base.runtime.ScatterGather;
 import io.gramme.node.cluster.transport.FeedMessage.Notice;
 import io.gramme.node.replication.coordinator.ListPosition;
@@ -10,10 +11,12 @@ import io.gramme.ring.Key;
 import io.gramme.ring.Member;
 import io.gramme.ring.Partitions;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -39,13 +42,19 @@ final class CopyCheck {
     private final Deque<Section> sections = new ArrayDeque<>();
     private int activeWorkers = MAX_CONCURRENT;
 
-    private record Section(int partition, NameRange names) {}
+    /** @param onPage receives the rest of the names after one page of them */
+    private record Section(int partition, NameRange names, Consumer<NameRange> onPage) {}
 
     CopyCheck(FeedPorts ports, Feed feed, List<ListedKey> page, Runnable onChecked) {
         this.listedKeys = page.stream().map(ListedKey::key).collect(Collectors.toSet());
         this.ports = ports;
         this.feed = feed;
         this.onChecked = onChecked;
+    }
+
+    /** Compares the first page of a range, and copies all its keys. The callback receives the rest of the range. */
+    static void copyPage(FeedPorts ports, Feed feed, int partition, NameRange names, Consumer<NameRange> onCopied) {
+        new CopyCheck(ports, feed, List.of(), () -> {}).compare(new Section(partition, names, onCopied), 0);
     }
 
     /** @param to the start of the next page, or {@code null} after the last */
@@ -61,11 +70,15 @@ final class CopyCheck {
             byte[] lower = section == first ? from.remainderOf(fullRange).from() : fullRange.from();
             byte[] upper =
                     section == last && to != null ? to.remainderOf(fullRange).from() : fullRange.to();
-            sections.add(new Section(section / 2, new NameRange(lower, upper, false)));
+            sections.add(wholeSection(section / 2, new NameRange(lower, upper, false)));
         }
         for (int i = 0; i < MAX_CONCURRENT; i++) {
             compareNext();
         }
+    }
+
+    private Section wholeSection(int partition, NameRange names) {
+        return new Section(partition, names, remainder -> compare(wholeSection(partition, remainder), 0));
     }
 
     /** Each partition has two sections: its plain keys, and then its items. */
@@ -104,8 +117,7 @@ final class CopyCheck {
                     result.versions().entrySet(),
                     (ownerNotices, onEnd) -> new Delivery(ownerNotices.getKey(), () -> onEnd.accept(true))
                             .start(ownerNotices.getValue()),
-                    results -> feed.reads()
-                            .copy(omitted, () -> compare(new Section(section.partition, result.remainder()), 0)));
+                    results -> copy(omitted, result, () -> section.onPage.accept(result.remainder())));
             return;
         }
         for (int owner : result == null ? Set.<Integer>of() : result.failed()) {
@@ -114,6 +126,36 @@ final class CopyCheck {
             }
         }
         ports.retry(failures, () -> compare(section, failures + 1));
+    }
+
+    private void copy(List<ListedKey> omitted, OwnerComparison.Result result, Runnable onCopied) {
+        if (feed.selection().strong()) {
+            List<ListedKey> keys = new ArrayList<>(omitted);
+            keys.addAll(result.undetermined());
+            copyWithinBudget(keys, onCopied);
+        } else {
+            feed.reads().copy(omitted, onCopied);
+        }
+    }
+
+    /** Starts the reads in steps, as the background budget grants them. A step does not wait for the previous one. */
+    private void copyWithinBudget(List<ListedKey> keys, Runnable onCopied) {
+        int count = 0;
+        long bytes = 0;
+        while (count < keys.size() && bytes < ports.background().transferStepBytes()) {
+            bytes += keys.get(count++).bytes();
+        }
+        List<ListedKey> step = keys.subList(0, count);
+        List<ListedKey> rest = keys.subList(count, keys.size());
+        Runnable onGranted = () -> ScatterGather.<Consumer<Runnable>, Boolean>queryEach(
+                List.of(done -> feed.reads().copy(step, done), done -> copyWithinBudget(rest, done)),
+                (work, onEnd) -> work.accept(() -> onEnd.accept(true)),
+                results -> onCopied.run());
+        if (keys.isEmpty()) {
+            onCopied.run();
+        } else if (!feed.isClosed() && !ports.background().request(Task.FEED, bytes, onGranted)) {
+            ports.retry(0, () -> copyWithinBudget(keys, onCopied));
+        }
     }
 
     /** Waits until one owner's notices are processed. If the owner fails meanwhile, its log will repeat them. */

@@ -135,9 +135,14 @@ public final class Feed {
         RequestFailure refusal = ServingCheck.refusal(newest);
         if (refusal != null) {
             fail(refusal);
+        } else if (selection().isCluster() && !newest.isHome()) {
+            fail(Feeds.notHome(newest));
         }
         FeedProgress progress = running().progress;
         progress.onRing(newest);
+        if (selection().strong()) {
+            progress.onStrongSince(newest.level().strongSince());
+        }
         if (newest.members().byId(ports.shard().views().current().self()).isEmpty()) {
             // The members reject a node that has left the ring, so its feeds would stall for ever.
             fail(Feeds.notAMember());
@@ -245,7 +250,8 @@ public final class Feed {
                 selected.firstPartition(partitions),
                 selected.endPartition(partitions),
                 from,
-                waits ? waitMillis : 0);
+                waits ? waitMillis : 0,
+                selected.strong());
     }
 
     /** Checks a member's reply. Returns {@code false} if the feed has ended. */
@@ -366,16 +372,22 @@ public final class Feed {
             }
         });
         long completeMillis = Math.max(0, ports.wallMillis() - behindMillis);
+        if (selection().isCluster()) {
+            completeMillis =
+                    Math.min(completeMillis, progress.completeByEarlierClock(ports.nowNanos(), ports.wallMillis()));
+        }
         FeedCursor cursor = new FeedCursor(
                 ring().epoch(),
                 ring().region().id(),
                 completeMillis,
                 progress.purgeHorizonMillis(),
                 positions,
-                running().copy.position());
+                running().copy.position(),
+                progress.strongSince());
         FeedPage page = new FeedPage(
                 changes,
                 copying && !cursor.isCopying(),
+                running().copy.copiedFraction(),
                 cursor,
                 behindMillis,
                 maxMemberLagMillis(behindMillis),

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param purgeHorizonMillis the newest purge horizon that is known to be harmless; see {@link FeedProgress}
  * @param positions the position in each member's log, by node index; a missing member is read from its beginning
  * @param copyPosition the position of the initial copy, or {@code null} if there is nothing left to copy
+ * @param strongSince the ring's {@code strongSince} if the feed has strong keys; otherwise 0
  */
 public record FeedCursor(
         Epoch epoch,
@@ -22,7 +23,8 @@ public record FeedCursor(
         long completeUntilMillis,
         long purgeHorizonMillis,
         SortedMap<Integer, FeedPosition> positions,
-        @Nullable ListPosition copyPosition)
+        @Nullable ListPosition copyPosition,
+        long strongSince)
         implements FeedStart {
 
     public boolean isCopying() {

@@ -18,20 +18,24 @@ import org.jspecify.annotations.Nullable;
  * Numbers are varints unless they have a length.
  *
  * <pre>
- * cursor = 1, or 2 and a region id other than 0 | epoch (8) | complete | horizon | n position* | [order (1) | hash (8)
- * | name] position = node index | generation | segment | offset | 0, or 1 + the gap's start
+ * cursor   = version | epoch (8) | complete | horizon | n position* | [order (1) | hash (8) | name]
+ * version  = 1, or 2 and a region id other than 0, or 3 and a region id and strongSince
+ * position = node index | generation | segment | offset | 0, or 1 + the gap's start
  * </pre>
  */
 public final class FeedCursorCodec {
     private static final int VERSION = 1;
     private static final int REGION_VERSION = 2;
+    private static final int STRONG_VERSION = 3;
     private static final int MIN_POSITION_BYTES = 5;
 
     private FeedCursorCodec() {}
 
     public static byte[] encode(FeedCursor cursor) {
         ByteSink sink = new ByteSink(32 + 16 * cursor.positions().size());
-        if (cursor.region() == 0) {
+        if (cursor.strongSince() != 0) {
+            sink.fixed8(STRONG_VERSION).varint(cursor.region()).varint(cursor.strongSince());
+        } else if (cursor.region() == 0) {
             sink.fixed8(VERSION);
         } else {
             sink.fixed8(REGION_VERSION).varint(cursor.region());
@@ -65,10 +69,11 @@ public final class FeedCursorCodec {
 
     private static @Nullable FeedCursor read(ByteReader<IllegalArgumentException> in) {
         int version = in.fixed8();
-        if (version != VERSION && version != REGION_VERSION) {
+        if (version < VERSION || version > STRONG_VERSION) {
             return null;
         }
         int region = version == VERSION ? 0 : in.boundedInt(Region.MAX_IDS - 1);
+        long strongSince = version == STRONG_VERSION ? in.varint() : 0;
         Epoch epoch = Epoch.unpack(in.fixed64());
         long completeMillis = in.varint();
         long horizonMillis = in.varint();
@@ -88,7 +93,8 @@ public final class FeedCursorCodec {
                 completeMillis,
                 horizonMillis,
                 places,
-                in.remaining() == 0 ? null : readCopyPosition(in));
+                in.remaining() == 0 ? null : readCopyPosition(in),
+                strongSince);
     }
 
     private static ListPosition readCopyPosition(ByteReader<IllegalArgumentException> in) {

@@ -29,8 +29,17 @@ final class FeedProgress {
 
     private long completeUntilNanos;
     private long purgeHorizonMillis;
+    private long strongSince;
     private long minLedgerKeepMillis = Long.MAX_VALUE;
     private @Nullable String lossReason;
+
+    /** A reading of the clocks from before the complete time, or from the feed's start. */
+    private ClockReading earlierReading;
+
+    /** The reading that replaces {@link #earlierReading} once the feed is complete up to it. */
+    private ClockReading nextReading;
+
+    private record ClockReading(long nanos, long wallMillis) {}
 
     /**
      * A change of a partition's owners, or several in a row.
@@ -45,6 +54,9 @@ final class FeedProgress {
         this.term = cursor.epoch().term();
         this.completeUntilNanos = nowNanos - Math.min(Long.MAX_VALUE / 4_000_000, Math.max(1, ageMillis)) * 1_000_000;
         this.purgeHorizonMillis = cursor.purgeHorizonMillis();
+        this.strongSince = cursor.strongSince();
+        this.earlierReading = new ClockReading(nowNanos, wallMillis);
+        this.nextReading = earlierReading;
         if (ageMillis < -MAX_SKEW_MILLIS) {
             lossReason = "the cluster's clock has been set back since the cursor was made";
         }
@@ -68,6 +80,18 @@ final class FeedProgress {
         if (ring.epoch().term() != term) {
             lossReason = "the cluster has been restored or recovered since the cursor was made";
         }
+    }
+
+    /** After an accepted loss, a strong key may have returned to an earlier state, and no frame would report that. */
+    void onStrongSince(long ringNumber) {
+        if (strongSince != 0 && ringNumber != strongSince) {
+            lossReason = "strong keys may have lost changes in a recovery since the cursor was made";
+        }
+        strongSince = ringNumber;
+    }
+
+    long strongSince() {
+        return strongSince;
     }
 
     /** An event is on the disks of a majority, so it may be lost with them, and no frame would report that. */
@@ -125,6 +149,19 @@ final class FeedProgress {
 
     long completeUntilNanos() {
         return completeUntilNanos;
+    }
+
+    /**
+     * Returns the complete time on the wall clock as it ran before that time. If the clock has jumped forward since,
+     * the present time minus the lag would lie beyond the times of changes that have not been delivered.
+     */
+    long completeByEarlierClock(long nowNanos, long wallMillis) {
+        if (completeUntilNanos - nextReading.nanos >= 0) {
+            earlierReading = nextReading;
+            nextReading = new ClockReading(nowNanos, wallMillis);
+        }
+        return Math.max(
+                0, earlierReading.wallMillis + Math.floorDiv(completeUntilNanos - earlierReading.nanos, 1_000_000));
     }
 
     /** Rounded up. */

@@ -61,8 +61,12 @@ public final class Feeds {
             return notAMember();
         } else if (ports.shard().gate().isDraining()) {
             return draining();
+        } else if (request.selection().strong() && !ring.level().allows(FeatureLevel.BACKUPS)) {
+            return UnavailableFeature.strongFeeds(ring);
         } else if (!ring.level().allows(FeatureLevel.CHANGE_FEEDS)) {
             return UnavailableFeature.changeFeeds(ring);
+        } else if (request.selection().isCluster() && !ring.isHome()) {
+            return notHome(ring);
         }
         int partitions = ring.shape().partitions().count();
         if (request.selection().parts() > partitions) {
@@ -95,6 +99,14 @@ public final class Feeds {
                 : "the cursor was issued in region " + issuer.name() + localRegionText + "continue at a node of "
                         + issuer.name() + ", or start again with from=start";
         return RequestFailure.of(Reason.CURSOR_TOO_OLD, Outcome.NONE, detail);
+    }
+
+    static RequestFailure notHome(Ring ring) {
+        return retryable(
+                Reason.REGION_NOT_SERVING,
+                "only the home region serves the feed of the whole cluster, but this node is in region "
+                        + ring.region().name() + "; use a node of "
+                        + ring.regions().home().name());
     }
 
     static RequestFailure notAMember() {

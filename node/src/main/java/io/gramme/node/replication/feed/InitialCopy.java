@@ -6,16 +6,25 @@ import io.gramme.node.replication.coordinator.ListPosition;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.ListResult;
 import io.gramme.node.replication.coordinator.Selection;
+import io.gramme.node.store.storage.NameRange;
 import io.gramme.ring.Partitions;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Lists a feed's keys page by page and has each one read like a noticed key, so that a copied state cannot overtake a
  * newer event. The logs are followed from before the listing began. Confined to the feed's event loop.
+ *
+ * <p>No list covers several buckets, or both plain and strong keys. A feed with strong keys therefore takes its pages
+ * from the {@link CopyCheck} alone. Its position has the whole name, and its hash is the partition's first one plus the
+ * number of pages copied from that partition.
  */
 final class InitialCopy {
     private static final int PAGE_KEYS = 1_000;
     private static final int BUDGET_MILLIS = 10_000;
+
+    /** The size of a partition is unknown, so it counts as half copied after this many pages. */
+    private static final double HALF_PARTITION_PAGES = 10;
 
     private final FeedPorts ports;
     private final Feed feed;
@@ -44,6 +53,10 @@ final class InitialCopy {
             return;
         }
         Partitions partitions = feed.ring().shape().partitions();
+        if (selection.strong()) {
+            compareNextPage(position, partitions);
+            return;
+        }
         ListRequest request = new ListRequest(
                 new Selection.OfBucket(selection.bucket(), selection.prefix(), true),
                 position,
@@ -71,6 +84,46 @@ final class InitialCopy {
                                 .filter(listed -> partitions.of(listed.key()) < end)
                                 .toList(),
                         () -> new CopyCheck(ports, feed, page.keys(), () -> onChecked(next)).start(from, next));
+    }
+
+    private void compareNextPage(ListPosition from, Partitions partitions) {
+        int partition = partitions.of(from.hash());
+        NameRange names = Invariants.checkNotNull(remainderAfter(from.name()), "a position precedes some names");
+        CopyCheck.copyPage(ports, feed, partition, names, remainder -> {
+            if (remainderAfter(remainder.from()) != null) {
+                onChecked(new ListPosition(ListPosition.Order.KEYS, from.hash() + 1, remainder.from()));
+            } else {
+                boolean isLast = partition + 1 == selection.endPartition(partitions);
+                onChecked(isLast ? null : ListPosition.atHash(partitions.firstHash(partition + 1)));
+            }
+        });
+    }
+
+    /** Returns the first range of selected names after a position, or {@code null} at the end of the partition. */
+    private @Nullable NameRange remainderAfter(byte[] name) {
+        Stream<NameRange> ranges = selection.isCluster()
+                ? Stream.of(NameRange.ofAllKeys())
+                : Stream.of(
+                        NameRange.ofKeys(selection.bucket(), selection.prefix()),
+                        NameRange.ofItems(selection.bucket(), selection.prefix()),
+                        NameRange.ofStrongKeys(selection.bucket(), selection.prefix()));
+        return ranges.map(range -> range.remainderAfter(name))
+                .filter(range -> !range.isEmpty())
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** In a feed with strong keys, this grows with every page. */
+    double copiedFraction() {
+        if (position == null) {
+            return 1;
+        }
+        Partitions partitions = feed.ring().shape().partitions();
+        int first = selection.firstPartition(partitions);
+        int partition = partitions.of(position.hash());
+        long pages = selection.strong() ? position.hash() - partitions.firstHash(partition) : 0;
+        return (partition - first + pages / (pages + HALF_PARTITION_PAGES))
+                / (selection.endPartition(partitions) - first);
     }
 
     private void onChecked(@Nullable ListPosition next) {

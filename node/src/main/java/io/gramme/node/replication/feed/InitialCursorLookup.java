@@ -66,8 +66,8 @@ final class InitialCursorLookup {
             rereadNewOwners(ring.current(partition), ring.target(partition));
         }
         ListPosition copyPosition = withInitialCopy ? ListPosition.atHash(partitions.firstHash(first)) : null;
-        onCursor.accept(
-                new FeedCursor(ring.epoch(), ring.region().id(), startMillis, horizonMillis, positions, copyPosition));
+        onCursor.accept(new FeedCursor(
+                ring.epoch(), ring.region().id(), startMillis, horizonMillis, positions, copyPosition, 0));
     }
 
     /** Neither the listing nor its {@link CopyCheck} sees what the new owners of a move have already stored. */

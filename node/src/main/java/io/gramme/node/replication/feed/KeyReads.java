@@ -3,6 +3,10 @@ package io.gramme.node.replication.feed;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.cluster.transport.FeedMessage.Notice;
 import io.gramme.node.replication.coordinator.ListResult;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.StrongCommand;
+import io.gramme.node.replication.coordinator.StrongRequest;
+import io.gramme.node.replication.coordinator.StrongResult;
 import io.gramme.ring.Key;
 import io.gramme.ring.NodeId;
 import java.util.ArrayDeque;
@@ -12,6 +16,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,9 +27,15 @@ import org.jspecify.annotations.Nullable;
  * A read can miss a version that only a minority of the owners hold. That version may later become visible without
  * another frame, when its partition switches to owners that have already copied it. Its notice therefore waits, and
  * the read is repeated, for as long as the member holds that version.
+ *
+ * <p>A minority's vote for a strong key may likewise be chosen later, by the vote of an owner whose log the feed never
+ * reads. Repair does not resolve it, so after a few misses the read rewrites the key, which chooses or discards it.
  */
 final class KeyReads {
     private static final int BUDGET_MILLIS = 2_000;
+
+    /** Together, the retries take longer than a proposal normally does. */
+    private static final int MISSES_BEFORE_SETTLING = 5;
 
     private final FeedPorts ports;
     private final Feed feed;
@@ -56,7 +67,7 @@ final class KeyReads {
      *
      * @param misses the number of reads that did not cover the notice
      * @param overwritten whether the member no longer holds the noticed record. Some of its versions may be on a
-     *     majority all the same, so the next read is delivered whatever it covers
+     *     majority all the same, so the next read is delivered whatever it covers. Also set if that read rewrites the key
      */
     private record Claim(
             Batch batch, @Nullable NodeId member, @Nullable Notice notice, int misses, boolean overwritten) {
@@ -150,7 +161,7 @@ final class KeyReads {
         long bytes = entry.bytes;
         readsInFlight++;
         readBytes += bytes;
-        ports.coordinator().execute(new StateRead(entry.key, BUDGET_MILLIS, new RequestTimeline()), result -> {
+        execute(entry, result -> {
             readsInFlight--;
             readBytes -= bytes;
             if (result instanceof StateRead.Read read) {
@@ -164,6 +175,30 @@ final class KeyReads {
             proceed();
             feed.onRead();
         });
+    }
+
+    private void execute(PendingKey entry, Consumer<StateRead.Result> onResult) {
+        Key key = entry.key;
+        if (!key.isStrong()) {
+            ports.coordinator().execute(new StateRead(key, BUDGET_MILLIS, new RequestTimeline()), onResult);
+            return;
+        }
+        boolean settles = entry.claims.stream().anyMatch(claim -> claim.misses > MISSES_BEFORE_SETTLING);
+        StrongRequest request = new StrongRequest(
+                key,
+                settles ? StrongCommand.FEED_SETTLE : StrongCommand.FEED_GET,
+                StrongRequest.Attempt.NO_RETRY,
+                BUDGET_MILLIS,
+                "feed",
+                new RequestTimeline());
+        ports.coordinator()
+                .execute(
+                        request,
+                        result -> onResult.accept(
+                                result instanceof StrongResult.State state
+                                        ? StrongRead.of(
+                                                key, state, feed.selection().isCluster())
+                                        : new StateRead.Failed((RequestFailure) result)));
     }
 
     /** @param earlierClaims the number of claims that were made before the read began */
@@ -194,7 +229,8 @@ final class KeyReads {
 
     private void awaitVisible(Claim claim, NodeId member, Notice notice) {
         ports.logs().mayHold(member, notice, mayHold -> {
-            boolean overwritten = !mayHold || !feed.follows(member);
+            boolean settles = notice.key().isStrong() && claim.misses >= MISSES_BEFORE_SETTLING;
+            boolean overwritten = !mayHold || !feed.follows(member) || settles;
             ports.retry(overwritten ? 0 : claim.misses, () -> {
                 addClaim(
                         notice.key(),

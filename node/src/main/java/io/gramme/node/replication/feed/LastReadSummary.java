@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state that a feed retains from its last read of a key, to recognise notices that need no other. Pure.
  *
- * @param versionHash the version hash of the merged record, or 0 if there was none
+ * @param versionHash the version hash of the merged record, or 0 if there was none or the key is strong
  * @param etag the ETag of the live siblings, or {@code null} if there were none
  * @param expiryMillis the time at which the record's next version expires, or {@link Long#MAX_VALUE}
  */
@@ -41,13 +41,17 @@ record LastReadSummary(
         if (noticeContext == null) {
             return etag == null;
         }
-        boolean isNewer = context.covers(noticeContext) && !context.hasSameDots(noticeContext);
+        boolean isNewer = covers(notice) && (notice.key().isStrong() || !context.hasSameDots(noticeContext));
         return nowMillis < expiryMillis && (versionHash == notice.versionHash() || isNewer);
     }
 
-    /** Whether the read has seen every version of the noticed record. */
+    /**
+     * Whether the read has seen every version of the noticed record. A chosen record of a strong key has a higher
+     * timestamp than all that it descends from, and any other with a lower one can no longer be chosen.
+     */
     boolean covers(Notice notice) {
-        return notice.context() == null || context.covers(notice.context());
+        CausalContext noticed = notice.context();
+        return noticed == null || (notice.key().isStrong() ? noticed.hlc() <= context.hlc() : context.covers(noticed));
     }
 
     /**

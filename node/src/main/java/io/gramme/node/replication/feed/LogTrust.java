@@ -37,8 +37,25 @@ final class LogTrust {
             restoreUndecided = node.restoreUndecided().getAsBoolean();
             boolean trusted = (firstUntrusted < 0 || firstUntrusted >= request.endPartition()) && !restoreUndecided;
             node.notices()
-                    .serve(request, reply -> onReply.accept(reply == null || trusted ? reply : reply.withoutEnd()));
+                    .serve(
+                            request,
+                            reply -> onReply.accept(
+                                    reply == null || (trusted && hasAllStrongKeys(request))
+                                            ? reply
+                                            : reply.withoutEnd()));
         });
+    }
+
+    /**
+     * The cluster's feed must not pass an acknowledged change of a strong key. A former home region lacks the newer
+     * ones, although the serving node may not know that yet, and a new one lacks the older ones until it has taken over.
+     */
+    private boolean hasAllStrongKeys(NoticeRequest request) {
+        Ring ring = node.shards().get(0).shard().ports.views().current().ring();
+        return request.bucket().length > 0
+                || (ring != null
+                        && ring.isHome()
+                        && !ring.regions().homeChange().isPending());
     }
 
     /**

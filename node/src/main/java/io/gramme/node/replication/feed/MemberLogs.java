@@ -67,10 +67,15 @@ final class MemberLogs {
             ShardStore store = ownerShard.store();
             Storage.HeaderOutcome outcome =
                     store == null ? null : store.records().storage().header(KeySpace.LIVE, request.key());
-            onChecked.accept(
-                    outcome instanceof Storage.HeaderFound found
-                            ? found.header().versionHash() == request.versionHash()
-                            : !(outcome instanceof Storage.Absent));
+            boolean held = outcome instanceof Storage.HeaderFound found
+                    ? found.header().versionHash() == request.versionHash()
+                    : !(outcome instanceof Storage.Absent);
+            if (!held && store != null && request.key().isStrong()) {
+                // The vote would count again if a crash undid the record that has replaced it.
+                store.records().storage().force(() -> onChecked.accept(false));
+            } else {
+                onChecked.accept(held);
+            }
         });
     }
 

@@ -1,6 +1,7 @@
 package io.gramme.node.replication.feed;
 
 import io.gramme.gossip.DiskWatermarks;
+import io.gramme.node.base.background.BackgroundBudget;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.replication.coordinator.Coordinator;
 import io.gramme.node.replication.coordinator.service.ShardCoordinator;
@@ -37,7 +38,7 @@ public final class NodeFeeds {
      *
      * @param limit the maximum number of feeds that the node serves
      */
-    public NodeFeeds(Parts parts, int limit) {
+    public NodeFeeds(Parts parts, BackgroundBudget budget, int limit) {
         FeedLimits limits = new FeedLimits(limit);
         LogTrust localLog = new LogTrust(parts);
         for (int shardIndex = 0; shardIndex < parts.shards().size(); shardIndex++) {
@@ -49,7 +50,8 @@ public final class NodeFeeds {
                     parts.loops().get(shardIndex),
                     parts.coordinators().get(shardIndex),
                     new MemberLogs(parts, shardIndex, localLog),
-                    limits)));
+                    limits,
+                    budget.forLoop(parts.loops().get(shardIndex)))));
         }
     }
 

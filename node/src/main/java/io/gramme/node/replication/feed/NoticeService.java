@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,7 +94,8 @@ public final class NoticeService {
             int length = request.prefix().length;
             return partition >= request.firstPartition()
                     && partition < request.endPartition()
-                    && Arrays.equals(key.bucket(), request.bucket())
+                    && (request.bucket().length == 0 || Arrays.equals(key.bucket(), request.bucket()))
+                    && (request.strong() || !key.isStrong())
                     && key.name().length >= length
                     && Arrays.equals(key.name(), 0, length, request.prefix(), 0, length);
         }
@@ -223,10 +225,14 @@ public final class NoticeService {
         reading = true;
         Set<ByteBuffer> buckets = new HashSet<>();
         group.forEach(poll -> buckets.add(ByteBuffer.wrap(poll.request.bucket())));
+        boolean allBuckets = buckets.contains(ByteBuffer.allocate(0));
+        boolean strong = group.stream().anyMatch(poll -> poll.request.strong());
+        Predicate<Key> isWanted =
+                key -> (strong || !key.isStrong()) && (allBuckets || buckets.contains(ByteBuffer.wrap(key.bucket())));
         long startNanos = ports.clock().monotonicNanos();
         log().read(
                         position,
-                        frame -> buckets.contains(ByteBuffer.wrap(frame.key().bucket())) ? noticeOf(frame) : null,
+                        frame -> isWanted.test(frame.key()) ? noticeOf(frame) : null,
                         step -> ports.loop().execute(() -> onRead(group, step, startNanos)));
     }
 
@@ -235,7 +241,7 @@ public final class NoticeService {
      */
     private static @Nullable Notice noticeOf(Frame frame) {
         boolean live = frame.keySpace() == KeySpace.LIVE;
-        if (!frame.type().hasRecord() || frame.key().isStrong() || !(live || frame.keySpace() == KeySpace.LEDGER)) {
+        if (!frame.type().hasRecord() || !(live || frame.keySpace() == KeySpace.LEDGER)) {
             return null;
         }
         ByteBuffer record = frame.recordView();

@@ -76,8 +76,13 @@ record StateRead(Key key, int budgetMillis, RequestTimeline timeline) implements
         LiveView view = shard.liveView(record, shard.ports.buckets().settings(key.bucket()));
         Change change = view.isNotFound()
                 ? new Change(key, null, removalKind(record))
-                : new Change(key, view, Change.Kind.VALUE);
+                : new Change(key, view, Change.Kind.VALUE, isRendered(view, record), 0, 0);
         return new Read(change, LastReadSummary.of(store.records().versionHash(record), record, view, nowMillis));
+    }
+
+    /** A merge bucket may also return a value that was stored before it became one. That has a dot of the record. */
+    private static boolean isRendered(LiveView view, KeyRecord record) {
+        return record.sibling(view.siblings().get(0).dot()) == null;
     }
 
     /** The newest version decides. The receipts and resets of a live document are tombstones too. */

@@ -89,8 +89,8 @@ final class ProposalBatch {
     StrongResult apply(Proposal proposal, boolean isNew) {
         StrongCommand command = proposal.command();
         if (!command.isChange()) {
-            changed |= command.kind() == StrongCommand.Kind.SETTLE;
-            return new StrongResult.Read(value());
+            changed |= !command.isGet();
+            return command.isForFeed() ? state() : new StrongResult.Read(value());
         }
         Receipt existing = isNew ? null : findReceipt(proposal);
         if (existing != null) {
@@ -118,6 +118,39 @@ final class ProposalBatch {
         receipts.add(receipt);
         changed = true;
         return resultOf(command, receipt);
+    }
+
+    private StrongResult.State state() {
+        long lockToken = Math.max(highestToken(baseState.receipts().list()), highestToken(receipts));
+        return version == null
+                ? StrongResult.State.ABSENT
+                : new StrongResult.State(version, timestamp, fence, lockToken);
+    }
+
+    /** Returns a feed's result for a record that needs no change. */
+    static StrongResult.State stateOf(KeyRecord record) {
+        StrongState state = StrongState.of(record);
+        return record.siblings().isEmpty()
+                ? StrongResult.State.ABSENT
+                : new StrongResult.State(
+                        record.siblings().get(0),
+                        record.hlc(),
+                        state.highestFencingToken(),
+                        highestToken(state.receipts().list()));
+    }
+
+    /**
+     * A receipt does not distinguish a token from a sum, but a token is the timestamp of this or an earlier version. A
+     * sum of that magnitude is harmless, because it is below the cluster's clock too.
+     */
+    private static long highestToken(List<Receipt> list) {
+        long highest = 0;
+        for (Receipt receipt : list) {
+            if (receipt.sumOrToken() <= receipt.version() && receipt.sumOrToken() > receipt.version() / 2) {
+                highest = Math.max(highest, receipt.sumOrToken());
+            }
+        }
+        return highest;
     }
 
     private @Nullable Refusal checkRefusal(StrongCommand command) {

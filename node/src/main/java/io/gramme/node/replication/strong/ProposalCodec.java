@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * proposal = kind | flags | fingerprint (8) | since | ttl | number (8) | fence | n ETag* | content
  * verdict  = 0 obstacle open | 1 value | 2 actor (8) version number (8) | 3 refusal value | 4 since
- *          | 5 actor (8) version number (8) owner | 6 since
+ *          | 5 actor (8) version number (8) owner | 6 since | 7 timestamp fence token deleted value
  * value    = 0 | 1 actor (8) version content
  * </pre>
  */
@@ -47,6 +47,9 @@ final class ProposalCodec {
     private static final int APPLIED_WITH_OWNER = 5;
     /** Needs {@link io.gramme.ring.FeatureLevel#UNMARKED_COPIES}. */
     private static final int TOO_LATE_UNKNOWN = 6;
+
+    /** The result of a feed's read, which only nodes at feature level 5 request. */
+    private static final int STATE = 7;
 
     private ProposalCodec() {}
 
@@ -97,6 +100,10 @@ final class ProposalCodec {
         StrongResult result = ((Decided) outcome).result();
         if (result instanceof StrongResult.Read read) {
             writeValue(read.value(), sink.fixed8(READ));
+        } else if (result instanceof StrongResult.State state) {
+            Sibling version = state.version();
+            sink.fixed8(STATE).varint(state.timestamp()).varint(state.fence()).varint(state.lockToken());
+            writeValue(version, sink.fixed8(version != null && version.content().tombstone() ? 1 : 0));
         } else if (result instanceof StrongResult.Applied applied) {
             sink.fixed8(applied.owner().isEmpty() ? APPLIED : APPLIED_WITH_OWNER)
                     .fixed64(applied.dot().actor())
@@ -119,9 +126,10 @@ final class ProposalCodec {
 
     static ProposalOutcome decodeOutcome(byte[] body) throws MalformedRecordException {
         ByteSource source = new ByteSource(body, 0);
-        ProposalOutcome outcome = switch (source.boundedInt(TOO_LATE_UNKNOWN)) {
+        ProposalOutcome outcome = switch (source.boundedInt(STATE)) {
             case UNDECIDED -> new Undecided(readEnum(Cause.values(), Cause::code, source), source.boundedInt(1) == 1);
             case READ -> new Decided(new StrongResult.Read(readValue(source)));
+            case STATE -> new Decided(readState(source));
             case APPLIED -> new Decided(new StrongResult.Applied(readDot(source), source.fixed64()));
             case APPLIED_WITH_OWNER ->
                 new Decided(new StrongResult.Applied(
@@ -137,6 +145,13 @@ final class ProposalCodec {
         return outcome;
     }
 
+    private static StrongResult.State readState(ByteSource source) throws MalformedRecordException {
+        long timestamp = source.varint();
+        long fence = source.varint();
+        long lockToken = source.varint();
+        return new StrongResult.State(readVersion(source.boundedInt(1) == 1, source), timestamp, fence, lockToken);
+    }
+
     static void writeValue(@Nullable Sibling value, ByteSink sink) {
         sink.fixed8(value == null ? 0 : 1);
         if (value != null) {
@@ -146,11 +161,15 @@ final class ProposalCodec {
     }
 
     static @Nullable Sibling readValue(ByteSource source) throws MalformedRecordException {
+        return readVersion(false, source);
+    }
+
+    private static @Nullable Sibling readVersion(boolean tombstone, ByteSource source) throws MalformedRecordException {
         if (source.boundedInt(1) == 0) {
             return null;
         }
         Dot dot = readDot(source);
-        return new Sibling(dot, dot.counter(), ContentCodec.read(false, dot.counter(), source), null, List.of());
+        return new Sibling(dot, dot.counter(), ContentCodec.read(tombstone, dot.counter(), source), null, List.of());
     }
 
     private static Dot readDot(ByteSource source) throws MalformedRecordException {

@@ -87,13 +87,15 @@ public final class ShardStrongKeys {
                 partition -> new KeyReplicaState.Acceptor(promise(partition), canVote(partition)));
         coordinator.register(StrongRequest.class, (request, route, onResult) -> {
             StrongCommand command = request.command();
-            shard.ports
-                    .recentRequests()
-                    .onRequest(
-                            request.key(),
-                            command.isChange(),
-                            command.content().value().length(),
-                            request.timeline().startedNanos());
+            if (!command.isForFeed()) {
+                shard.ports
+                        .recentRequests()
+                        .onRequest(
+                                request.key(),
+                                command.isChange(),
+                                command.content().value().length(),
+                                request.timeline().startedNanos());
+            }
             RequestFailure rejection =
                     route.ring().isHome() ? null : dependencies.relays().admit(request.timeline(), route);
             if (rejection == null) {

@@ -7,7 +7,6 @@ import io.gramme.node.cluster.transport.ForwardMessage.ForwardReply;
 import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.StrongMessage.Propose;
 import io.gramme.node.replication.coordinator.Outcome;
-import io.gramme.node.replication.coordinator.StrongCommand;
 import io.gramme.node.replication.coordinator.StrongResult;
 import io.gramme.node.replication.coordinator.quorum.Route;
 import io.gramme.node.replication.coordinator.shard.PeerFailure;
@@ -92,7 +91,7 @@ final class StrongOperation implements RequestTimer.Timed {
 
     void start(Route route) {
         dependencies.shard().timer.add(this);
-        if (proposal.command().kind() != StrongCommand.Kind.GET || !tryLocalRead(route)) {
+        if (!proposal.command().isGet() || !tryLocalRead(route)) {
             tryNextProposer();
         }
     }
@@ -117,7 +116,9 @@ final class StrongOperation implements RequestTimer.Timed {
             return false;
         }
         proposer.confirm(route, job.key, record, failure -> {
-            if (failure == null) {
+            if (failure == null && proposal.command().isForFeed()) {
+                end(new Decided(ProposalBatch.stateOf(record)));
+            } else if (failure == null) {
                 end(new Decided(new StrongResult.Read(
                         record.hasOnlyTombstones() ? null : record.siblings().get(0))));
             } else if (failure == Cause.NO_MAJORITY && isRetryWindowOver()) {

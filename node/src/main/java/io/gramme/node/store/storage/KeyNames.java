@@ -69,7 +69,7 @@ public final class KeyNames {
         return name;
     }
 
-    /** Whether a name, or the lower bound of a {@link NameRange}, is among a bucket's plain keys. */
+    /** Whether a name or a bound of a {@link NameRange} is among a bucket's plain keys, or lies between buckets. */
     public static boolean isPlain(byte[] name) {
         int kindOffset = name.length == 0 ? 0 : 1 + (name[0] & 0xff);
         return kindOffset >= name.length || name[kindOffset] == PLAIN;

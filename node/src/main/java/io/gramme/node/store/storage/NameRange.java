@@ -4,7 +4,7 @@ import io.gramme.ring.Key;
 import java.util.Arrays;
 
 /**
- * A range of {@linkplain KeyNames names} within one bucket, and the direction in which to read it. Immutable.
+ * A range of {@linkplain KeyNames names}, normally within one bucket, and the direction in which to read it. Immutable.
  *
  * <p>A <em>position</em> is a bound between two names that separates the part already read from the rest. It is the
  * rest's lower bound when reading forward, and its upper bound in reverse.
@@ -15,6 +15,11 @@ import java.util.Arrays;
 @SuppressWarnings("ArrayRecordComponent") // ranges are never compared
 public record NameRange(byte[] from, byte[] to, boolean reverse) {
     private static final byte[] EMPTY = {};
+
+    /** The keys of all buckets and kinds. A name begins with the length of its bucket. */
+    public static NameRange ofAllKeys() {
+        return new NameRange(new byte[] {1}, new byte[] {(byte) 0xff}, false);
+    }
 
     /** The plain keys of a bucket that begin with a prefix. */
     public static NameRange ofKeys(byte[] bucket, byte[] prefix) {

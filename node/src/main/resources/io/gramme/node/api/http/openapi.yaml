@@ -828,7 +828,7 @@ paths:
         After a key changes, its state at that time or later is delivered at least once. Quick changes may coalesce, events may
         repeat, and different keys have no order. Each event is the result of a read at a majority of the key's owners, so the
         events of one key never go backwards within a response. The feed waits while a partition with changes lacks that
-        majority. Strong keys and locks are not included, and neither client streams nor batches can carry a feed.
+        majority. Strong keys need `strong=true`. Neither client streams nor batches can carry a feed.
 
         The response has one JSON document per line:
 
@@ -874,8 +874,9 @@ paths:
         slows down to stay within its limit on bytes.
       parameters:
         - {name: from, in: query, schema: {type: string, enum: [now, start]}, description: "`now`, the default, delivers only later changes. `start` also delivers an initial copy of all existing keys, interleaved with changes, and then `synced`."}
-        - {name: cursor, in: query, schema: {type: string}, description: "Resumes after this cursor, in place of `from`. It is valid only with the same bucket, `prefix` and `part`."}
+        - {name: cursor, in: query, schema: {type: string}, description: "Resumes after this cursor, in place of `from`. It is valid only with the same bucket, `prefix`, `part` and `strong`."}
         - $ref: "#/components/parameters/keyPrefix"
+        - {name: strong, in: query, schema: {type: boolean, default: false}, description: "Also delivers the strong keys, from linearizable reads. Their events have `\"strong\":true` and no `context`, and are independent of a plain key with the same name. A lock is reported as `deleted`. Needs feature level 5."}
         - {name: part, in: query, schema: {type: string}, description: "Divides the feed among consumers: `2/8` is the second of eight parts. Each key belongs to one part. There can be at most as many parts as partitions."}
         - {name: heartbeat, in: query, schema: {type: string}, description: "The interval between cursors on an idle feed, from `1s` to `60s`; `5s` by default. It must be shorter than the read timeout of any proxy."}
         - {name: follow, in: query, schema: {type: boolean, default: true}, description: "With `false`, the response ends after the first cursor with `caughtUp`."}
@@ -904,8 +905,64 @@ paths:
         - {path: "/v1/changes/cart?from=start&part=2/8&heartbeat=30s&follow=false", status: 200, contains: '{"type":"synced"}'}
         - {path: "/v1/changes/cart?follow=false", headers: {Accept: text/event-stream, Last-Event-ID: "${changes}"}, status: 200, type: text/event-stream, contains: "event: cursor"}
         - {path: "/v1/changes/cart?cursor=${changes}&prefix=al", status: 400, problem: invalid-parameter}
+        - {path: "/v1/changes/cart?cursor=${changes}&strong=true", status: 400, problem: invalid-parameter}
         - {path: "/v1/changes/cart?part=0/8", status: 400, problem: invalid-parameter}
         - {path: "/v1/changes/cart?cursor=EF4hmkcBAAAAAQAAAAEAAACcQdB74mNfqA", status: 410, problem: cursor-too-old}
+  /v1/changes:
+    get:
+      tags: [changes]
+      operationId: clusterChanges
+      summary: Streams the changes of all buckets, for backups.
+      description: |
+        Works like the feed of one bucket, but covers every kind of key. It needs the `backup` permission and feature level 5.
+        Only the home region serves it: elsewhere, and when the home region changes, it fails with 503 `region-not-serving`.
+
+        ```json
+        {"type":"value","bucket":"cart","key":"17","siblings":[…]}
+        {"type":"deleted","bucket":"jobs","key":"9","strong":true,"fence":7,"reason":"deleted"}
+        {"type":"lock","bucket":"jobs","key":"report","token":117309440000000000,"expires":"2026-09-21T14:13:53Z"}
+        ```
+
+        `type` is the first member of an event, and `siblings`, which are as in an export, the last. A key's last event is its state.
+
+        | member | meaning |
+        |---|---|
+        | `strong` | The key is a strong key. |
+        | `document` | The value was rendered from a document. A value from before its bucket began to merge has no such mark. |
+        | `fence` | The highest fencing token that a write of the strong key has carried. The initial copy omits deleted keys, and so their fences. |
+        | `token`, `expires` | A lock's fencing token and the end of its lease. After a recent release, a `lock` event precedes the key's state. |
+
+        A cursor line has these further members. Times are the cluster's, in milliseconds since 1970.
+
+        | member | meaning |
+        |---|---|
+        | `cluster` | The cluster's id. |
+        | `at` | A time after the reads of all earlier events. |
+        | `complete` | Every change that a majority of its owners had stored by this time has been delivered, apart from an unfinished initial copy. |
+        | `copied` | An estimate of the finished fraction of the initial copy, from 0 to 1. The copy runs within the background budget. |
+      parameters:
+        - {name: from, in: query, schema: {type: string, enum: [now, start]}, description: "`start` also delivers an initial copy."}
+        - {name: cursor, in: query, schema: {type: string}, description: "Resumes after this cursor, with the same `part`."}
+        - {name: part, in: query, schema: {type: string}, description: "A share of the partitions, such as `2/8`."}
+        - {name: heartbeat, in: query, schema: {type: string}, description: "The interval between cursors on an idle feed; `5s` by default."}
+        - {name: follow, in: query, schema: {type: boolean, default: true}, description: "With `false`, the response ends after the first cursor with `caughtUp`."}
+      responses:
+        "200":
+          description: The feed.
+          content:
+            application/x-ndjson: {schema: {$ref: "#/components/schemas/Lines"}}
+        "400": {$ref: "#/components/responses/Problem"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "403": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
+        "410": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+      x-elsewhere: {statuses: ["409"], test: ContractTest}
+      x-examples:
+        - {path: "/v1/changes?from=start&follow=false", status: 200, type: application/x-ndjson, contains: '{"type":"value","bucket":"cart","key":"alice"'}
+        - {path: "/v1/changes?prefix=al", status: 400, problem: invalid-parameter}
+        - {path: "/v1/changes?cursor=EF4hmkcBAAAAAQAAAAEAAACcQdB74mNfqA", status: 410, problem: cursor-too-old}
   /v1/strong/{bucket}/{key}:
     parameters:
       - $ref: "#/components/parameters/bucket"

@@ -280,6 +280,7 @@ class ContractTest {
                         SweepRoutes.CLEAR + "{bucket}",
                         SweepRoutes.CLEAR + "{bucket}/{key}",
                         ChangeRoutes.PATH + "{bucket}",
+                        ChangeRoutes.CLUSTER_PATH,
                         RingRoutes.RING,
                         RingRoutes.LOCATE + "{bucket}/{key}",
                         BucketRoutes.PATH,

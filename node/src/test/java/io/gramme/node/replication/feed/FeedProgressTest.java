@@ -15,7 +15,7 @@ class FeedProgressTest {
     private static final ReplicaSet CURRENT = ReplicaSet.of(0, 1, 3);
 
     private final FeedProgress progress =
-            new FeedProgress(new FeedCursor(Epoch.FIRST, 0, 0, 0, new TreeMap<>(), null), 0, 0);
+            new FeedProgress(new FeedCursor(Epoch.FIRST, 0, 0, 0, new TreeMap<>(), null, 0), 0, 0);
 
     /** @param passedSeconds by member, the time up to which the feed has passed its log */
     private long completeSeconds(ReplicaSet owners, int... passedSeconds) {

@@ -4,29 +4,54 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.node.api.http.exchange.Json;
 import io.gramme.node.api.http.exchange.JsonLines;
+import io.gramme.node.replication.coordinator.Leases;
 import io.gramme.node.replication.feed.Change;
+import io.gramme.node.replication.feed.FeedCursor;
 import io.gramme.node.replication.feed.FeedPage;
+import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.LiveView;
+import io.gramme.ring.ClusterId;
+import io.gramme.ring.Key;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Formats the pages of one change feed as JSON lines or as server-sent events. Both carry the same documents, which
  * never contain a line break. Confined to one event loop.
  */
-final class ChangeFormat {
+public final class ChangeFormat {
     private static final String EVENT_STREAM = "text/event-stream";
 
-    private final ValueResponses values;
-    private final FeedCursorTextCodec cursors;
+    private final Scope scope;
+    private final Function<FeedCursor, String> cursors;
     private final boolean eventStream;
 
+    /** What differs between the feed of a bucket and that of the cluster. */
+    private sealed interface Scope {}
+
+    private record OfBucket(ValueResponses values) implements Scope {}
+
+    private record OfCluster(ClusterId cluster, LongSupplier wallMillis, SiblingsJson siblings) implements Scope {}
+
     /** @param accept the request's {@code Accept} header; server-sent events are used only if it names them */
-    ChangeFormat(ValueResponses values, FeedCursorTextCodec cursors, @Nullable String accept) {
-        this.values = values;
+    static ChangeFormat ofBucket(ValueResponses values, Function<FeedCursor, String> cursors, @Nullable String accept) {
+        return new ChangeFormat(new OfBucket(values), cursors, accept);
+    }
+
+    /** The format of the cluster's feed. Backups store its events, which therefore have no context, ETag or tag. */
+    public static ChangeFormat ofCluster(
+            ClusterId cluster, LongSupplier wallMillis, Function<FeedCursor, String> cursors, @Nullable String accept) {
+        return new ChangeFormat(new OfCluster(cluster, wallMillis, new SiblingsJson(false)), cursors, accept);
+    }
+
+    private ChangeFormat(Scope scope, Function<FeedCursor, String> cursors, @Nullable String accept) {
+        this.scope = scope;
         this.cursors = cursors;
         this.eventStream = accept != null
                 && accept.toLowerCase(Locale.ROOT).contains(EVENT_STREAM)
@@ -42,10 +67,14 @@ final class ChangeFormat {
      *
      * @param elapsedMillis the time since the request, from which a consumer computes how long the page was in transit
      */
-    byte[] formatPage(FeedPage page, long elapsedMillis) {
+    public byte[] formatPage(FeedPage page, long elapsedMillis) {
         return Json.writeSequence(out -> {
             for (Change change : page.changes()) {
-                writeChange(out, change);
+                if (scope instanceof OfCluster cluster) {
+                    writeChange(out, change, cluster);
+                } else {
+                    writeChange(out, change, ((OfBucket) scope).values());
+                }
             }
             if (page.endsInitialCopy()) {
                 beginEvent(out, "synced");
@@ -64,11 +93,11 @@ final class ChangeFormat {
         });
     }
 
-    private void writeChange(JsonGenerator out, Change change) throws IOException {
+    private void writeChange(JsonGenerator out, Change change, ValueResponses values) throws IOException {
         LiveView view = change.view();
         boolean hasValue = change.kind() == Change.Kind.VALUE;
         beginEvent(out, hasValue ? "value" : "deleted");
-        Json.writeKey(out, change.key());
+        writeKey(out, change.key());
         if (hasValue) {
             out.writeStringField("etag", Objects.requireNonNull(view).etag());
             values.writeSiblings(out, change.key(), view);
@@ -78,8 +107,52 @@ final class ChangeFormat {
         endEvent(out);
     }
 
+    /** The token of a lease that has ended precedes the key's state, because the last event of a key is its state. */
+    private void writeChange(JsonGenerator out, Change change, OfCluster cluster) throws IOException {
+        LiveView view = change.view();
+        Content first = view == null ? null : view.siblings().get(0).content();
+        if (first != null && change.key().isStrong() && Leases.isLease(first)) {
+            writeLock(out, change, first.expiryMillis());
+            return;
+        } else if (change.lockToken() != 0) {
+            writeLock(out, change, cluster.wallMillis().getAsLong());
+        }
+        beginEvent(out, view == null ? "deleted" : "value");
+        Json.writeBytes(out, "bucket", change.key().bucket());
+        writeKey(out, change.key());
+        if (change.document()) {
+            out.writeBooleanField("document", true);
+        }
+        if (change.fence() != 0) {
+            out.writeNumberField("fence", change.fence());
+        }
+        if (view == null) {
+            out.writeStringField("reason", change.kind().text());
+        } else {
+            out.writeFieldName("siblings");
+            cluster.siblings().write(out, view);
+        }
+        endEvent(out);
+    }
+
+    private void writeLock(JsonGenerator out, Change change, long expiryMillis) throws IOException {
+        beginEvent(out, "lock");
+        Json.writeBytes(out, "bucket", change.key().bucket());
+        Json.writeKey(out, change.key());
+        out.writeNumberField("token", change.lockToken());
+        out.writeStringField("expires", Instant.ofEpochMilli(expiryMillis).toString());
+        endEvent(out);
+    }
+
+    private static void writeKey(JsonGenerator out, Key key) throws IOException {
+        Json.writeKey(out, key);
+        if (key.isStrong()) {
+            out.writeBooleanField("strong", true);
+        }
+    }
+
     private void writeCursor(JsonGenerator out, FeedPage page, long elapsedMillis) throws IOException {
-        String cursor = cursors.encode(page.cursor());
+        String cursor = cursors.apply(page.cursor());
         if (eventStream) {
             out.writeRaw("id: " + cursor + "\n");
         }
@@ -95,6 +168,12 @@ final class ChangeFormat {
             out.writeString(member);
         }
         out.writeEndArray();
+        if (scope instanceof OfCluster cluster) {
+            out.writeStringField("cluster", cluster.cluster().toString());
+            out.writeNumberField("at", cluster.wallMillis().getAsLong());
+            out.writeNumberField("complete", page.cursor().completeUntilMillis());
+            out.writeNumberField("copied", page.copied());
+        }
         endEvent(out);
     }
 

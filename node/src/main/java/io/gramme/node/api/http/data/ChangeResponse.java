@@ -73,6 +73,7 @@ final class ChangeResponse implements FeedSink {
             return new FeedPage(
                     List.of(),
                     false,
+                    page.copied(),
                     page.cursor(),
                     behindMillis,
                     FeedPage.UNKNOWN,

@@ -19,13 +19,16 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code GET /v1/changes/{bucket}}: validates the request for a change feed and starts its {@link ChangeResponse}.
+ * {@code GET /v1/changes} and {@code GET /v1/changes/{bucket}}: validates the request for a change feed and starts its {@link ChangeResponse}.
  * Confined to one event loop.
  */
 public final class ChangeRoutes {
-    public static final String PATH = "/v1/changes/";
+    public static final String CLUSTER_PATH = "/v1/changes";
+    public static final String PATH = CLUSTER_PATH + "/";
 
-    private static final Set<String> PARAMETERS = Set.of("from", "cursor", "prefix", "part", "heartbeat", "follow");
+    private static final Set<String> PARAMETERS =
+            Set.of("from", "cursor", "prefix", "part", "heartbeat", "follow", "strong");
+    private static final Set<String> CLUSTER_PARAMETERS = Set.of("from", "cursor", "part", "heartbeat", "follow");
     private static final Set<String> BINARY_PARAMETERS = Set.of("prefix");
     private static final Pattern PART = Pattern.compile("(\\d{1,9})/(\\d{1,9})");
     private static final int MIN_HEARTBEAT_MILLIS = 1_000;
@@ -47,45 +50,57 @@ public final class ChangeRoutes {
 
     void handle(HttpExchange exchange) {
         exchange.setRoute("/v1/changes", "changes");
-        KvPath path = KvPath.parse(exchange.path(), PATH);
+        boolean isCluster = exchange.path().equals(CLUSTER_PATH);
+        KvPath path = isCluster ? null : KvPath.parse(exchange.path(), PATH);
         if (!exchange.method().name().equals("GET")) {
             exchange.methodNotAllowed("GET");
         } else if (path instanceof KvPath.Invalid invalidPath) {
             exchange.problem(invalidPath.problem());
-        } else if (!(path instanceof KvPath.OfBucket bucketPath)) {
+        } else if (!isCluster && !(path instanceof KvPath.OfBucket)) {
             exchange.problem(Problem.invalidParameter("a change feed follows a bucket, not a key; remove the key from"
                     + " the path, and select keys with prefix="));
         } else if (!exchange.canStream()) {
             exchange.problem(Problem.of(
                     406, "not-acceptable", "a client stream cannot carry a change feed; request it by HTTP instead"));
-        } else if (AccessControl.permits(exchange, Permission.READ, bucketPath.bucket())) {
-            open(exchange, bucketPath.bucket());
+        } else {
+            byte[] bucket = path instanceof KvPath.OfBucket bucketPath ? bucketPath.bucket() : null;
+            if (AccessControl.permits(exchange, isCluster ? Permission.BACKUP : Permission.READ, bucket)) {
+                open(exchange, bucket);
+            }
         }
     }
 
-    private void open(HttpExchange exchange, byte[] bucket) {
+    /** @param bucket {@code null} for the feed of the whole cluster */
+    private void open(HttpExchange exchange, byte @Nullable [] bucket) {
         Ring ring = services.views().current().ring();
         if (ring == null) {
             exchange.problem(Problem.noRing());
             return;
         }
-        Query query = new Query(exchange.query(), PARAMETERS, BINARY_PARAMETERS);
+        Query query = new Query(exchange.query(), bucket == null ? CLUSTER_PARAMETERS : PARAMETERS, BINARY_PARAMETERS);
         Part part = parsePart(query, ring.shape().partitions().count());
         FeedStart.Initial from = parseFrom(query);
         Long heartbeat = query.millis("heartbeat", MIN_HEARTBEAT_MILLIS, MAX_HEARTBEAT_MILLIS);
         boolean follow = !query.has("follow") || query.flag("follow");
+        boolean strong = query.flag("strong");
         Problem problem =
                 query.problem() != null ? query.problem() : PageParameters.checkKeyPrefix(query.bytes("prefix"));
         if (problem != null) {
             exchange.problem(problem);
             return;
         }
-        FeedSelection selection = new FeedSelection(bucket, query.bytes("prefix"), part.number(), part.count());
+        FeedSelection selection = bucket == null
+                ? FeedSelection.ofCluster(part.number(), part.count())
+                : new FeedSelection(bucket, query.bytes("prefix"), part.number(), part.count(), strong);
         FeedCursorTextCodec cursors =
                 new FeedCursorTextCodec(signer, ring.shape().cluster(), selection);
         FeedStart start = parseStart(exchange, query, cursors, from);
         if (start != null) {
-            ChangeFormat format = new ChangeFormat(services.responses(), cursors, exchange.header(HttpHeaders.ACCEPT));
+            String accept = exchange.header(HttpHeaders.ACCEPT);
+            ChangeFormat format = bucket == null
+                    ? ChangeFormat.ofCluster(
+                            ring.shape().cluster(), services.clock()::wallMillis, cursors::encode, accept)
+                    : ChangeFormat.ofBucket(services.responses(), cursors::encode, accept);
             int heartbeatMillis = heartbeat == null ? DEFAULT_HEARTBEAT_MILLIS : heartbeat.intValue();
             new ChangeResponse(services, exchange, format, backlog, follow)
                     .open(feeds, new FeedRequest(selection, start, heartbeatMillis));
@@ -154,7 +169,8 @@ public final class ChangeRoutes {
                     "cursor-too-old",
                     "the cursor was issued by another cluster; check the address, or start again with from=start");
         }
-        return Problem.invalidParameter(name + " was not issued for this bucket, prefix and part, or was altered, or"
+        return Problem.invalidParameter(name + " was not issued for this bucket, prefix and part, or was issued with"
+                + " another value of strong, or was altered, or"
                 + " was signed with a cluster secret that has been removed; send it unchanged with the parameters"
                 + " that it was issued for, or start again with from=start");
     }

@@ -35,7 +35,7 @@ public final class DataApi {
             KvPath.LOCKS_PREFIX,
             SweepRoutes.COUNT,
             SweepRoutes.CLEAR,
-            ChangeRoutes.PATH,
+            ChangeRoutes.CLUSTER_PATH,
             BatchRoutes.PATH);
 
     private final DataServices services;
@@ -131,7 +131,7 @@ public final class DataApi {
             sweeps.count(exchange);
         } else if (path.startsWith(SweepRoutes.CLEAR)) {
             sweeps.clear(exchange);
-        } else if (path.startsWith(ChangeRoutes.PATH)) {
+        } else if (path.startsWith(ChangeRoutes.PATH) || path.equals(ChangeRoutes.CLUSTER_PATH)) {
             changeHandler.accept(exchange);
         } else if (path.equals(RingRoutes.RING)) {
             ring.getRing(exchange);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts the cursors of one change feed to and from the text that consumers hold. {@link CursorSigner} binds this
- * body to the feed's bucket, prefix and part:
+ * body to the feed's selection:
  *
  * <pre>
  * 16 | start of the cluster id (4) | {@link FeedCursorCodec}
@@ -42,6 +42,9 @@ final class FeedCursorTextCodec {
                 .putInt(selection.part())
                 .putInt(selection.parts())
                 .array());
+        if (selection.strong()) {
+            scopeBytes.write(1);
+        }
         this.scope = scopeBytes.toByteArray();
     }
 

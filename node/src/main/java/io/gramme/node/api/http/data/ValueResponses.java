@@ -155,9 +155,11 @@ public final class ValueResponses {
         out.writeStringField("etag", view.etag());
     }
 
-    /** Writes the members {@code context} and {@code siblings}. */
+    /** Writes the members {@code context}, which a strong key lacks, and {@code siblings}. */
     void writeSiblings(JsonGenerator out, Key key, LiveView view) throws IOException {
-        out.writeStringField("context", contexts.encode(key, view.context()));
+        if (!key.isStrong()) {
+            out.writeStringField("context", contexts.encode(key, view.context()));
+        }
         out.writeFieldName("siblings");
         siblings.write(out, view);
     }

@@ -34,6 +34,9 @@ final class FeedWire {
         output.writeVarInt(request.endPartition(), true);
         writePosition(output, request.from());
         output.writeVarInt(request.waitMillis(), true);
+        if (request.strong()) {
+            output.writeBoolean(true);
+        }
     }
 
     static NoticeRequest readRequest(Input input) {
@@ -43,7 +46,8 @@ final class FeedWire {
                 input.readVarInt(true),
                 input.readVarInt(true),
                 readPosition(input),
-                input.readVarInt(true));
+                input.readVarInt(true),
+                input.position() < input.limit() && BoundedInput.readFlag(input));
     }
 
     private static void writePosition(Output output, FeedPosition position) {

@@ -96,7 +96,8 @@ public final class NameScanner {
         if (storage == null) {
             return Declined.UNAVAILABLE;
         }
-        if (KeyNames.isPlain(scan.from()) && !storage.names().hasIndexedPlainKeys(scan.partition())) {
+        boolean includesPlainKeys = KeyNames.isPlain(scan.from()) || KeyNames.isPlain(scan.to());
+        if (includesPlainKeys && !storage.names().hasIndexedPlainKeys(scan.partition())) {
             return Declined.NOT_INDEXED;
         }
         readAhead(storage, scan, Part.HEADER);

@@ -50,17 +50,23 @@ public final class OwnerComparison {
     private final Consumer<Result> onResult;
     private final Map<Integer, List<Notice>> versions = new TreeMap<>();
     private final List<ListedKey> agreed = new ArrayList<>();
+    private final List<ListedKey> undetermined = new ArrayList<>();
     private final Set<Integer> failed = new TreeSet<>();
     private final KeyNames.Decoder decoder = new KeyNames.Decoder();
 
     /**
      * @param agreed the keys that have the same value on all owners
+     * @param undetermined the other keys on which the owners agree; only a read shows whether they have a value
      * @param versions by owner, its records of the keys on which the owners differ
      * @param failed the owners that could not be compared
      * @param remainder the part of the range that remains
      */
     public record Result(
-            List<ListedKey> agreed, Map<Integer, List<Notice>> versions, Set<Integer> failed, NameRange remainder) {}
+            List<ListedKey> agreed,
+            List<ListedKey> undetermined,
+            Map<Integer, List<Notice>> versions,
+            Set<Integer> failed,
+            NameRange remainder) {}
 
     /** Requires that the shard knows a ring and has opened its store. */
     public OwnerComparison(Shard shard, int partition, NameRange range, Consumer<Result> onResult) {
@@ -84,20 +90,19 @@ public final class OwnerComparison {
             }
             NameMerge merge =
                     NameMerge.of(range, pages.stream().flatMap(Optional::stream).toList());
+            // A majority read can miss a version on which fewer than half of the owners agree.
+            boolean isHalf = 2 * owners.size() >= route.preferences().current().size();
+            List<NameMerge.Candidate> differing = new ArrayList<>();
             for (NameMerge.Candidate candidate : merge.candidates()) {
-                if (candidate.agreed() != null && candidate.agreed().visible()) {
-                    agreed.add(new ListedKey(
-                            decoder.key(candidate.name()),
-                            null,
-                            candidate.agreed().bytes()));
+                NamePage.Entry entry = candidate.agreed();
+                if (entry == null || !isHalf) {
+                    differing.add(candidate);
+                } else {
+                    (entry.visible() ? agreed : undetermined)
+                            .add(new ListedKey(decoder.key(candidate.name()), null, entry.bytes()));
                 }
             }
-            fetchNext(
-                    owners,
-                    merge.candidates().stream()
-                            .filter(other -> other.agreed() == null)
-                            .iterator(),
-                    range.remainderAfter(merge.position()));
+            fetchNext(owners, differing.iterator(), range.remainderAfter(merge.position()));
         });
     }
 
@@ -127,7 +132,7 @@ public final class OwnerComparison {
 
     private void fetchNext(List<Integer> owners, Iterator<NameMerge.Candidate> differing, NameRange remainder) {
         if (!failed.isEmpty() || !differing.hasNext()) {
-            onResult.accept(new Result(agreed, versions, failed, failed.isEmpty() ? remainder : range));
+            onResult.accept(new Result(agreed, undetermined, versions, failed, failed.isEmpty() ? remainder : range));
             return;
         }
         Key key = decoder.key(differing.next().name());

@@ -214,7 +214,7 @@ final class MessageSamples {
             new WatchMessage.QueuePlace(9, true),
             new WatchMessage.LeaveQueue(7, Key.of("b", "k"), 9, true),
             new FeedMessage.NoticeRequest(
-                    bytes("b"), bytes("k"), 4, 8, new FeedMessage.FeedPosition(1, 300, 200), 2_500),
+                    bytes("b"), bytes("k"), 4, 8, new FeedMessage.FeedPosition(1, 300, 200), 2_500, false),
             new FeedMessage.Notices(
                     List.of(
                             new FeedMessage.Notice(Key.of("b", "k"), -2, CausalContext.of(new Dot(5, 6), 7), 100),

@@ -1,0 +1,170 @@
+package io.gramme.node.api.http;
+
+import static io.gramme.node.api.http.StatusTableTest.assertProblem;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.ring.FeatureLevel;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** The feed of the whole cluster, and the option for strong keys, over HTTP. */
+class ClusterChangeRouteTest {
+    private static final String COPY = "/v1/changes?from=start&follow=false";
+    private static final byte[] EMPTY_BODY = {};
+
+    private SimHttpCluster cluster = SimHttpCluster.start(3);
+
+    private Response send(String method, String target, String body, Map<String, String> headers) {
+        Response response = cluster.data(0).request(method, target, headers, body.getBytes(UTF_8));
+        assertThat(response.status()).as(response.text()).isLessThan(300);
+        return response;
+    }
+
+    private void put(String target, String type, String body) {
+        send("PUT", target, body, Map.of("Content-Type", type));
+    }
+
+    /** The events without their times and tokens. */
+    private static List<String> events(Response response) {
+        return response.text()
+                .lines()
+                .filter(line -> !line.matches("\\{\"type\":\"(cursor|synced).*"))
+                .map(line -> line.replaceAll("\"lastModified\":\"[^\"]+\",|\"size\":\\d+,", "")
+                        .replaceAll("\"(expires|etag|tag|context)\":\"[^\"]+\"", "$1")
+                        .replace('"', '\''))
+                .toList();
+    }
+
+    private Map<String, String> createToken(String fields, Map<String, String> headers) {
+        Response created = cluster.admin(0).request("POST", "/v1/admin/tokens", headers, fields.getBytes(UTF_8));
+        assertThat(created.status()).as(created.text()).isEqualTo(201);
+        return Map.of("Authorization", "Bearer " + created.json().path("token").asText());
+    }
+
+    @Test
+    void theCopyHasEveryBucketAndKindAsAReadReturnsIt() {
+        cluster.withStrongKeys();
+        put("/v1/kv/%FF/%FE?ttl=1h", "text/plain", "binary names");
+        put("/v1/items/a/k/1", "text/plain", "item");
+        put("/v1/kv/lww/k", "text/plain", "older");
+        put("/v1/kv/lww/k", "text/plain", "newer");
+        put("/v1/kv/docs/before", "application/json", "{\"a\": 1}");
+        put("/v1/kv/docs/siblings", "application/json", "{\"a\":1}");
+        put("/v1/kv/docs/siblings", "application/json", "{\"b\":2}");
+        put("/v1/buckets/lww", "application/json", "{\"siblings\":\"lww\"}");
+        put("/v1/buckets/docs", "application/json", "{\"siblings\":\"merge\"}");
+        put("/v1/kv/a/expired?ttl=1s", "text/plain", "gone");
+        cluster.run(Duration.ofSeconds(5));
+        send("PATCH", "/v1/kv/docs/patched", "{\"c\":3}", Map.of("Content-Type", "application/merge-patch+json"));
+        send("PUT", "/v1/strong/a/k", "strong", Map.of("Content-Type", "text/plain", "Gramme-Fence", "7"));
+        long token = send("POST", "/v1/locks/a/l?ttl=1m", "", Map.of())
+                .json()
+                .path("token")
+                .asLong();
+        cluster.run(Duration.ofSeconds(1));
+
+        String text = "'siblings':[{'contentType':'text/plain',";
+        String json = "'siblings':[{'contentType':'application/json',";
+        assertThat(events(cluster.data(1).get(COPY)))
+                .containsExactlyInAnyOrder(
+                        "{'type':'value','bucketBase64':'/w==','keyBase64':'/g=='," + text
+                                + "expires,'text':'binary names'}]}",
+                        "{'type':'value','bucket':'a','key':'k','sort':'1'," + text + "'text':'item'}]}",
+                        "{'type':'value','bucket':'lww','key':'k'," + text + "'text':'newer'}]}",
+                        "{'type':'value','bucket':'docs','key':'before'," + json + "'value':{'a': 1}}]}",
+                        "{'type':'value','bucket':'docs','key':'siblings','document':true," + json
+                                + "'value':{'a':1,'b':2}}]}",
+                        "{'type':'value','bucket':'docs','key':'patched','document':true," + json
+                                + "'value':{'c':3}}]}",
+                        "{'type':'value','bucket':'a','key':'k','strong':true,'fence':7," + text + "'text':'strong'}]}",
+                        "{'type':'lock','bucket':'a','key':'l','token':" + token + ",expires}");
+    }
+
+    @Test
+    void reportsTheFenceOfADeletedKeyAndTheTokenOfAReleasedLock() {
+        cluster.withStrongKeys();
+        String cursor = SimFeed.lastCursor(cluster.data(0).get(COPY));
+        send("PUT", "/v1/strong/a/k", "1", Map.of("Gramme-Fence", "7"));
+        send("DELETE", "/v1/strong/a/k", "", Map.of());
+        long token = send("POST", "/v1/locks/a/l?ttl=1m", "", Map.of())
+                .json()
+                .path("token")
+                .asLong();
+        send("DELETE", "/v1/locks/a/l?token=" + token, "", Map.of());
+
+        assertThat(events(cluster.data(2).get("/v1/changes?follow=false&cursor=" + cursor)))
+                .hasSize(3)
+                .contains("{'type':'deleted','bucket':'a','key':'k','strong':true,'fence':7,'reason':'deleted'}")
+                .containsSequence(
+                        "{'type':'lock','bucket':'a','key':'l','token':" + token + ",expires}",
+                        "{'type':'deleted','bucket':'a','key':'l','strong':true,'reason':'deleted'}");
+    }
+
+    @Test
+    void aBucketsFeedHasStrongKeysOnlyWithTheOptionToWhichItsCursorIsBound() {
+        cluster.withStrongKeys();
+        put("/v1/kv/a/k?w=3", "text/plain", "plain");
+        put("/v1/items/a/k/1?w=3", "text/plain", "item");
+        put("/v1/strong/a/other", "text/plain", "outside the prefix");
+        String feed = "/v1/changes/a?follow=false&prefix=k";
+        String plainCursor = SimFeed.lastCursor(cluster.data(0).get(feed));
+        send("PUT", "/v1/strong/a/k", "strong", Map.of("Content-Type", "text/plain", "Gramme-Fence", "7"));
+
+        Response copy = cluster.data(0).get(feed + "&from=start&strong=true");
+
+        assertThat(events(copy))
+                .hasSize(3)
+                .contains(
+                        "{'type':'value','key':'k','strong':true,etag,'siblings':[{tag,'contentType':'text/plain','text':'strong'}]}");
+        assertThat(events(cluster.data(0).get(feed + "&cursor=" + plainCursor))).isEmpty();
+        assertProblem(
+                cluster.data(0).get(feed + "&cursor=" + SimFeed.lastCursor(copy)), 400, "invalid-parameter", "none");
+    }
+
+    @Test
+    void needsTheBackupPermissionAndKeepsItsTimeCurrentDuringARatePause() {
+        put("/v1/kv/a/large", "text/plain", "x".repeat(1 << 20));
+        Map<String, String> root = createToken("{\"name\":\"root\",\"allow\":\"admin\"}", Map.of());
+        Map<String, String> reader = createToken("{\"name\":\"reader\",\"allow\":\"read\"}", root);
+        Map<String, String> agent =
+                createToken("{\"name\":\"agent\",\"allow\":\"backup\",\"bytes\":\"64KiB/s\"}", root);
+        assertProblem(cluster.data(0).request("GET", COPY, reader, EMPTY_BODY), 403, "forbidden", "none");
+        assertProblem(cluster.data(0).request("GET", "/v1/changes/a", agent, EMPTY_BODY), 403, "forbidden", "none");
+
+        SimFeed feed = new SimFeed(cluster, cluster.data(0), "/v1/changes?from=start&heartbeat=1s", agent);
+        feed.awaitKey("large");
+        int pausedFrom = feed.ofType("cursor").size() - 1;
+        cluster.run(Duration.ofSeconds(10));
+
+        List<JsonNode> cursors = feed.ofType("cursor");
+        JsonNode last = cursors.get(cursors.size() - 1);
+        long nowMillis = cluster.clock(0).wallMillis();
+        assertThat(cursors.size() - pausedFrom).isGreaterThan(5);
+        assertThat(last.path("at").asLong()).isBetween(nowMillis - 2_000, nowMillis);
+        assertThat(last.path("complete").asLong()).isBetween(1L, last.path("at").asLong());
+        assertThat(last.path("copied").asDouble(-1)).isBetween(0.0, 1.0);
+        assertThat(last.path("cluster").asText())
+                .isEqualTo(cluster.node(0)
+                        .views(0)
+                        .current()
+                        .ring()
+                        .shape()
+                        .cluster()
+                        .toString());
+    }
+
+    @Test
+    void isRefusedBelowLevelFive() {
+        cluster = SimHttpCluster.startAt(new FeatureLevel(4, "0.4.0"), 3, Map.of());
+
+        for (String target : List.of(COPY, "/v1/changes/a?strong=true")) {
+            Response refused = cluster.data(0).get(target);
+            assertProblem(refused, 409, "older-members", "none");
+            assertThat(refused.text()).contains("need feature level 5", "gramme cluster upgrade");
+        }
+    }
+}
