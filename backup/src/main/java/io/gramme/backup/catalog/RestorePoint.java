@@ -74,6 +74,19 @@ public final class RestorePoint {
         return last.at() > atMillis && chain.size() > 1 ? chain.get(chain.size() - 2) : last;
     }
 
+    /**
+     * Returns a point with only the commits that have entries after an earlier point, or {@code null} if this point does
+     * not continue that one's chain.
+     */
+    public @Nullable RestorePoint since(RestorePoint earlier) {
+        int last = earlier.chain.size() - 1;
+        if (last >= chain.size() || !chain.get(last).name().equals(earlier.chain.get(last).name())) {
+            return null;
+        }
+        int first = chain.get(last).at() > earlier.atMillis ? last : last + 1;
+        return new RestorePoint(chain.subList(first, chain.size()), atMillis, completeMillis);
+    }
+
     /** The stored size of the objects, for a progress report. */
     public long bytes() {
         return chain.stream()
