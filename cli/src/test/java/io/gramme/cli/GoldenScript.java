@@ -10,10 +10,12 @@ import java.util.TreeMap;
  * A golden script: a node's responses, commands, and their expected output. {@link #play} runs it and renders the
  * result in the same format, for comparison as text. A line such as {@code > GET /v1/buckets 200 Name: value | Name:
  * value} defines a response, and the following lines are its body. A line such as {@code $ gramme bucket list} is a
- * command, followed by its expected output and exit code. {@code 127.0.0.1:00000} stands for the node's address.
+ * command, followed by its expected output and exit code. {@code 127.0.0.1:00000} stands for the node's address,
+ * and {@code {backup}} for the options that name a small backup.
  */
 final class GoldenScript {
     static final String ADDRESS = "127.0.0.1:00000";
+    private static final String BACKUP = " {backup}";
 
     private final StringBuilder transcript = new StringBuilder();
     private final List<String> commands = new ArrayList<>();
@@ -69,8 +71,10 @@ final class GoldenScript {
         return i;
     }
 
-    private void run(FakeNode node, String line) {
-        List<String> args = ShellWords.of(line.substring(2).replace("--admin " + ADDRESS, "--admin " + node.address()));
+    private void run(FakeNode node, String line) throws IOException {
+        String backup = line.contains(BACKUP) ? WrittenBackup.sample().options() : BACKUP;
+        List<String> args = ShellWords.of(
+                line.substring(2).replace(BACKUP, backup).replace("--admin " + ADDRESS, "--admin " + node.address()));
         args.remove(0);
         commands.add(String.join(" ", args));
         node.requests.clear();
@@ -79,7 +83,7 @@ final class GoldenScript {
         }
         InProcessCli.Result result = InProcessCli.run(args);
         transcript.append(line).append('\n');
-        recordStdout(node, result.out());
+        recordStdout(node, result.out().replace(backup, BACKUP));
         // The SDK's requests vary with timing: they carry the remaining timeout, and slow ones are repeated.
         boolean usesSdk = line.startsWith("$ gramme lock run ");
         for (FakeNode.Request request : node.requests) {
@@ -90,7 +94,7 @@ final class GoldenScript {
                         .append('\n');
             }
         }
-        recordStderr(node, result.err());
+        recordStderr(node, result.err().replace(backup, BACKUP));
         transcript.append("exit: ").append(result.code()).append("\n\n");
     }
 

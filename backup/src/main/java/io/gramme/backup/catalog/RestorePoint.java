@@ -80,7 +80,8 @@ public final class RestorePoint {
      */
     public @Nullable RestorePoint since(RestorePoint earlier) {
         int last = earlier.chain.size() - 1;
-        if (last >= chain.size() || !chain.get(last).name().equals(earlier.chain.get(last).name())) {
+        if (last >= chain.size()
+                || !chain.get(last).name().equals(earlier.chain.get(last).name())) {
             return null;
         }
         int first = chain.get(last).at() > earlier.atMillis ? last : last + 1;

@@ -20,6 +20,8 @@ public final class BackupCommand {
                 .addSubcommand(new StopCommand(cli))
                 .addSubcommand(new StatusCommand(cli))
                 .addSubcommand(new VerifyBackupCommand(cli))
+                .addSubcommand(new RestoreCommand(cli))
+                .addSubcommand(new BackupExportCommand(cli))
                 .addSubcommand(new CreateKeyCommand(cli))
                 .addSubcommand(new RotateKeyCommand(cli));
     }

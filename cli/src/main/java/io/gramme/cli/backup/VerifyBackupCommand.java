@@ -14,6 +14,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** Reads a backup back. */
 @Command(
@@ -27,6 +28,11 @@ final class VerifyBackupCommand implements Callable<Integer> {
 
     @Mixin
     BackupOptions options = new BackupOptions();
+
+    @Option(
+            names = "--live",
+            description = "Also compares the newest state with the cluster's keys, except those that change meanwhile.")
+    boolean live;
 
     VerifyBackupCommand(CliContext cli) {
         this.cli = cli;
@@ -57,7 +63,14 @@ final class VerifyBackupCommand implements Callable<Integer> {
         boolean isIntact = !BackupReport.isDamaged(report) && report.has("complete");
         report.put("intact", isIntact);
         report.put("reported", status != null && (isIntact || BackupReport.isDamaged(report)) && send(report));
+        LiveComparison.Result comparison = live && isIntact ? LiveComparison.run(cli, repository) : null;
+        if (comparison != null) {
+            report.set("live", Json.of(comparison));
+        }
         BackupReport.print(cli.console(), report);
+        if (comparison != null) {
+            comparison.requireEqual(cli.console());
+        }
         if (!isIntact) {
             throw new CommandFailure(
                     ExitCodes.ERROR,

@@ -148,7 +148,7 @@ public final class GetCommand implements Callable<Integer> {
         return table.text();
     }
 
-    static boolean isLock(JsonNode sibling) {
+    public static boolean isLock(JsonNode sibling) {
         return sibling.path("contentType").asText().equals(LOCK_TYPE);
     }
 

@@ -24,7 +24,7 @@ public final class JsonNames {
     }
 
     /** The name in a field, or {@code null} if the document has none. */
-    static @Nullable String get(JsonNode document, String field) {
+    public static @Nullable String get(JsonNode document, String field) {
         String base64 = document.path(field + BASE64_SUFFIX).textValue();
         return base64 == null
                 ? document.path(field).textValue()

@@ -14,14 +14,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** A private temporary file. On Unix it is unlinked at once, so that a killed import leaves nothing behind. */
-final class ScratchFile implements Closeable {
+/** A private temporary file. On Unix it is unlinked at once, so that a killed command leaves nothing behind. */
+public final class ScratchFile implements Closeable {
     private final FileChannel channel;
 
-    ScratchFile() {
+    public ScratchFile() {
         try {
             channel = FileChannel.open(
-                    Files.createTempFile(directory(), "gramme-import", null),
+                    Files.createTempFile(directory(), "gramme-scratch", null),
                     StandardOpenOption.READ,
                     StandardOpenOption.WRITE,
                     StandardOpenOption.DELETE_ON_CLOSE);
@@ -46,7 +46,7 @@ final class ScratchFile implements Closeable {
         return channel;
     }
 
-    void write(ByteBuffer bytes, long position) {
+    public void write(ByteBuffer bytes, long position) {
         try {
             for (long next = position; bytes.hasRemaining(); ) {
                 next += channel.write(bytes, next);
@@ -72,7 +72,7 @@ final class ScratchFile implements Closeable {
     }
 
     /** An unbuffered stream of the present content. */
-    InputStream stream() throws IOException {
+    public InputStream stream() throws IOException {
         return new ChannelStream(channel, channel.size(), position -> {});
     }
 

@@ -1,0 +1,131 @@
+package io.gramme.cli.backup;
+
+import io.gramme.backup.catalog.Catalog;
+import io.gramme.backup.catalog.RestorePoint;
+import io.gramme.backup.format.EntrySink;
+import io.gramme.backup.format.KeyId;
+import io.gramme.backup.format.Repository;
+import io.gramme.cli.api.KeyName;
+import io.gramme.cli.command.ArgumentBytes;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.output.Console;
+import io.gramme.cli.output.ProgressBar;
+import io.gramme.common.text.Units;
+import java.io.IOException;
+import java.time.ZoneId;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The options that select keys and a time in a backup. */
+final class BackupSelection {
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "BUCKET[/KEY]",
+            description = "A bucket, or a key with its items and the strong key of that name.")
+    @Nullable
+    String name;
+
+    @Option(names = "--prefix", paramLabel = "TEXT", description = "Selects only the bucket's keys with this prefix.")
+    @Nullable
+    String prefix;
+
+    @Option(names = "--all", description = "Selects all buckets.")
+    boolean all;
+
+    @Option(
+            names = "--at",
+            paramLabel = "TIME",
+            description = "The time, such as 10:42, '2026-01-31 10:42', 2026-01-31T10:42:00Z or '15m ago'. Without an"
+                    + " offset, it is in this machine's time zone.")
+    @Nullable
+    String at;
+
+    @Option(names = "--latest", description = "Selects the newest state in the backup.")
+    boolean latest;
+
+    @Option(
+            names = "--allow-gap",
+            description =
+                    "Accepts a time at which the backup was more than a minute behind, and uses the state before.")
+    boolean allowGap;
+
+    void validate() {
+        require(all == (name == null), "give either a bucket, a key such as cart/alice, or --all");
+        require(latest == (at == null), "give either --at TIME or --latest");
+        require(name == null || !name.isEmpty(), "the name of the bucket is empty");
+        require(key() == null || prefix == null, "--prefix applies to a bucket, not to a key");
+        require(!all || prefix == null, "--prefix applies to one bucket, not to --all");
+    }
+
+    static void require(boolean condition, String usageError) {
+        if (!condition) {
+            throw new CommandFailure(ExitCodes.USAGE, usageError);
+        }
+    }
+
+    /** The bucket, or {@code null} for all. */
+    @Nullable
+    String bucket() {
+        return name == null || key() == null ? name : KeyName.of(name).bucket();
+    }
+
+    private @Nullable String key() {
+        return name == null || !name.contains("/") ? null : KeyName.of(name).key();
+    }
+
+    /** A prefix of all selected keys, or {@code null} if whole buckets are selected. */
+    @Nullable
+    String commonPrefix() {
+        return prefix == null || prefix.isEmpty() ? key() : prefix;
+    }
+
+    /** Tests the keys of the selected bucket. */
+    Predicate<KeyId> keyFilter() {
+        byte[] start = ArgumentBytes.bytes(Objects.requireNonNullElse(commonPrefix(), ""));
+        boolean exact = key() != null;
+        return id -> Arrays.equals(
+                start, exact ? id.key() : Arrays.copyOf(id.key(), Math.min(start.length, id.key().length)));
+    }
+
+    RestorePoint point(Catalog catalog, long nowMillis) throws IOException {
+        return at == null
+                ? catalog.latest()
+                : catalog.at(PointInTime.parse(at, nowMillis, ZoneId.systemDefault()), allowGap);
+    }
+
+    /** Downloads and verifies the selected entries, with a progress display. */
+    void download(Console console, Repository repository, RestorePoint point, EntrySink sink) throws IOException {
+        String bucket = bucket();
+        Predicate<KeyId> filter = keyFilter();
+        AtomicLong bytes = new AtomicLong();
+        long totalKib = point.bytes() >> 10;
+        try (ProgressBar bar = new ProgressBar(console, "download", "KiB")) {
+            EntrySink selected = entry -> {
+                if (filter.test(entry.key())) {
+                    sink.accept(entry);
+                }
+            };
+            point.read(
+                    repository,
+                    bucket == null ? null : ArgumentBytes.bytes(bucket),
+                    selected,
+                    read -> bar.show(bytes.addAndGet(read) >> 10, totalKib));
+        }
+    }
+
+    /** States what a point includes. */
+    static String describe(RestorePoint point) {
+        StringBuilder text = new StringBuilder("as of " + PointInTime.format(point.atMillis()) + ", complete until "
+                + PointInTime.format(point.completeMillis()));
+        point.regionLagMillis()
+                .forEach((region, lag) -> text.append(
+                        "; writes from " + region + " were a further " + Units.formatMillis(lag) + " behind"));
+        return text.toString();
+    }
+}

@@ -1,0 +1,247 @@
+package io.gramme.cli.backup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.backup.catalog.Catalog;
+import io.gramme.backup.catalog.RestorePoint;
+import io.gramme.backup.format.Commit;
+import io.gramme.backup.format.KeyId;
+import io.gramme.backup.format.Repository;
+import io.gramme.cli.api.AdminClient;
+import io.gramme.cli.api.Await;
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.DocumentSupport;
+import io.gramme.cli.api.KeyName;
+import io.gramme.cli.api.NodeHttp;
+import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.api.PrintableName;
+import io.gramme.cli.api.QueryStringBuilder;
+import io.gramme.cli.api.StrongSupport;
+import io.gramme.cli.api.TargetCluster;
+import io.gramme.cli.command.ArgumentBytes;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.data.ExportCommand;
+import io.gramme.cli.data.GetCommand;
+import io.gramme.cli.data.JsonNames;
+import io.gramme.cli.output.Json;
+import io.gramme.cli.output.ProgressBar;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IntSummaryStatistics;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The cluster into which a backup is restored, or with which it is compared. Its reads need a majority of owners. */
+final class LiveCluster {
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration COVERAGE_TIMEOUT = Duration.ofSeconds(90);
+    private static final int PAGE_SIZE = 500;
+
+    private final CliContext cli;
+    private final NodeHttp http;
+    private final AdminClient admin;
+    private final JsonNode ring;
+
+    LiveCluster(CliContext cli) {
+        this.cli = cli;
+        this.http = cli.http(REQUEST_TIMEOUT);
+        this.admin = AdminClient.of(cli);
+        this.ring =
+                http.send(cli.baseUris(), CliRequest.get("/v1/ring")).orFail().json();
+    }
+
+    static String text(byte[] name) {
+        return ArgumentBytes.decode(ByteBuffer.wrap(name));
+    }
+
+    /** The key as it is written in a command. */
+    static String describe(KeyId key) {
+        byte[] sort = key.sort();
+        return PrintableName.escapeControls(
+                new KeyName(text(key.bucket()), text(key.key()), sort == null ? null : text(sort), key.strong())
+                        .toString());
+    }
+
+    /** The key that a batch's operation, or an entry of a list, names. */
+    static KeyId keyOf(JsonNode json, String bucket, boolean strong) {
+        String sort = JsonNames.get(json, "sort");
+        return new KeyId(
+                ArgumentBytes.bytes(bucket),
+                ExportCommand.bytes(json),
+                sort == null ? null : ArgumentBytes.bytes(sort),
+                strong);
+    }
+
+    /** Sends a batch, first to a member that depends on {@code turn}. May be called by several threads. */
+    CliResponse sendBatch(int turn, ArrayNode operations) {
+        List<URI> members =
+                new ArrayList<>(TargetCluster.liveEndpoints(ring, cli.baseUris().get(0)));
+        Collections.rotate(members, turn);
+        return http.send(
+                Stream.concat(members.stream(), cli.baseUris().stream())
+                        .distinct()
+                        .toList(),
+                CliRequest.json("POST", "/v1/batch?timeout=" + requestTimeout(), operations));
+    }
+
+    private String requestTimeout() {
+        return CliContext.formatDuration(Collections.min(List.of(cli.timeoutOr(REQUEST_TIMEOUT), REQUEST_TIMEOUT)));
+    }
+
+    String id() {
+        return ring.path("cluster").asText();
+    }
+
+    boolean hasStrongKeys() {
+        return ring.path(StrongSupport.ENABLED_FIELD).asBoolean();
+    }
+
+    /** The highest N of any region. */
+    int replicas() {
+        return ring.path("regions").findValues("n").stream()
+                .mapToInt(JsonNode::asInt)
+                .reduce(ring.path("n").asInt(), Math::max);
+    }
+
+    /** A majority of the largest replica set, unless another set is smaller than that while N changes. */
+    int majority() {
+        IntSummaryStatistics sizes = Json.list(ring.path("rows"), JsonNode::size).stream()
+                .mapToInt(size -> size)
+                .summaryStatistics();
+        return Math.min(sizes.getMax() / 2 + 1, sizes.getMin());
+    }
+
+    /** The cluster's time and the state of its backups. Fails below the feature level that restores need. */
+    JsonNode source() {
+        return BackupRoutes.require(admin.get(BackupRoutes.SOURCE)).json();
+    }
+
+    long timeMillis() {
+        return source().path("time").asLong();
+    }
+
+    ObjectNode settings(String bucket) {
+        return SavedSettings.normalize(send(CliRequest.get(DocumentSupport.settingsPath(bucket)))
+                .orFail()
+                .json());
+    }
+
+    void putSettings(String bucket, JsonNode settings) {
+        send(CliRequest.json("PUT", DocumentSupport.settingsPath(bucket), settings))
+                .orFail();
+    }
+
+    void mergeTokens(JsonNode tokens) {
+        admin.send(CliRequest.json("POST", BackupRoutes.STATUS + "/tokens", tokens))
+                .orFail();
+    }
+
+    private CliResponse send(CliRequest request) {
+        return http.send(cli.baseUris(), request);
+    }
+
+    /** Receives a key with its siblings, context and ETag. */
+    @FunctionalInterface
+    interface KeyReader {
+        void accept(KeyId key, byte[] line) throws IOException;
+    }
+
+    /** Lists a bucket's plain keys, items and strong keys, but no locks. Fails unless the list is complete. */
+    void list(String bucket, @Nullable String prefix, KeyReader reader) throws IOException {
+        try (ProgressBar bar = new ProgressBar(cli.console(), "list " + PrintableName.escapeControls(bucket), "keys")) {
+            long count = 0;
+            for (boolean strong : hasStrongKeys() ? List.of(false, true) : List.of(false)) {
+                String cursor = null;
+                do {
+                    JsonNode page = page(bucket, prefix, strong, cursor);
+                    for (JsonNode entry : page.path("keys")) {
+                        KeyId key = keyOf(entry, bucket, strong);
+                        if (!strong || !GetCommand.isLock(entry.path("siblings").path(0))) {
+                            reader.accept(key, Json.compact(entry).getBytes(StandardCharsets.UTF_8));
+                        }
+                        bar.show(++count, 0);
+                    }
+                    cursor = page.path("cursor").textValue();
+                } while (cursor != null);
+            }
+        }
+    }
+
+    private JsonNode page(String bucket, @Nullable String prefix, boolean strong, @Nullable String cursor) {
+        QueryStringBuilder query = new QueryStringBuilder()
+                .add("prefix", prefix)
+                .add("limit", PAGE_SIZE)
+                .add("cursor", cursor)
+                .add("values", true)
+                .add("timeout", requestTimeout())
+                .add("items", strong ? null : "true")
+                .add("r", strong ? null : Integer.toString(majority()));
+        String path = (strong ? "/v1/strong/" : "/v1/kv/") + KeyName.percentEncode(bucket) + query;
+        for (int attempt = 1; ; attempt++) {
+            CliResponse response = send(CliRequest.get(path));
+            boolean partial = "partial".equals(response.header("Gramme-Coverage"));
+            if ((partial || response.isRetryable()) && attempt < 4) {
+                Await.pause(response.retryAfter(Duration.ofSeconds(1)));
+            } else if (partial) {
+                throw new CommandFailure(
+                        ExitCodes.UNAVAILABLE,
+                        "the bucket " + bucket + " cannot be listed completely, because some partitions lack a majority"
+                                + " of their owners; nothing was changed",
+                        "gramme cluster health");
+            } else {
+                return response.orFail().storedJson();
+            }
+        }
+    }
+
+    /**
+     * Waits until the backup has every write that the cluster has acknowledged so far.
+     *
+     * @param remedy the next step if it does not
+     * @return a point that includes those writes, and none that begins after this method has returned
+     */
+    RestorePoint awaitBackup(Repository repository, String remedy) throws IOException {
+        JsonNode source = source();
+        long nowMillis = source.path("time").asLong();
+        JsonNode status = source.path("backup");
+        String state = status.path("stalled").asBoolean()
+                ? "stalled"
+                : status.path("state").asText();
+        if (!state.equals("on")) {
+            throw new CommandFailure(
+                    ExitCodes.UNAVAILABLE,
+                    "backups are " + state + ", so the backup does not cover the present",
+                    remedy);
+        }
+        cli.console().note("waiting until the backup covers the present");
+        Duration timeout = cli.timeoutOr(COVERAGE_TIMEOUT);
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        while (System.nanoTime() - deadlineNanos < 0) {
+            for (String generation : repository.generations().descendingSet()) {
+                Commit commit = repository.newestCommit(generation);
+                if (commit != null && commit.hasMarks() && commit.lastMark().complete() >= nowMillis) {
+                    RestorePoint point =
+                            new Catalog(repository).at(commit.lastMark().at(), true);
+                    if (point.completeMillis() >= nowMillis) {
+                        return point;
+                    }
+                }
+            }
+            Await.pause(Duration.ofSeconds(1));
+        }
+        throw new CommandFailure(
+                ExitCodes.UNAVAILABLE,
+                "the backup at " + repository.location() + " does not cover the present after "
+                        + CliContext.formatDuration(timeout),
+                remedy);
+    }
+}

@@ -1,0 +1,331 @@
+package io.gramme.cli.backup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.backup.catalog.Catalog;
+import io.gramme.backup.catalog.RestorePoint;
+import io.gramme.backup.format.KeyId;
+import io.gramme.backup.format.Repository;
+import io.gramme.cli.api.Await;
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.ConfirmationPrompt;
+import io.gramme.cli.api.PrintableName;
+import io.gramme.cli.backup.ScratchTable.Column;
+import io.gramme.cli.command.ArgumentBytes;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.data.ResumeCheckpoint;
+import io.gramme.cli.output.Json;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run of a restore. It downloads and verifies the selection, lists the target, plans, asks, and only then writes:
+ * bucket settings first and access tokens last. A rerun computes the differences again, so resuming needs only a note
+ * that pins the times and admits a target that is no longer empty.
+ */
+final class Restore {
+    /** A fencing token is a timestamp with its milliseconds above this many bits. */
+    private static final int TOKEN_COUNTER_BITS = 16;
+
+    /** How far a node's clock, and thus a token, may be ahead of the cluster's time. */
+    private static final long TOKEN_MARGIN_MILLIS = 10_000;
+
+    /** After this time, the same command in place is a new restore, whose relative times are not pinned. */
+    private static final long IN_PLACE_RESUME_MILLIS = Duration.ofDays(1).toMillis();
+
+    private final CliContext cli;
+    private final RestoreCommand command;
+    private final BackupSelection selection;
+    private final Repository repository;
+    private final Catalog catalog;
+    private final LiveCluster cluster;
+    private final ResumeCheckpoint checkpoint;
+    private final Properties note = new Properties();
+    private final Map<String, JsonNode> newSettings = new TreeMap<>();
+    private boolean resuming;
+
+    Restore(CliContext cli, RestoreCommand command, Repository repository) {
+        this.cli = cli;
+        this.command = command;
+        this.selection = command.selection;
+        this.repository = repository;
+        this.catalog = new Catalog(repository);
+        this.cluster = new LiveCluster(cli);
+        this.checkpoint = new ResumeCheckpoint(
+                cli.console(),
+                "restore",
+                repository.cluster(),
+                cluster.id(),
+                Arrays.asList(selection.name, selection.prefix, selection.at, command.until, command.into)
+                        .toString());
+    }
+
+    int run() throws IOException {
+        long startMillis = cluster.timeMillis();
+        if (command.inPlace && !repository.cluster().equals(cluster.id())) {
+            throw refusal(
+                    repository.location() + " holds the backup of another cluster, which cannot be restored in place",
+                    "restore it with --into BUCKET, or with --all into an empty cluster");
+        }
+        loadNote(startMillis);
+        RestorePoint point = resuming ? catalog.at(noted("at"), true) : selection.point(catalog, startMillis);
+        note.setProperty("at", Long.toString(point.atMillis()));
+        RestorePoint until = untilPoint(point);
+        long fenceMillis = selection.all ? checkClock() : 0;
+        JsonNode tokens = command.tokens ? catalog.readTokens() : null;
+        SavedSettings settings = SavedSettings.read(repository, point);
+        try (ScratchTable table = new ScratchTable()) {
+            Set<String> buckets = download(point, until, settings, table);
+            planSettings(buckets, settings, until == null ? null : SavedSettings.read(repository, until));
+            for (String bucket : buckets) {
+                listTarget(bucket, table);
+            }
+            long shiftMillis = command.shiftTtl ? noted("started") - point.atMillis() : 0;
+            RestorePlan.Rules rules = new RestorePlan.Rules(
+                    command,
+                    settings,
+                    point.atMillis(),
+                    cluster.timeMillis(),
+                    shiftMillis,
+                    fenceMillis << TOKEN_COUNTER_BITS,
+                    cluster.majority());
+            try (RestorePlan plan = new RestorePlan(rules, cli.console())) {
+                table.drain(plan::add);
+                ObjectNode report = confirm(point, until, plan);
+                return command.dryRun ? ExitCodes.OK : execute(plan, report, tokens, fenceMillis != 0);
+            }
+        }
+    }
+
+    private void loadNote(long nowMillis) {
+        Properties saved = Objects.requireNonNullElseGet(checkpoint.load(), Properties::new);
+        long startedMillis = Long.parseLong(saved.getProperty("started", "0"));
+        resuming = saved.containsKey("at") && (!command.inPlace || nowMillis - startedMillis < IN_PLACE_RESUME_MILLIS);
+        if (resuming) {
+            note.putAll(saved);
+            cli.console().note("resuming the restore that began at " + PointInTime.format(startedMillis));
+        } else {
+            note.setProperty("started", Long.toString(nowMillis));
+        }
+    }
+
+    private long noted(String name) {
+        return Long.parseLong(note.getProperty(name));
+    }
+
+    private @Nullable RestorePoint untilPoint(RestorePoint point) throws IOException {
+        if (command.until == null) {
+            return null;
+        }
+        long untilMillis = PointInTime.parse(command.until, noted("started"), ZoneId.systemDefault());
+        BackupSelection.require(
+                untilMillis > point.atMillis(),
+                "--until is " + PointInTime.format(untilMillis) + ", but must be after "
+                        + PointInTime.format(point.atMillis()));
+        return catalog.at(untilMillis, selection.allowGap);
+    }
+
+    /** Returns the target's time once it is safely past every saved fencing token, or 0 if there is none. */
+    private long checkClock() throws IOException {
+        long highest = catalog.highestToken();
+        if (highest == 0) {
+            return 0;
+        }
+        long neededMillis = (highest >>> TOKEN_COUNTER_BITS) + TOKEN_MARGIN_MILLIS + 1;
+        long missingMillis = neededMillis - cluster.timeMillis();
+        if (missingMillis > 0 && missingMillis <= 2 * TOKEN_MARGIN_MILLIS) {
+            Await.pause(Duration.ofMillis(missingMillis + 100));
+        }
+        long nowMillis = cluster.timeMillis();
+        if (nowMillis < neededMillis) {
+            throw refusal(
+                    "the cluster's clock shows " + PointInTime.format(nowMillis) + ", but must be past "
+                            + PointInTime.format(neededMillis) + ", or new locks would get lower fencing tokens than "
+                            + highest + ", the highest in the backup",
+                    "correct the nodes' clocks; if that fence came from another system, restore each bucket with --into");
+        }
+        return nowMillis;
+    }
+
+    /** Returns the names of the selected buckets. */
+    private Set<String> download(
+            RestorePoint point, @Nullable RestorePoint until, SavedSettings settings, ScratchTable table)
+            throws IOException {
+        String selected = selection.bucket();
+        Set<String> buckets =
+                new TreeSet<>(selected == null ? settings.byBucket().keySet() : Set.of(selected));
+        selection.download(cli.console(), repository, point, entry -> {
+            buckets.add(LiveCluster.text(entry.key().bucket()));
+            put(table, Column.SAVED, entry.key(), entry.line());
+        });
+        if (until != null) {
+            selection.download(
+                    cli.console(), repository, until, entry -> put(table, Column.LATER, entry.key(), entry.line()));
+        }
+        return buckets;
+    }
+
+    private void put(ScratchTable table, Column column, KeyId key, byte[] line) throws IOException {
+        if (!key.strong() || !command.noStrong) {
+            table.put(column, key, line);
+        }
+    }
+
+    private void planSettings(Set<String> buckets, SavedSettings saved, @Nullable SavedSettings until) {
+        for (String bucket : buckets) {
+            String target = command.targetOf(bucket);
+            ObjectNode live = cluster.settings(target);
+            ObjectNode wanted = saved.fittedTo(bucket, cluster.replicas());
+            String siblings = SavedSettings.siblingsOf(wanted);
+            if (!siblings.equals(SavedSettings.siblingsOf(live)) && (command.inPlace || live.has("siblings"))) {
+                throw refusal(
+                        "the bucket " + target + " has siblings=" + SavedSettings.siblingsOf(live) + ", which is"
+                                + " permanent, but the saved bucket has siblings=" + siblings,
+                        "restore it into a new bucket with --into BUCKET");
+            }
+            if (live.has("siblings")) {
+                wanted.set("siblings", live.get("siblings"));
+            }
+            boolean isSpared = command.inPlace
+                    && (selection.commonPrefix() != null
+                            || (until != null && !until.of(bucket).equals(live)));
+            if (!isSpared && !wanted.equals(live) && !saved.of(bucket).equals(live)) {
+                newSettings.put(target, wanted);
+            }
+            if (!isSpared && !saved.fittedTo(bucket, cluster.replicas()).equals(saved.of(bucket))) {
+                cli.console()
+                        .warn("the quorums of " + target + " are lowered to this cluster's N of " + cluster.replicas());
+            }
+        }
+    }
+
+    private void listTarget(String bucket, ScratchTable table) throws IOException {
+        String target = command.targetOf(bucket);
+        boolean mustBeEmpty = !command.inPlace && !resuming;
+        Predicate<KeyId> isSelected = selection.keyFilter();
+        byte[] savedBucket = ArgumentBytes.bytes(bucket);
+        cluster.list(target, mustBeEmpty ? null : selection.commonPrefix(), (key, line) -> {
+            if (mustBeEmpty) {
+                throw refusal(
+                        "the bucket " + target + " is not empty: it has " + LiveCluster.describe(key),
+                        "restore into an empty " + (selection.all ? "cluster" : "bucket")
+                                + ", or use --in-place on a bucket");
+            } else if (isSelected.test(key)) {
+                put(table, Column.LIVE, new KeyId(savedBucket, key.key(), key.sort(), key.strong()), line);
+            }
+        });
+    }
+
+    /** Shows the plan, and returns it as a document if it may be executed. */
+    private ObjectNode confirm(RestorePoint point, @Nullable RestorePoint until, RestorePlan plan) {
+        if (plan.changedStrongKeys > 0 && !cluster.hasStrongKeys()) {
+            throw refusal(
+                    "the backup has strong keys, which are not enabled in this cluster",
+                    "gramme cluster enable strong, or leave them out with --no-strong");
+        }
+        ObjectNode counts = plan.counts();
+        ObjectNode report = Json.object()
+                .put("at", point.atMillis())
+                .put("complete", point.completeMillis())
+                .put("dryRun", command.dryRun)
+                .<ObjectNode>setAll(counts);
+        ArrayNode regions = report.putArray("regions");
+        point.regionLagMillis()
+                .forEach(
+                        (region, lag) -> regions.addObject().put("name", region).put("lagMillis", lag));
+        report.putArray("conflictingKeys");
+        report.put("changedSettings", newSettings.size());
+        StringBuilder text = new StringBuilder("state " + BackupSelection.describe(point) + "\n");
+        if (until != null) {
+            text.append("sparing changes since the state " + BackupSelection.describe(until) + "\n");
+        }
+        newSettings.forEach((bucket, settings) ->
+                text.append("settings of " + PrintableName.escapeControls(bucket) + ": " + settings + "\n"));
+        text.append(command.tokens ? "the saved access tokens are merged last\n" : "");
+        text.append(counts.properties().stream()
+                .map(count -> count.getKey() + ": " + count.getValue())
+                .collect(Collectors.joining(", ")));
+        if (command.dryRun) {
+            cli.console().document(report, () -> text + "\n");
+        } else if (cli.yes) {
+            cli.console().note(text.toString());
+        } else {
+            cli.console().error(text.toString());
+        }
+        if (plan.changedStrongKeys > 0 && command.inPlace && !command.strong) {
+            throw refusal(
+                    "the restore would change " + plan.changedStrongKeys
+                            + " strong keys, whose counters could then repeat numbers",
+                    "pass --strong to restore them too, or --no-strong to leave them as they are");
+        }
+        if (!command.dryRun && (plan.changedKeys > 0 || !newSettings.isEmpty() || command.tokens)) {
+            ConfirmationPrompt.get(cli, "this writes to the cluster " + cluster.id(), "restore?", "to restore");
+        }
+        return report;
+    }
+
+    private int execute(RestorePlan plan, ObjectNode report, @Nullable JsonNode tokens, boolean hasFences)
+            throws IOException {
+        if (command.inPlace && !command.noUndo && (plan.changedKeys > 0 || !newSettings.isEmpty())) {
+            RestorePoint present = cluster.awaitBackup(
+                    repository,
+                    "nothing was changed; see gramme backup status, or pass --no-undo to restore without a way back");
+            note.putIfAbsent("undo", Long.toString(present.atMillis()));
+        }
+        if (note.containsKey("undo")) {
+            report.put("undo", command.commandFor(noted("undo")));
+            cli.console().note("to undo this restore: " + report.path("undo").asText());
+        }
+        checkpoint.save(note);
+        long fencesRaisedNanos = System.nanoTime();
+        newSettings.forEach(cluster::putSettings);
+        long conflicts = write(plan, report);
+        if (hasFences) {
+            cli.console().note("waiting until new fencing tokens exceed the restored fences");
+            long elapsedMillis = (System.nanoTime() - fencesRaisedNanos) / 1_000_000;
+            Await.pause(Duration.ofMillis(Math.max(0, TOKEN_MARGIN_MILLIS - elapsedMillis)));
+        }
+        if (tokens != null) {
+            cluster.mergeTokens(tokens);
+        }
+        long written = plan.changedKeys - (conflicts - plan.occupiedKeys);
+        report.put("written", written).put("conflicts", conflicts);
+        cli.console().document(report, () -> "keys written: " + written + ", conflicts: " + conflicts + "\n");
+        if (conflicts > 0) {
+            throw new CommandFailure(
+                    ExitCodes.ERROR,
+                    "the restore is incomplete: the keys with a conflict were left as they are",
+                    "stop the writers of these keys" + (command.inPlace ? "" : ", delete the keys")
+                            + " and run the same command again");
+        }
+        checkpoint.delete();
+        return ExitCodes.OK;
+    }
+
+    /** Returns the number of conflicts. */
+    private long write(RestorePlan plan, ObjectNode report) throws IOException {
+        try (RestoreWriter writer = new RestoreWriter(cluster::sendBatch, cli.console(), plan.changedKeys)) {
+            plan.writeTo(writer);
+            writer.finish();
+            report.set("conflictingKeys", Json.of(writer.conflicts()));
+            return writer.conflictCount() + plan.occupiedKeys;
+        }
+    }
+
+    private static CommandFailure refusal(String reason, String remedy) {
+        return new CommandFailure(ExitCodes.ERROR, reason + "; nothing was changed", remedy);
+    }
+}

@@ -1,0 +1,234 @@
+package io.gramme.cli.backup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.cli.api.Await;
+import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.command.UnexpectedErrors;
+import io.gramme.cli.data.JsonNames;
+import io.gramme.cli.output.Console;
+import io.gramme.cli.output.Json;
+import io.gramme.cli.output.ProgressBar;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Sends the operations of a {@link RestorePlan} in parallel batches, within a bounded amount of memory. A batch has one
+ * operation per key, so a key's other siblings follow only once its conditional write has succeeded. Every operation
+ * keeps its request id across retries. Only the command's thread calls the methods.
+ */
+final class RestoreWriter implements AutoCloseable {
+    private static final int THREADS = 8;
+    private static final int BATCH_KEYS = 200;
+    private static final int BATCH_BYTES = 1 << 20;
+    private static final int MAX_ATTEMPTS = 10;
+    private static final int MAX_REPORTED_CONFLICTS = 100;
+
+    /** The statuses that concern one key, and do not stop the restore. */
+    private static final Set<Integer> KEY_FAILURES = Set.of(400, 409, 412, 413, 431);
+
+    /** Sends a batch's operations. */
+    @FunctionalInterface
+    interface Sender {
+        /** @param turn differs between batches and attempts, to spread them over the nodes */
+        CliResponse send(int turn, ArrayNode operations);
+    }
+
+    /** One key's remaining operations. */
+    private static final class Change {
+        final ArrayNode operations;
+        int attempts;
+
+        Change(ArrayNode operations) {
+            this.operations = operations;
+        }
+
+        ObjectNode next() {
+            return (ObjectNode) operations.get(0);
+        }
+    }
+
+    private record Running(Future<?> batch, int keys, long bytes) {}
+
+    private final Sender sender;
+    private final Console console;
+    private final ProgressBar bar;
+    private final long totalKeys;
+    private final ExecutorService threads = Executors.newFixedThreadPool(THREADS);
+    private final Deque<Running> running = new ArrayDeque<>();
+    private final String runId = UUID.randomUUID().toString();
+    private final AtomicLong requestIds = new AtomicLong();
+    private final AtomicInteger turns = new AtomicInteger();
+    private final AtomicLong conflictCount = new AtomicLong();
+    private final Queue<String> conflicts = new ConcurrentLinkedQueue<>();
+    private List<Change> batch = new ArrayList<>();
+    private long batchBytes;
+    private long finishedKeys;
+
+    RestoreWriter(Sender sender, Console console, long totalKeys) {
+        this.sender = sender;
+        this.console = console;
+        this.totalKeys = totalKeys;
+        this.bar = new ProgressBar(console, "restore", "keys");
+    }
+
+    /** Adds one key's operations, as a JSON array. Blocks while too much is in flight. */
+    void add(byte[] operations) throws IOException {
+        if (batch.size() == BATCH_KEYS || batchBytes + operations.length > BATCH_BYTES) {
+            submit();
+        }
+        while (running.size() >= 2 * THREADS
+                || (!running.isEmpty()
+                        && running.stream().mapToLong(Running::bytes).sum() + operations.length
+                                > (long) THREADS * BATCH_BYTES)) {
+            awaitOldest();
+        }
+        batch.add(new Change((ArrayNode) Json.read(operations)));
+        batchBytes += operations.length;
+    }
+
+    /** Returns once every key is written or has a conflict. */
+    void finish() {
+        submit();
+        while (!running.isEmpty()) {
+            awaitOldest();
+        }
+    }
+
+    long conflictCount() {
+        return conflictCount.get();
+    }
+
+    /** The first keys that were not written. */
+    List<String> conflicts() {
+        return List.copyOf(conflicts);
+    }
+
+    private void submit() {
+        List<Change> changes = batch;
+        running.add(new Running(threads.submit(() -> write(changes)), changes.size(), batchBytes));
+        batch = new ArrayList<>();
+        batchBytes = 0;
+    }
+
+    private void awaitOldest() {
+        Running oldest = running.remove();
+        try {
+            oldest.batch.get();
+        } catch (ExecutionException e) {
+            CommandFailure cause = UnexpectedErrors.toFailure(e.getCause() instanceof Exception failure ? failure : e);
+            throw new CommandFailure(
+                    cause.exitCode(),
+                    "the restore is incomplete: " + cause.getMessage(),
+                    "run the same command again to resume");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CommandFailure(ExitCodes.ERROR, "interrupted");
+        }
+        finishedKeys += oldest.keys;
+        bar.show(finishedKeys, totalKeys);
+    }
+
+    private void write(List<Change> changes) {
+        while (!changes.isEmpty()) {
+            ArrayNode operations = Json.array();
+            for (Change change : changes) {
+                operations.add(
+                        change.attempts++ == 0
+                                ? change.next().put("idempotencyKey", runId + requestIds.incrementAndGet())
+                                : change.next().put("repeat", true));
+            }
+            int attempts =
+                    changes.stream().mapToInt(change -> change.attempts).max().orElseThrow();
+            Await.pause(Duration.ofMillis(attempts == 1 ? 0 : Math.min(25L << attempts, 5_000)));
+            JsonNode results = trySend(operations, attempts);
+            for (int i = 0; i < results.size(); i++) {
+                onResult(changes.get(i), results.get(i));
+            }
+            changes.removeIf(change -> change.operations.isEmpty());
+        }
+    }
+
+    /** Returns no results after a failure that another attempt may cure. */
+    private JsonNode trySend(ArrayNode operations, int attempts) {
+        try {
+            CliResponse response = sender.send(turns.getAndIncrement(), operations);
+            return response.isRetryable() && attempts < MAX_ATTEMPTS
+                    ? Json.array()
+                    : response.orFail().storedJson().path("results");
+        } catch (CommandFailure e) {
+            if (attempts >= MAX_ATTEMPTS
+                    || (e.exitCode() != ExitCodes.UNAVAILABLE && e.exitCode() != ExitCodes.TIMEOUT)) {
+                throw e;
+            }
+            return Json.array();
+        }
+    }
+
+    private void onResult(Change change, JsonNode result) {
+        int status = result.path("status").asInt();
+        String detail = result.path("problem").path("detail").asText();
+        if (status / 100 == 2 || (status == 412 && isAlreadyApplied(change))) {
+            change.operations.remove(0);
+            change.attempts = 0;
+        } else if (status != 412
+                && KEY_FAILURES.contains(status)
+                && change.next().remove("document") != null) {
+            // A document that has outgrown every limit is still readable as a plain value.
+            change.attempts = 0;
+        } else if (KEY_FAILURES.contains(status)) {
+            String key = describe(change.next());
+            console.warn("conflict: " + key + ": " + (status == 412 ? "it changed during the restore" : detail));
+            if (conflictCount.incrementAndGet() <= MAX_REPORTED_CONFLICTS) {
+                conflicts.add(key);
+            }
+            change.operations.removeAll();
+        } else if ((status < 500 && status != 429) || change.attempts >= MAX_ATTEMPTS) {
+            throw new CommandFailure(ExitCodes.ofStatus(status), describe(change.next()) + ": " + detail);
+        }
+    }
+
+    /** Whether a failed condition hides a success: a node forgot an earlier attempt, or a key to delete has expired. */
+    private boolean isAlreadyApplied(Change change) {
+        boolean isPut = change.next().path("op").asText().equals("put");
+        if (isPut && change.attempts == 1) {
+            return false;
+        }
+        ObjectNode get = Json.object().put("op", "get");
+        change.next().properties().stream()
+                .filter(member -> member.getKey().matches("(bucket|key|sort)(Base64)?|strong|pw"))
+                .forEach(member -> get.set(member.getKey().replace("pw", "r"), member.getValue()));
+        JsonNode current = trySend(Json.array().add(get), MAX_ATTEMPTS).path(0);
+        return isPut
+                ? Json.list(current.path("siblings"), StoredValue::of).equals(List.of(StoredValue.of(change.next())))
+                : current.path("status").asInt() == ExitCodes.HTTP_NOT_FOUND;
+    }
+
+    private static String describe(JsonNode operation) {
+        String bucket = String.valueOf(JsonNames.get(operation, "bucket"));
+        return LiveCluster.describe(LiveCluster.keyOf(operation, bucket, operation.has("strong")));
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+        bar.close();
+    }
+}

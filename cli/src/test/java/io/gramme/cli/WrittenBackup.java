@@ -1,0 +1,108 @@
+package io.gramme.cli;
+
+import io.gramme.backup.format.BackupKey;
+import io.gramme.backup.format.Commit;
+import io.gramme.backup.format.DataBuffer;
+import io.gramme.backup.format.Entry;
+import io.gramme.backup.format.Names;
+import io.gramme.backup.format.Repository;
+import io.gramme.backup.store.DirectoryStore;
+import io.gramme.cli.command.CliDirectory;
+import io.gramme.cli.output.Json;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** A backup in a directory, whose commits a test writes itself. JSON is given with single quotes. */
+final class WrittenBackup {
+    private static final String GENERATION = Names.nextGeneration(null, "0123456789abcdef");
+
+    final Path location;
+    private final Path keyFile;
+    private final Repository repository;
+    private String buckets = "";
+    private String parent;
+    private int sequence;
+    private long highestToken;
+
+    WrittenBackup(Path directory, String cluster) throws IOException {
+        BackupKey key = BackupKey.generate();
+        location = Files.createDirectory(directory.resolve("backup"));
+        keyFile = Files.writeString(directory.resolve("key"), key.format());
+        repository = Repository.create(new DirectoryStore(location), key, Runnable::run, cluster);
+    }
+
+    /** Creates the backup of the golden scripts in the CLI's directory. */
+    static WrittenBackup sample() throws IOException {
+        WrittenBackup backup = new WrittenBackup(Files.createTempDirectory(CliDirectory.directory(), "backup"), "5d1f");
+        backup.settings("cart", "{'requireContext':true}");
+        backup.commit(1_767_225_000_000L, value("cart", "alice", "apples"));
+        backup.commit(1_767_225_600_000L);
+        return backup;
+    }
+
+    /** The options with which a command finds the backup. */
+    String options() {
+        return " --from " + location + " --key-file " + keyFile;
+    }
+
+    /** Gives a bucket settings in the following commits. */
+    void settings(String bucket, String settings) {
+        buckets += (buckets.isEmpty() ? "" : ",") + "{'bucket':'" + bucket + "','settings':" + settings + "}";
+    }
+
+    /** Commits events as complete until their time, and returns the file that holds them. */
+    Path commit(long atMillis, String... events) throws IOException {
+        DataBuffer buffer = new DataBuffer();
+        for (String event : events) {
+            Entry entry = Entry.parse(event.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+            buffer.add(atMillis, entry);
+            highestToken = Math.max(highestToken, entry.fence());
+        }
+        String id = "%015x".formatted(++sequence);
+        String data = Names.data(GENERATION, id + "d");
+        String metadata = "{'tokens':{},'buckets':[" + buckets + "]}";
+        Commit commit = new Commit(
+                Names.commit(GENERATION, sequence, id + "c"),
+                parent,
+                repository.cluster(),
+                atMillis,
+                events.length == 0 ? List.of() : List.of(repository.putData(data, buffer)),
+                List.of(new Commit.Mark(atMillis, atMillis)),
+                repository.putMetadata(Names.data(GENERATION, id + "e"), Json.read(metadata.replace('\'', '"'))),
+                Map.of("west", 1_500L),
+                highestToken,
+                new Commit.Totals(1, 0, 0),
+                List.of());
+        repository.putCommit(commit);
+        parent = commit.name();
+        return location.resolve(data);
+    }
+
+    /** The event of a key with one text for each sibling. {@code key} may continue with other members. */
+    static String value(String bucket, String key, String... texts) {
+        return event(
+                bucket,
+                key,
+                Stream.of(texts)
+                        .map(text -> "{'contentType':'text/plain; charset=utf-8','text':'" + text + "'}")
+                        .collect(Collectors.joining(",")));
+    }
+
+    static String event(String bucket, String key, String siblings) {
+        return "{'type':'value'," + names(bucket, key) + ",'siblings':[" + siblings + "]}";
+    }
+
+    static String deleted(String bucket, String key) {
+        return "{'type':'deleted'," + names(bucket, key) + "}";
+    }
+
+    static String names(String bucket, String key) {
+        return "'bucket':'" + bucket + "'," + (key.startsWith("'") ? key : "'key':'" + key + "'");
+    }
+}

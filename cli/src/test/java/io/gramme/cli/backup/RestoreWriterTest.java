@@ -1,0 +1,84 @@
+package io.gramme.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class RestoreWriterTest {
+    private static final int LOST = 0;
+    private static final String TWO_SIBLINGS = "[{'op':'put','bucket':'b','key':'k','text':'first','ifNoneMatch':'*'},"
+            + "{'op':'put','bucket':'b','key':'k','text':'second'}]";
+
+    private final List<JsonNode> sent = new ArrayList<>();
+
+    /** Writes one key to a node that responds with these statuses, and returns the conflicts. */
+    private List<String> write(String storedText, int... statuses) throws IOException {
+        RestoreWriter.Sender node = (turn, operations) -> {
+            int status = statuses[Math.min(sent.size(), statuses.length - 1)];
+            operations.forEach(operation -> sent.add(operation.deepCopy()));
+            if (status == LOST) {
+                throw new CommandFailure(ExitCodes.TIMEOUT, "no response");
+            }
+            String body = "{'results':[{'status':" + status + ",'siblings':[{'text':'" + storedText + "'}]}]}";
+            return new CliResponse(URI.create("http://127.0.0.1"), 200, Map.of(), json(body));
+        };
+        PrintStream discarded = new PrintStream(OutputStream.nullOutputStream());
+        try (RestoreWriter writer = new RestoreWriter(node, new CliContext(discarded, discarded).console(), 1)) {
+            writer.add(json(TWO_SIBLINGS));
+            writer.finish();
+            return writer.conflicts();
+        }
+    }
+
+    private static byte[] json(String text) {
+        return text.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void repeatsAWriteUnderItsRequestId() throws IOException {
+        assertThat(write("", LOST, 204, 503, 204)).isEmpty();
+
+        assertThat(sent)
+                .extracting(put ->
+                        put.path("text").asText() + " " + put.path("repeat").asBoolean())
+                .containsExactly("first false", "first true", "second false", "second true");
+        List<JsonNode> ids =
+                sent.stream().map(put -> put.required("idempotencyKey")).toList();
+        assertThat(ids.get(0)).isEqualTo(ids.get(1)).isNotEqualTo(ids.get(2));
+        assertThat(ids.get(2)).isEqualTo(ids.get(3));
+    }
+
+    @Test
+    void addsNoSiblingToAKeyWithAConflict() throws IOException {
+        assertThat(write("first", 412)).containsExactly("b/k");
+        assertThat(sent).hasSize(1);
+    }
+
+    @Test
+    void aConditionThatFailsBecauseOfAnEarlierAttemptIsNoConflict() throws IOException {
+        assertThat(write("first", LOST, 412, 200, 204)).isEmpty();
+        assertThat(sent.get(3).path("text").asText()).isEqualTo("second");
+
+        sent.clear();
+        assertThat(write("another", LOST, 412, 200, 204)).containsExactly("b/k");
+    }
+
+    @Test
+    void stopsWithoutPermission() {
+        assertThatThrownBy(() -> write("", 403)).hasMessageContaining("the restore is incomplete: b/k");
+    }
+}
