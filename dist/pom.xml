@@ -33,19 +33,11 @@
     <dependency>
       <groupId>io.gramme</groupId>
       <artifactId>gramme-backup</artifactId>
-      <!-- These contain only annotations. -->
+      <!-- This jar contains only annotations. -->
       <exclusions>
         <exclusion>
           <groupId>software.amazon.awssdk</groupId>
           <artifactId>annotations</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>com.google.errorprone</groupId>
-          <artifactId>error_prone_annotations</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>com.google.code.findbugs</groupId>
-          <artifactId>jsr305</artifactId>
         </exclusion>
       </exclusions>
     </dependency>
