@@ -3,8 +3,22 @@
 interface WhoamiDocument {
   name: string;
   open: boolean;
-  allow: ("read" | "write" | "admin")[];
+  allow: ("read" | "write" | "admin" | "backup")[];
   buckets: string[];
+}
+
+interface BackupDocument {
+  state: "off" | "on" | "stopped";
+  location?: string;
+  agentSilentMillis?: number;
+  complete?: number;
+  lagMillis?: number;
+  stalled: boolean;
+  copied?: number;
+  ranges: {from: number; until: number}[];
+  problem?: string;
+  damaged: string[];
+  damage?: string;
 }
 
 interface MemberDocument {
@@ -23,6 +37,7 @@ interface MemberDocument {
 }
 
 interface ClusterDocument {
+  level?: number;
   clusterName: string;
   node: string;
   epoch: string;

@@ -309,3 +309,38 @@ tests:
             exp_annotations:
               summary: the replication lag towards the region us exceeds regions.maxLag, so it lacks recent writes
               runbook: docs/how-to/runbook.md#grammeregionlags
+
+  - name: a backup stalls and is later stopped, while another is only out of reach of one node
+    interval: 1m
+    input_series:
+      - {series: 'gramme_backup_lag_seconds{job="shop", instance="n1"}', values: "15x9 60+60x19 stale"}
+      - {series: 'gramme_backup_lag_seconds{job="shop", instance="n2"}', values: "15x9 60+60x19 stale"}
+      - {series: 'gramme_backup_lag_seconds{job="logs", instance="n1"}', values: "15x40"}
+      - {series: 'gramme_backup_lag_seconds{job="logs", instance="n2"}', values: "0+60x40"}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 14m, exp_samples: []}
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 31m, exp_samples: []}
+    alert_rule_test:
+      - alertname: GrammeBackupStalled
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: shop}
+            exp_annotations:
+              summary: the backup is 6m 0s behind, so recent writes cannot be restored
+              runbook: docs/how-to/runbook.md#grammebackupstalled
+
+  - name: a verification finds damage, and a later one passes
+    interval: 1m
+    input_series:
+      - {series: 'gramme_backup_damaged_objects{job="shop", instance="n1"}', values: "0x9 2x9 0x9"}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 9m, exp_samples: []}
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 20m, exp_samples: []}
+    alert_rule_test:
+      - alertname: GrammeBackupDamaged
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: shop}
+            exp_annotations:
+              summary: the backup has damaged or missing objects, so some times cannot be restored
+              runbook: docs/how-to/runbook.md#grammebackupdamaged

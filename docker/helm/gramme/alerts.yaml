@@ -123,6 +123,22 @@ groups:
           summary: "the replication lag towards the region {{ $labels.member }} exceeds regions.maxLag, so it lacks recent writes"
           runbook: docs/how-to/runbook.md#grammeregionlags
 
+      # These series exist only while backups are on. The minimum ignores a node that is cut off from the agent.
+      - alert: GrammeBackupStalled
+        expr: min by (job, namespace) (gramme_backup_lag_seconds) >= 300
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "the backup is {{ $value | humanizeDuration }} behind, so recent writes cannot be restored"
+          runbook: docs/how-to/runbook.md#grammebackupstalled
+      - alert: GrammeBackupDamaged
+        expr: max by (job, namespace) (gramme_backup_damaged_objects) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: the backup has damaged or missing objects, so some times cannot be restored
+          runbook: docs/how-to/runbook.md#grammebackupdamaged
+
       - alert: GrammeDiskFull
         expr: gramme_storage_full == 1
         labels: {severity: critical}

@@ -72,7 +72,9 @@ function healthIndicator() {
     return null;
   }
   const [colorClass, text] = cluster.healthy
-    ? ["good", "Healthy"]
+    ? cluster.troubles.length > 0
+      ? ["warning", "Backup problem"]
+      : ["good", "Healthy"]
     : cluster.partitions.withoutQuorum > 0
       ? ["bad", "No quorum for some keys"]
       : ["warning", "Degraded"];
@@ -177,7 +179,7 @@ function currentPage() {
 function app() {
   const activePage = currentPage();
   // Show problems in the title too, so they are visible while the tab is in the background.
-  const alarm = appState.outage || appState.cluster?.healthy === false ? "▲ " : "";
+  const alarm = appState.outage || appState.cluster?.healthy === false || appState.cluster?.troubles.length ? "▲ " : "";
   document.title = `${alarm}${activePage.title} · ${appState.cluster?.clusterName ?? "Gramme"}`;
   if (appState.signIn !== null) {
     closeFeed();

@@ -1,4 +1,5 @@
 /** The start page: the cluster's health, its problems and its load. */
+import {backupSection} from "./backup.js";
 import {h} from "./lib/preact.module.js";
 import {loadCharts} from "./loads.js";
 import {findSlowDisk} from "./metrics.js";
@@ -23,7 +24,7 @@ function healthSummary(cluster) {
     ];
   }
   return [
-    cluster.healthy ? "The cluster is healthy" : "Serving, with warnings",
+    cluster.healthy && cluster.troubles.length === 0 ? "The cluster is healthy" : "Serving, with warnings",
     `${formatCount(total, "partition")} with ${formatCount(cluster.n, "replica")} each, on ${formatCount(cluster.members.length, "node")}.`,
   ];
 }
@@ -77,7 +78,11 @@ export function problemItem({member, reason, since, text, next}) {
   return h(
     "li",
     {key: `${member} ${reason}`},
-    reason.startsWith("region-") ? member : link(`#/nodes/${encodeURIComponent(member)}`, member),
+    reason.startsWith("backup-")
+      ? "Backup"
+      : reason.startsWith("region-")
+        ? member
+        : link(`#/nodes/${encodeURIComponent(member)}`, member),
     renderText(text.startsWith(`${member} `) ? text.slice(member.length) : `: ${text}`),
     " (since ",
     renderTime(since),
@@ -107,6 +112,7 @@ export function overviewPage() {
     (problems.length > 0 || notices.length > 0) &&
       h("ul", {class: "reasons", "aria-label": "Problems"}, problems, notices),
     regionsSection(),
+    backupSection(),
     loadCharts(),
     section(
       "Recent events",

@@ -50,7 +50,7 @@ async function load() {
 
 /** @param {Record<string, string>} fields @param {HTMLFormElement} target */
 async function create(fields, target) {
-  const allow = ["read", "write", "admin"].filter((permission) => fields[permission]);
+  const allow = ["read", "write", "admin", "backup"].filter((permission) => fields[permission]);
   const buckets = fields.buckets.split(/[\s,]+/u).filter(Boolean);
   const body = {
     name: fields.name,
@@ -164,6 +164,7 @@ export function tokensPage() {
               permissionCheckbox("read", "values and lists"),
               permissionCheckbox("write", "values and deletes"),
               permissionCheckbox("admin", "change settings, the ring and tokens"),
+              permissionCheckbox("backup", "all data, for the backup agent"),
             ),
             h("button", {class: "main"}, "Create"),
             actionStatus("token"),

@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.base.config.GrammeConfig.Permission;
+import io.gramme.node.base.config.GrammeConfig.Token;
 import io.gramme.node.cluster.access.AccessTokenEditor.AccessTokenCreator;
 import io.gramme.node.cluster.access.AccessTokenEditor.Applied;
 import io.gramme.node.cluster.access.AccessTokenEditor.EditResult;
+import io.gramme.node.cluster.access.AccessTokenEditor.Merged;
 import io.gramme.node.cluster.access.AccessTokenEditor.Reason;
 import io.gramme.node.cluster.access.AccessTokenEditor.Refused;
 import io.gramme.node.cluster.access.AccessTokenHash;
+import io.gramme.node.cluster.access.AccessTokenRegistry;
 import io.gramme.node.cluster.access.AccessTokenSpec;
 import io.gramme.node.cluster.access.AccessTokenTable;
 import io.gramme.node.cluster.access.AccessTokenTable.AccessTokenStatus;
@@ -99,6 +102,27 @@ class TokenSpreadSimTest {
                 assertThat(fixture.nodes).allMatch(node -> status(node, name) == AccessTokenStatus.REVOKED);
             }
         }
+    }
+
+    @Test
+    void configuredTokensAreNeitherExportedNorReplacedByAMerge() throws Exception {
+        PurgeFixture source = clusterWithRootToken(1);
+        awaitApplied(source.cluster, create(source.nodes.get(0), "app", Permission.READ));
+        byte[] exported = source.nodes.get(0).node.metadataMaps.tokens().export();
+        PurgeFixture target = PurgeFixture.threeNodes(2);
+        Node node = target.nodes.get(0).node;
+        AccessTokenRegistry tokens = node.metadataMaps.tokens();
+        byte[] empty = tokens.export();
+        Token configured = new Token("root", "0".repeat(64), List.of(Permission.ADMIN), List.of());
+        node.control().execute(() -> tokens.reconfigure(List.of(configured)));
+        target.cluster.run(Duration.ofSeconds(1));
+        assertThat(tokens.export()).isEqualTo(empty);
+
+        List<EditResult> results = new ArrayList<>();
+        node.control().execute(() -> tokens.merge(exported, new AccessTokenCreator("root", () -> true), results::add));
+        Merged merged = (Merged) awaitResult(target.cluster, results);
+        assertThat(merged.merge().added()).containsExactly("app");
+        assertThat(merged.merge().skipped()).containsOnlyKeys("root");
     }
 
     @Test

@@ -131,7 +131,7 @@ public final class BackupStatus {
                     Math.min(nowMillis, originMillis + STALL_MILLIS),
                     originMillis > nowMillis
                             ? "the backup last advanced at " + origin + ", which is in the future, so a clock was wrong"
-                            : "the backup has not advanced since " + origin,
+                            : "the backup has stalled: it last advanced at " + origin,
                     "run gramme backup status, and check that an agent is running"));
         }
         if (state() == State.ON && !damagedObjects().isEmpty()) {

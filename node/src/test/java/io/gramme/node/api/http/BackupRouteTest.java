@@ -90,7 +90,7 @@ class BackupRouteTest {
         cluster.run(Duration.ofSeconds(20));
         assertThat(backupEvents(1))
                 .satisfiesExactly(
-                        text -> assertThat(text).startsWith("the backup has not advanced since"),
+                        text -> assertThat(text).startsWith("the backup has stalled"),
                         text -> assertThat(text).isEqualTo("the problem backup-stalled has ended"));
     }
 

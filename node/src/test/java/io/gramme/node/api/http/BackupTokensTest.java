@@ -2,6 +2,8 @@ package io.gramme.node.api.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
@@ -203,16 +205,44 @@ class BackupTokensTest {
     }
 
     @Test
+    void aMergeNeedsAMajorityAndRespectsTheTokenLimit() {
+        source.create("app", "admin");
+        target.create("root", "admin");
+        assertThat(target.merge(copies(1_000)).text()).contains("1001 tokens, but the limit is 1000");
+        assertThat(target.merge(copies(999)).json().path("added")).hasSize(999);
+        target.cluster.nodes().kill(1);
+        assertThat(target.merge(copies(1)).problemType()).isEqualTo("node-unreachable");
+    }
+
+    /** Repeats the source's only token under other hashes. */
+    private String copies(int count) {
+        byte[] one = exportedBytes();
+        ByteBuffer all =
+                ByteBuffer.allocate(5 + count * (one.length - 5)).put(one[0]).putInt(count);
+        for (int i = 0; i < count; i++) {
+            all.putInt(i).put(one, 9, one.length - 9);
+        }
+        return export(all.array());
+    }
+
+    private byte[] exportedBytes() {
+        JsonNode document =
+                source.send(source.own, "GET", BACKUP + "/source", "").json();
+        return Base64.getDecoder().decode(document.at("/tokens/encoded").asText());
+    }
+
+    private static String export(byte[] bytes) {
+        return "{\"encoded\":\"" + Base64.getEncoder().encodeToString(bytes) + "\"}";
+    }
+
+    @Test
     void refusesAlteredExports() {
         source.create("root", "admin");
-        String encoded = source.send(source.own, "GET", BACKUP + "/source", "")
-                .json()
-                .at("/tokens/encoded")
-                .asText();
-        String bytes = new String(Base64.getDecoder().decode(encoded), StandardCharsets.ISO_8859_1);
+        String bytes = new String(exportedBytes(), StandardCharsets.ISO_8859_1);
         for (String altered : List.of("", bytes + "x", bytes.substring(0, 40), bytes.replace("root", "r<b>"))) {
-            String text = Base64.getEncoder().encodeToString(altered.getBytes(StandardCharsets.ISO_8859_1));
-            assertThat(target.merge("{\"encoded\":\"" + text + "\"}").status()).isEqualTo(400);
+            assertThat(target.merge(export(altered.getBytes(StandardCharsets.ISO_8859_1)))
+                            .status())
+                    .isEqualTo(400);
         }
         assertThat(target.accepts("")).isTrue();
     }

@@ -43,6 +43,32 @@ class RegionHealthTest {
     }
 
     @Test
+    void backupsContinueInTheHomeRegionDuringACut() {
+        RegionFixture fixture = startCluster("eu:2,us:3");
+        SimHttpCluster.Port home = fixture.http.admin(0);
+        SimHttpCluster.Port other = fixture.http.admin(3);
+        fixture.runUntil(
+                "the lag is known",
+                () -> home.get("/v1/admin/backup/source")
+                        .json()
+                        .path("regionLagMillis")
+                        .has("us"));
+        assertThat(other.get("/v1/admin/backup/source").json().path("members").asInt())
+                .isEqualTo(2);
+        fixture.cut("us");
+        fixture.run(Duration.ofSeconds(25));
+
+        assertThat(home.get("/v1/admin/backup/source").status()).isEqualTo(200);
+        Response reported = home.send("PUT", "/v1/admin/backup/progress", "{\"location\":\"/b\"}");
+        assertThat(reported.json().path("pendingNodes")).hasSize(3);
+        fixture.http.nodes().heal();
+        fixture.http.await(
+                "the other region has the state",
+                () -> other.get("/v1/admin/backup").text(),
+                text -> text.contains("/b"));
+    }
+
+    @Test
     void reportsACutAndItsLagSeparatelyUntilTheRegionCatchesUp() {
         RegionFixture fixture = startCluster("eu:3,us:3");
         fixture.runUntil("healthy", () -> reasons(fixture, 0).isEmpty());

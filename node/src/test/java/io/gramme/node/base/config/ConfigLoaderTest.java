@@ -365,6 +365,16 @@ class ConfigLoaderTest {
     }
 
     @Test
+    void aBackupTokenCannotBeRestrictedToBuckets() {
+        String text = "auth: {tokens: [{name: agent, hash: 'sha256:" + "0".repeat(64) + "', allow: [backup]%s}]}";
+        loadValid(text.formatted(""), Map.of(), Map.of());
+        assertThat(((Rejected) load(text.formatted(", buckets: [cart]"), Map.of(), Map.of())).errors())
+                .singleElement()
+                .asString()
+                .contains("auth.tokens[0].buckets", "backup applies to the whole cluster");
+    }
+
+    @Test
     void environmentNamesMayOmitUnderscores() {
         assertThat(loadValid("", Map.of("GRAMME_NODE_DATADIR", "/x"), Map.of())
                         .config()

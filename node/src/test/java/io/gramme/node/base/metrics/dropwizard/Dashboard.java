@@ -137,6 +137,7 @@ final class Dashboard {
                 new PanelQuery(
                         "{{member}} {{reason}}",
                         "sum by (member, reason) (" + selector(Families.MEMBER_PROBLEMS) + ")"));
+        panel(Families.BACKUP_LAG, "Backup lag", "s", new PanelQuery("{{instance}}", selector(Families.BACKUP_LAG)));
         panel(
                 Families.MEMBERS,
                 "Member states reported by each node",
