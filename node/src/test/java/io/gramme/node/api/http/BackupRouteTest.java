@@ -3,6 +3,8 @@ package io.gramme.node.api.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.node.cluster.transport.BackupMessage.BackupPush;
+import io.gramme.node.cluster.transport.BackupMessage.BackupReply;
 import io.gramme.ring.FeatureLevel;
 import java.io.IOException;
 import java.time.Duration;
@@ -202,6 +204,23 @@ class BackupRouteTest {
         assertThat(status(2).path("stalled").asBoolean()).isFalse();
         ok(2, "DELETE", BACKUP, "");
         assertThat(state(0)).isEqualTo("stopped");
+    }
+
+    @Test
+    void aStopHoldsEvenIfItsNodeHadMissedAStartFromTheFuture() {
+        byte[] empty = {1, 0};
+        cluster.nodes()
+                .intercept((node, message) -> message instanceof BackupPush
+                        ? new BackupPush(empty)
+                        : message instanceof BackupReply ? new BackupReply(empty) : message);
+        stepAllClocks(Duration.ofDays(1));
+        enable(0, "/b");
+        stepAllClocks(Duration.ofDays(-1));
+        assertThat(state(2)).isEqualTo("off");
+
+        cluster.nodes().intercept((node, message) -> message);
+        ok(2, "DELETE", BACKUP, "");
+        assertThat(List.of(state(0), state(1), state(2))).containsOnly("stopped");
     }
 
     @Test
