@@ -2,7 +2,6 @@ package io.gramme.backup.catalog;
 
 import io.gramme.backup.format.Commit;
 import io.gramme.backup.format.Commit.Mark;
-import io.gramme.backup.format.DataObject;
 import io.gramme.backup.format.Names;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -62,7 +61,7 @@ final class Generation {
     private boolean namesDamage(Commit commit) {
         return damage.containsKey(commit.name())
                 || damage.containsKey(commit.metadata().name())
-                || commit.data().stream().map(DataObject::name).anyMatch(damage::containsKey);
+                || commit.data().stream().anyMatch(object -> damage.containsKey(object.name()));
     }
 
     String name() {
