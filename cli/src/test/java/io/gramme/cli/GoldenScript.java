@@ -1,20 +1,23 @@
 package io.gramme.cli;
 
+import io.gramme.cli.command.CliDirectory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * A golden script: a node's responses, commands, and their expected output. {@link #play} runs it and renders the
  * result in the same format, for comparison as text. A line such as {@code > GET /v1/buckets 200 Name: value | Name:
  * value} defines a response, and the following lines are its body. A line such as {@code $ gramme bucket list} is a
  * command, followed by its expected output and exit code. {@code 127.0.0.1:00000} stands for the node's address,
- * and {@code {backup}} for the options that name a small backup.
+ * {@code {dir}} for the CLI's directory, and {@code {backup}} for the options that name a small backup.
  */
 final class GoldenScript {
     static final String ADDRESS = "127.0.0.1:00000";
+    private static final String DIRECTORY = "{dir}";
     private static final String BACKUP = " {backup}";
 
     private final StringBuilder transcript = new StringBuilder();
@@ -65,7 +68,7 @@ final class GoldenScript {
             }
         }
         int status = Integer.parseInt(parts[2]);
-        String text = body.toString().replace(ADDRESS, node.address());
+        String text = body.toString().replace(ADDRESS, node.address()).replace(DIRECTORY, CliDirectory.directory().toString());
         String lineEnd = "application/x-ndjson".equals(headers.get("Content-Type")) ? "\n" : "";
         node.on(parts[0] + " " + parts[1], status, headers, status == 204 ? "" : text.stripTrailing() + lineEnd);
         return i;
@@ -76,6 +79,7 @@ final class GoldenScript {
         List<String> args = ShellWords.of(
                 line.substring(2).replace(BACKUP, backup).replace("--admin " + ADDRESS, "--admin " + node.address()));
         args.remove(0);
+        args.replaceAll(word -> word.replace(DIRECTORY, CliDirectory.directory().toString()));
         commands.add(String.join(" ", args));
         node.requests.clear();
         if (args.stream().noneMatch(word -> word.equals("-e"))) {
@@ -83,19 +87,24 @@ final class GoldenScript {
         }
         InProcessCli.Result result = InProcessCli.run(args);
         transcript.append(line).append('\n');
-        recordStdout(node, result.out().replace(backup, BACKUP));
+        recordStdout(node, maskDirectory(result.out().replace(backup, BACKUP)));
         // The SDK's requests vary with timing: they carry the remaining timeout, and slow ones are repeated.
         boolean usesSdk = line.startsWith("$ gramme lock run ");
         for (FakeNode.Request request : node.requests) {
             if (!usesSdk && !request.line().startsWith("GET ")) {
                 transcript.append("sent: ").append(request.line());
                 transcript
-                        .append(request.body().isEmpty() ? "" : " " + request.body())
+                        .append(request.body().isEmpty() ? "" : " " + maskDirectory(request.body()))
                         .append('\n');
             }
         }
-        recordStderr(node, result.err().replace(backup, BACKUP));
+        recordStderr(node, maskDirectory(result.err().replace(backup, BACKUP)));
         transcript.append("exit: ").append(result.code()).append("\n\n");
+    }
+
+    /** Also drops the random digits from the directory of the small backup. */
+    private static String maskDirectory(String text) {
+        return text.replaceAll(Pattern.quote(CliDirectory.directory() + "/") + "(backup[0-9]+/)?", DIRECTORY + "/");
     }
 
     private void recordStdout(FakeNode node, String out) {

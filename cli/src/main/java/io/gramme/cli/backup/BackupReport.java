@@ -26,9 +26,6 @@ final class BackupReport {
     static ObjectNode examine(Repository repository, boolean readBack) throws IOException {
         List<GenerationSummary> generations = new Catalog(repository).examine(object -> readBack);
         ObjectNode report = Json.object().put("source", "store").put("location", repository.location());
-        report.put(
-                "bytes",
-                generations.stream().mapToLong(GenerationSummary::bytes).sum());
         report.put("problem", "the backup has no complete copy, so nothing can be restored");
         SortedMap<String, String> damage = new TreeMap<>();
         for (GenerationSummary generation : generations) {

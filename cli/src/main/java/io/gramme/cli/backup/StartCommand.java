@@ -207,9 +207,6 @@ final class StartCommand implements Callable<Integer> {
                 .put("location", settings.get(LOCATION))
                 .put("keep", settings.get(KEEP))
                 .put("keyFile", settings.get(KEY_FILE));
-        if (settings.containsKey(TOKEN_FILE)) {
-            json.put("tokenFile", settings.get(TOKEN_FILE));
-        }
         ProcessHandle process = saved.agent().managedProcess().orElse(null);
         if (process != null) {
             json.put("pid", process.pid()).put("log", saved.agent().logFile().toString());
