@@ -68,7 +68,9 @@ final class GoldenScript {
             }
         }
         int status = Integer.parseInt(parts[2]);
-        String text = body.toString().replace(ADDRESS, node.address()).replace(DIRECTORY, CliDirectory.directory().toString());
+        String text = body.toString()
+                .replace(ADDRESS, node.address())
+                .replace(DIRECTORY, CliDirectory.directory().toString());
         String lineEnd = "application/x-ndjson".equals(headers.get("Content-Type")) ? "\n" : "";
         node.on(parts[0] + " " + parts[1], status, headers, status == 204 ? "" : text.stripTrailing() + lineEnd);
         return i;
