@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event of a change feed: the state of a plain key, item or document after it has changed. Immutable.
+ * An event of a change feed: the state of a plain key, item, document or strong key after it has changed. Immutable.
  *
  * <p>The bucket's codecs and resolver run on the calling thread, on each call of {@link #key}, {@link #value},
  * {@link #versioned} or {@link #siblings}. If they throw, only that call fails, so a consumer can set the change aside
@@ -52,6 +52,14 @@ public final class Change<K, V> {
     /** Returns whether an item of a collection has changed. */
     public boolean isItem() {
         return line.sort().length > 0;
+    }
+
+    /**
+     * Returns whether a strong key has changed, which needs {@link ChangeOptions#withStrong}. It is independent of the
+     * plain key with the same name, and has an {@link #etag} but no context.
+     */
+    public boolean isStrong() {
+        return line.isStrong();
     }
 
     /** Decodes the item's sort key; empty for a plain key. */
@@ -130,6 +138,7 @@ public final class Change<K, V> {
     public String toString() {
         return "Change[key=" + Paths.encodeBytes(line.key())
                 + (isItem() ? ", sort=" + Paths.encodeBytes(line.sort()) : "")
+                + (isStrong() ? ", strong" : "")
                 + (reason == null ? ", etag=" + etag() : ", reason=" + reason) + "]";
     }
 }

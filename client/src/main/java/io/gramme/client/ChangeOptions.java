@@ -4,26 +4,34 @@ import static java.util.Objects.requireNonNull;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The options of a change feed. Start with {@link #defaults()} and override individual settings. Immutable. */
 public final class ChangeOptions {
     private static final Duration MIN_HEARTBEAT = Duration.ofSeconds(1);
     private static final Duration MAX_HEARTBEAT = Duration.ofSeconds(60);
-    private static final ChangeOptions DEFAULTS = new ChangeOptions("", 1, 1, Duration.ofSeconds(5), true);
+    private static final ChangeOptions DEFAULTS =
+            new ChangeOptions("", 1, 1, Duration.ofSeconds(5), Set.of(Flag.FOLLOW));
 
     private final String encodedPrefix;
     private final int part;
     private final int parts;
     private final Duration heartbeat;
-    private final boolean follow;
+    private final Set<Flag> flags;
 
-    private ChangeOptions(String encodedPrefix, int part, int parts, Duration heartbeat, boolean follow) {
+    private enum Flag {
+        FOLLOW,
+        STRONG
+    }
+
+    private ChangeOptions(String encodedPrefix, int part, int parts, Duration heartbeat, Set<Flag> flags) {
         this.encodedPrefix = encodedPrefix;
         this.part = part;
         this.parts = parts;
         this.heartbeat = heartbeat;
-        this.follow = follow;
+        this.flags = flags;
     }
 
     /** Returns the options that follow the whole bucket indefinitely, with a heartbeat of five seconds. */
@@ -42,7 +50,7 @@ public final class ChangeOptions {
      */
     public ChangeOptions withPrefix(byte[] prefix) {
         String encoded = Paths.encodeBytes(requireNonNull(prefix, "the prefix is null"));
-        return new ChangeOptions(encoded, part, parts, heartbeat, follow);
+        return new ChangeOptions(encoded, part, parts, heartbeat, flags);
     }
 
     /**
@@ -57,7 +65,7 @@ public final class ChangeOptions {
             throw new IllegalArgumentException("there is no part " + part + " of " + parts
                     + ": parts are numbered from 1 to their count, as in withPart(2, 8)");
         }
-        return new ChangeOptions(encodedPrefix, part, parts, heartbeat, follow);
+        return new ChangeOptions(encodedPrefix, part, parts, heartbeat, flags);
     }
 
     /**
@@ -71,7 +79,7 @@ public final class ChangeOptions {
         if (interval.compareTo(MIN_HEARTBEAT) < 0 || interval.compareTo(MAX_HEARTBEAT) > 0) {
             throw new IllegalArgumentException("the heartbeat " + interval + " is out of range: use 1 to 60 seconds");
         }
-        return new ChangeOptions(encodedPrefix, part, parts, interval, follow);
+        return new ChangeOptions(encodedPrefix, part, parts, interval, flags);
     }
 
     /**
@@ -79,7 +87,27 @@ public final class ChangeOptions {
      * {@linkplain ChangePage#caughtUp() caught up}.
      */
     public ChangeOptions withFollow(boolean follow) {
-        return new ChangeOptions(encodedPrefix, part, parts, heartbeat, follow);
+        return with(Flag.FOLLOW, follow);
+    }
+
+    /**
+     * Returns a copy that also delivers the bucket's {@linkplain Change#isStrong strong keys}, or that omits them (the
+     * default). A lock is reported as a deleted key. A cursor is valid only with the setting that it was issued for.
+     * Strong keys in feeds need feature level 5.
+     */
+    public ChangeOptions withStrong(boolean strong) {
+        return with(Flag.STRONG, strong);
+    }
+
+    private ChangeOptions with(Flag flag, boolean enabled) {
+        Set<Flag> changed = EnumSet.noneOf(Flag.class);
+        changed.addAll(flags);
+        if (enabled) {
+            changed.add(flag);
+        } else {
+            changed.remove(flag);
+        }
+        return new ChangeOptions(encodedPrefix, part, parts, heartbeat, changed);
     }
 
     Duration heartbeat() {
@@ -87,14 +115,15 @@ public final class ChangeOptions {
     }
 
     boolean follows() {
-        return follow;
+        return flags.contains(Flag.FOLLOW);
     }
 
     String toQueryString() {
         return "heartbeat=" + heartbeat.toMillis() + "ms"
                 + (encodedPrefix.isEmpty() ? "" : "&prefix=" + encodedPrefix)
                 + (parts == 1 ? "" : "&part=" + part + "/" + parts)
-                + (follow ? "" : "&follow=false");
+                + (flags.contains(Flag.STRONG) ? "&strong=true" : "")
+                + (follows() ? "" : "&follow=false");
     }
 
     @Override

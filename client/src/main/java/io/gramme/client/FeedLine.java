@@ -16,6 +16,7 @@ final class FeedLine {
     private String type = "";
     private byte[] key = NO_BYTES;
     private byte[] sort = NO_BYTES;
+    private boolean strong;
     private Json etag = Json.missing();
     private Json context = Json.missing();
     private List<JsonSibling> siblings = List.of();
@@ -34,6 +35,7 @@ final class FeedLine {
                 case "keyBase64" -> key = readBase64(reader);
                 case "sort" -> sort = readTextName(reader, sort);
                 case "sortBase64" -> sort = readBase64(reader);
+                case "strong" -> strong = reader.value().truth(false);
                 case "etag" -> etag = reader.value();
                 case "context" -> context = reader.value();
                 case "siblings" -> siblings = readSiblings(reader);
@@ -86,6 +88,10 @@ final class FeedLine {
 
     byte[] sort() {
         return sort;
+    }
+
+    boolean isStrong() {
+        return strong;
     }
 
     String etag() {

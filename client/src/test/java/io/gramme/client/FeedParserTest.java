@@ -55,6 +55,18 @@ class FeedParserTest {
     }
 
     @Test
+    void distinguishesAStrongKeyFromThePlainKeyOfTheSameName() throws IOException {
+        String strong =
+                "{\"type\":\"value\",\"key\":\"k\",\"strong\":true,\"etag\":\"e\",\"siblings\":[{\"text\":\"2\"}]}\n";
+
+        List<Change<String, String>> changes = changes(cluster.bucket, valueLine("k", "1") + strong);
+
+        assertThat(changes).extracting(Change::isStrong).containsExactly(false, true);
+        assertThat(changes).extracting(Change::value).containsExactly("1", "2");
+        assertThat(changes.get(1).context().isNone()).isTrue();
+    }
+
+    @Test
     void pagesDoNotDependOnHowTheBytesArrive() throws IOException {
         String text = cursorLine("c0", "\"copying\":true") + valueLine("größe", "€\\n")
                 + "\n{\"type\":\"future\",\"key\":7}\n"

@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
         name = "tail",
         description = {
             "Prints the changes of a bucket, until interrupted or until --timeout has passed.",
-            "Each event is the state of a plain key, item or document after a change; strong keys are absent. Changes"
+            "Each event is the state of a key, item or document after a change. Changes"
                     + " in quick succession may be shown as one, and events may repeat. With -o json, each event is one"
                     + " line. If a node fails, the command continues at another one."
         })
@@ -80,6 +80,9 @@ public final class TailCommand implements Runnable {
             paramLabel = "I/N",
             description = "Prints one of N shares of the keys, such as 2/8. Each part needs its own cursor file.")
     String part = "1/1";
+
+    @Option(names = "--strong", description = "Also prints the bucket's strong keys. A lock appears as a deleted key.")
+    boolean strong;
 
     @Option(names = "--no-follow", description = "Exits after printing the changes made before the command started.")
     boolean noFollow;
@@ -135,6 +138,7 @@ public final class TailCommand implements Runnable {
         return ChangeOptions.defaults()
                 .withPrefix(ArgumentBytes.bytes(prefix))
                 .withPart(index, Integer.parseInt(matcher.group(2)))
+                .withStrong(strong)
                 .withFollow(!noFollow);
     }
 
@@ -185,13 +189,14 @@ public final class TailCommand implements Runnable {
                         ExitCodes.USAGE,
                         detail,
                         resumed
-                                ? "pass the bucket, --prefix and --part with which " + cursorFile
+                                ? "pass the bucket, --strong, --prefix and --part with which " + cursorFile
                                         + " was written, or another --cursor-file"
                                 : null);
             case "older-members" ->
                 new CommandFailure(
                         ExitCodes.ERROR,
-                        "change feeds need feature level 4, which the cluster has not reached",
+                        (strong ? "--strong needs feature level 5" : "change feeds need feature level 4")
+                                + ", which the cluster has not reached",
                         UPGRADE_ADVICE);
             case "no-such-route" ->
                 new CommandFailure(

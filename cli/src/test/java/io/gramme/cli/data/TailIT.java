@@ -82,6 +82,17 @@ class TailIT {
                 .toList();
     }
 
+    @Test
+    void strongAsksForStrongKeysAndMarksTheirEvents() {
+        String event = "{\"type\":\"deleted\",\"key\":\"k\",\"strong\":true,\"reason\":\"deleted\"}\n";
+        node.on(FEED, 200, HEADERS, event + cursorEvent("c1", true));
+
+        InProcessCli.Result result = tail("--strong", "--no-follow", "-o", "table");
+
+        assertThat(queries()).singleElement().asString().contains("&strong=true");
+        assertThat(result.out()).isEqualTo("deleted  cart/k --strong\n");
+    }
+
     /** Starts a process that treats its stdout as a terminal. */
     private BufferedReader startProcess(String... options) throws IOException {
         List<String> command = new ArrayList<>(List.of(
