@@ -193,6 +193,7 @@ class RestoreIT {
         restore("merge --latest --into merge");
 
         assertThat(texts("lww", "k")).containsExactly("newer");
+        assertThat(counts(restore("lww --latest --in-place --no-undo"))).isEqualTo("1 unchanged");
         assertThat(texts("merge", "text")).containsExactly("newer");
         assertThat(get("merge", "json").findValue("value")).hasToString("{\"a\":1,\"b\":2}");
         operation("patch", "merge", "document", ",'patch':{'inc':{'/views':5}}");
