@@ -42,6 +42,16 @@ record ConsumerBehavior(
                 !steady && random.nextInt(3) == 0);
     }
 
+    /** Returns this behaviour, or the same for the whole cluster or with the bucket's strong keys. */
+    ConsumerBehavior maybeWidened(boolean strongKeys, Randomness random) {
+        int choice = random.nextInt(strongKeys ? 4 : 8);
+        FeedSelection widened = choice < 2
+                ? FeedSelection.ofCluster(selection.part(), selection.parts())
+                : new FeedSelection(
+                        selection.bucket(), selection.prefix(), selection.part(), selection.parts(), choice == 2);
+        return new ConsumerBehavior(number, widened, heartbeatMillis, initialCopy, uptimeMillis, savesAtomically, slow);
+    }
+
     private static <T> T pick(List<T> choices, Randomness random) {
         return choices.get(random.nextInt(choices.size()));
     }
@@ -53,10 +63,11 @@ record ConsumerBehavior(
     @Override
     public String toString() {
         return String.format(
-                "consumer %d (%s/%s*, part %d/%d, from %s)",
+                "consumer %d (%s/%s*%s, part %d/%d, from %s)",
                 number,
                 new String(selection.bucket(), StandardCharsets.UTF_8),
                 new String(selection.prefix(), StandardCharsets.UTF_8),
+                selection.strong() ? " with strong keys" : "",
                 selection.part(),
                 selection.parts(),
                 initialCopy ? "the start" : "now");

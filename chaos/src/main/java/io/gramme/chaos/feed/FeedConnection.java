@@ -2,6 +2,7 @@ package io.gramme.chaos.feed;
 
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.reach.CoverageEvent;
+import io.gramme.chaos.strong.StrongClients;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.feed.Change;
@@ -17,6 +18,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** One response to a consumer, from one node. Checks each page, and passes it on. */
@@ -26,6 +29,8 @@ final class FeedConnection implements FeedSink {
     /** Two clocks drift apart by at most one part in this many. */
     private static final long DRIFT_DIVISOR = 500;
 
+    private static final Pattern TIMES = Pattern.compile("\"at\":(\\d+),\"complete\":(\\d+)");
+
     private final FeedConsumer consumer;
     private final FeedOracle oracle;
     private final RunningNode node;
@@ -34,6 +39,7 @@ final class FeedConnection implements FeedSink {
     private final long openedNanos;
     private final long openedMillis;
     private final Map<Key, EventOrderCheck> orderChecks = new HashMap<>();
+    private final Map<Key, StrongEventCheck.LastValue> lastStrongValues = new HashMap<>();
 
     private @Nullable Feed feed;
     private @Nullable FeedPage lastPage;
@@ -47,6 +53,9 @@ final class FeedConnection implements FeedSink {
 
     /** The number of the store's states that lie before that time, and have been compared with the copy. */
     private int comparedStates;
+
+    /** The same for the acknowledged changes of strong keys. */
+    private int comparedStrongChanges;
 
     FeedConnection(FeedConsumer consumer, FeedOracle oracle, RunningNode node, int shard, FeedRequest request) {
         this.consumer = consumer;
@@ -145,9 +154,16 @@ final class FeedConnection implements FeedSink {
         for (Change change : page.changes()) {
             eventCount += change.kind() == Change.Kind.PURGED ? 0 : 1;
             oracle.checkEvent(consumer.behavior, change, openedMillis, this);
-            orderChecks
-                    .computeIfAbsent(change.key(), key -> new EventOrderCheck(oracle))
-                    .add(change, this);
+            if (change.key().isStrong()) {
+                oracle.strongEvents.checkEvent(consumer.behavior, change, lastStrongValues, this);
+            } else if (FeedOracle.isModelled(change.key())) {
+                orderChecks
+                        .computeIfAbsent(change.key(), key -> new EventOrderCheck(oracle))
+                        .add(change, this);
+            }
+        }
+        if (request.selection().isCluster()) {
+            checkTimes(page);
         }
         if (!page.unresponsive().isEmpty()
                 && (lastPage == null || lastPage.unresponsive().isEmpty())) {
@@ -158,6 +174,21 @@ final class FeedConnection implements FeedSink {
         if (!page.cursor().isCopying()) {
             checkComplete(page);
             checkAllLogs(page);
+        }
+    }
+
+    /** Ties {@code at} and {@code complete} to the node's clock and to {@code behindMillis}, which is checked below. */
+    private void checkTimes(FeedPage page) {
+        List<String> lines = ClusterLines.of(node, page);
+        Matcher times = TIMES.matcher(lines.get(lines.size() - 1));
+        long nowMillis = node.wallMillis();
+        boolean valid = times.find()
+                && Long.parseLong(times.group(1)) == nowMillis
+                && Long.parseLong(times.group(2)) <= Math.max(0, nowMillis - page.behindMillis())
+                && (page.copied() == 1) != page.cursor().isCopying()
+                && page.copied() >= (lastPage == null ? 0 : lastPage.copied());
+        if (!valid) {
+            oracle.reportProblem(this + " sent " + lines.get(lines.size() - 1) + " at " + nowMillis);
         }
     }
 
@@ -192,6 +223,12 @@ final class FeedConnection implements FeedSink {
             if (!oracle.storeSampler.movedWithoutMajority(states.get(comparedStates))) {
                 oracle.checkDelivered(consumer, states.get(comparedStates), this);
             }
+        }
+        oracle.strongEvents.sampleHome();
+        List<StrongClients.Acknowledged> changes = oracle.strongEvents.acknowledged();
+        while (comparedStrongChanges < changes.size()
+                && changes.get(comparedStrongChanges).endNanos() <= completeUntilNanos) {
+            oracle.strongEvents.checkDelivered(consumer, changes.get(comparedStrongChanges++), this);
         }
     }
 

@@ -44,6 +44,7 @@ final class FeedConsumer {
     /** If a member was down at that page, the time of the page. Its disk may hold any versions up to then. */
     private long hiddenUntilMillis;
 
+    private long firstPageNanos;
     private ConsumerState state = new ConsumerState();
     private @Nullable FeedConnection connection;
     private long offlineUntilNanos;
@@ -65,6 +66,11 @@ final class FeedConsumer {
     @Nullable
     FeedConnection connection() {
         return connection;
+    }
+
+    /** The time at which it last began without a cursor. */
+    long firstPageNanos() {
+        return firstPageNanos;
     }
 
     /** The number of 410 responses so far. */
@@ -154,6 +160,7 @@ final class FeedConsumer {
 
     void onPage(FeedConnection from, FeedPage page) {
         if (state.cursor == null && !behavior.initialCopy()) {
+            firstPageNanos = oracle.nowNanos();
             oracle.storeSampler.keys().stream()
                     .filter(oracle.selector(behavior))
                     .forEach(key -> preexisting.put(key, oracle.storeSampler.contextUnion(key)));

@@ -5,8 +5,10 @@ import io.gramme.chaos.documents.DocumentClients;
 import io.gramme.chaos.oracle.Oracle;
 import io.gramme.chaos.oracle.ReadCheck;
 import io.gramme.chaos.reach.CoverageEvent;
+import io.gramme.chaos.strong.StrongClients;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.replication.feed.FeedPage;
+import io.gramme.node.replication.feed.FeedSelection;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The consumers of a run. They do nothing, and cause no event in the simulation, until the first one is added. */
@@ -65,6 +68,7 @@ public final class FeedConsumers {
             Oracle oracle,
             ReadCheck reads,
             DocumentClients documents,
+            StrongClients strong,
             Supplier<List<Key>> keys,
             Consumer<CoverageEvent> coverage) {}
 
@@ -74,15 +78,17 @@ public final class FeedConsumers {
         this.oracle = new FeedOracle(cluster, conditions, observers);
     }
 
-    /** Starts a consumer of one of the buckets. Without faults, the first one stays connected. */
-    public void add(List<String> buckets, Randomness random) {
+    /**
+     * Starts a consumer of one of the buckets, or of the whole cluster. Without faults, the first one stays connected.
+     *
+     * @param strongKeys whether the run has strong keys
+     */
+    public void add(List<String> buckets, boolean strongKeys, Randomness random) {
         boolean first = consumers.isEmpty();
+        boolean steady = first && oracle.conditions.faultless();
         ConsumerBehavior behavior = ConsumerBehavior.random(
-                consumers.size() + 1,
-                buckets,
-                cluster.shape().partitions(),
-                first && oracle.conditions.faultless(),
-                random);
+                consumers.size() + 1, buckets, cluster.shape().partitions(), steady, random);
+        behavior = steady ? behavior : behavior.maybeWidened(strongKeys, random.fork("selection"));
         consumers.add(new FeedConsumer(behavior, oracle, random.fork("behaviour")));
         if (first) {
             tick();
@@ -96,6 +102,7 @@ public final class FeedConsumers {
             consumers.forEach(consumer -> consumer.onTick(millis));
             cluster.running().forEach(oracle.clockSkew::sample);
             oracle.storeSampler.sample();
+            oracle.strongEvents.sampleHome();
         }
     }
 
@@ -137,19 +144,23 @@ public final class FeedConsumers {
     /** A key that is purged while the consumers catch up is left out. */
     private void compare(Function<Key, @Nullable KeyRecord> agreedRecord) {
         Map<Key, @Nullable KeyRecord> before = new HashMap<>();
-        oracle.storeSampler.keys().forEach(key -> before.put(key, agreedRecord.apply(key)));
+        List<FeedConsumer> served = consumers.stream().filter(this::isServed).toList();
+        allKeys().forEach(key -> before.put(key, agreedRecord.apply(key)));
         cluster.run(MAX_SYNC_DELAY);
         long startNanos = oracle.nowNanos();
         cluster.runUntil(
                 CATCH_UP_TIMEOUT,
                 () -> !observers.oracle().hasNoProblems()
-                        || consumers.stream().allMatch(each -> isComplete(each, startNanos)));
-        for (FeedConsumer consumer : observers.oracle().hasNoProblems() ? consumers : List.<FeedConsumer>of()) {
+                        || served.stream().allMatch(each -> isComplete(each, startNanos)));
+        for (FeedConsumer consumer : observers.oracle().hasNoProblems() ? served : List.<FeedConsumer>of()) {
             if (!isComplete(consumer, startNanos)) {
                 oracle.reportProblem(consumer + " has not caught up in " + CATCH_UP_TIMEOUT + ": " + consumer.status());
                 continue;
             }
             oracle.count(CoverageEvent.FEED_COMPARED);
+            if (consumer.behavior.selection().isCluster()) {
+                oracle.count(CoverageEvent.CLUSTER_FEED_COMPARED);
+            }
             for (Key key : keysOf(consumer)) {
                 KeyRecord record = agreedRecord.apply(key);
                 if (haveSameVersions(before.get(key), record) && !oracle.matchesCopy(consumer, key, record)) {
@@ -161,9 +172,20 @@ public final class FeedConsumers {
     }
 
     private List<Key> keysOf(FeedConsumer consumer) {
-        return oracle.storeSampler.keys().stream()
-                .filter(oracle.selector(consumer.behavior))
-                .toList();
+        return allKeys().filter(oracle.selector(consumer.behavior)).toList();
+    }
+
+    private Stream<Key> allKeys() {
+        return Stream.concat(oracle.storeSampler.keys().stream(), oracle.strongEvents.keys().stream());
+    }
+
+    /** Strong keys need a higher feature level, and only the home region serves the cluster's feed. */
+    private boolean isServed(FeedConsumer consumer) {
+        Ring ring = oracle.storeSampler.ring();
+        FeedSelection selection = consumer.behavior.selection();
+        return ring == null
+                || !selection.strong()
+                || (ring.level().allows(FeatureLevel.BACKUPS) && (!selection.isCluster() || oracle.isHome(ring)));
     }
 
     private static boolean haveSameVersions(@Nullable KeyRecord one, @Nullable KeyRecord other) {
@@ -216,7 +238,7 @@ public final class FeedConsumers {
             // The consumers' region was dropped, so no member is left to refuse them.
             return;
         }
-        for (FeedConsumer consumer : consumers) {
+        for (FeedConsumer consumer : consumers.stream().filter(this::isServed).toList()) {
             int refusedBefore = consumer.refusedCursors();
             long deadlineNanos = oracle.nowNanos() + CATCH_UP_TIMEOUT.toNanos();
             while (oracle.cursorPredatesRecovery(consumer) && oracle.nowNanos() < deadlineNanos) {

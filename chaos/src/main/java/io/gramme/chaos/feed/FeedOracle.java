@@ -35,6 +35,7 @@ final class FeedOracle {
     final FeedConsumers.Conditions conditions;
     final StoreSampler storeSampler;
     final ClockSkewTracker clockSkew;
+    final StrongEventCheck strongEvents;
 
     private final FeedConsumers.Observers observers;
 
@@ -44,6 +45,19 @@ final class FeedOracle {
         this.observers = observers;
         this.storeSampler = new StoreSampler(cluster, conditions.region(), observers.keys());
         this.clockSkew = new ClockSkewTracker(this::nowNanos);
+        this.strongEvents = new StrongEventCheck(this, observers.strong());
+    }
+
+    /** Whether the consumers' region is the home region. */
+    boolean isHome(Ring ring) {
+        return ring.regions().home().name().equals(conditions.region());
+    }
+
+    /** Whether a key is a plain key, item or document whose writes the oracles know. */
+    static boolean isModelled(Key key) {
+        String bucket = new String(key.bucket(), StandardCharsets.UTF_8);
+        return !key.isStrong()
+                && List.of("kv", Cluster.LWW_BUCKET, DocumentClients.BUCKET).contains(bucket);
     }
 
     /** Returns a test for the keys that a consumer follows. The parts are consecutive runs of partitions. */
@@ -51,8 +65,8 @@ final class FeedOracle {
         FeedSelection selection = behavior.selection();
         return key -> {
             int length = selection.prefix().length;
-            return !key.isStrong()
-                    && Arrays.equals(key.bucket(), selection.bucket())
+            return (selection.strong() || !key.isStrong())
+                    && (selection.isCluster() || Arrays.equals(key.bucket(), selection.bucket()))
                     && key.name().length >= length
                     && Arrays.equals(key.name(), 0, length, selection.prefix(), 0, length)
                     && (selection.parts() == 1 || partOf(key, selection.parts()) == selection.part());
@@ -79,6 +93,8 @@ final class FeedOracle {
             reportProblem(source + " received " + key + ", which it has not selected");
         } else if ((change.kind() == Change.Kind.VALUE) != (view != null && !view.isNotFound())) {
             reportProblem(source + " received " + change);
+        } else if (!isModelled(key)) {
+            return;
         } else if (view == null) {
             checkReason(change, source);
         } else if (DocumentClients.isDocument(key)) {
@@ -129,7 +145,9 @@ final class FeedOracle {
     /** Whether a consumer's copy of a key equals a record, or the consumer need not know the key. */
     boolean matchesCopy(FeedConsumer consumer, Key key, @Nullable KeyRecord record) {
         LiveView view = consumer.state().view(key);
-        if (record == null) {
+        if (key.isStrong()) {
+            return strongEvents.matchesCopy(consumer, key, record);
+        } else if (record == null) {
             return view == null;
         } else if (!consumer.behavior.initialCopy() && !consumer.state().events.containsKey(key)) {
             return !consumer.expectsEvent(key, record.context());
@@ -169,7 +187,10 @@ final class FeedOracle {
         return "the owners have " + key + " as "
                 + (record == null ? "nothing" : describe(record.siblings()) + " in " + record.context())
                 + ", and its last event is " + (lastEvent == null ? "missing" : lastEvent.kind())
-                + (view == null ? "" : " " + describe(view.siblings()) + " in " + view.context());
+                + (view == null ? "" : " " + describe(view.siblings()) + " in " + view.context())
+                + (key.isStrong() && lastEvent != null
+                        ? ", fence " + lastEvent.fence() + ", token " + lastEvent.lockToken()
+                        : "");
     }
 
     private static List<String> describe(List<Sibling> versions) {
@@ -190,7 +211,11 @@ final class FeedOracle {
         ConsumerState.SavedCursor saved = consumer.state().cursor;
         long ageMillis = saved == null ? 0 : (nowNanos() - saved.completeUntilNanos()) / NANOS_PER_MILLI;
         boolean expired = ageMillis + ageMillis / 500 + clockSkew.maxSkewMillis() + 2 >= conditions.ledgerKeepMillis();
-        if (conditions.clocksAgree() && !expired && !anyNodeInOtherTerm(saved) && !predatesMostDisks(saved)) {
+        if (conditions.clocksAgree()
+                && !expired
+                && !anyNodeInOtherTerm(saved)
+                && !predatesMostDisks(saved)
+                && !predatesAcceptedLoss(saved)) {
             reportProblem(consumer + " was refused at " + nowNanos() / NANOS_PER_MILLI + " ms with a cursor that is "
                     + ageMillis + " ms old: " + failure.detail());
         }
@@ -199,6 +224,15 @@ final class FeedOracle {
     private boolean predatesMostDisks(ConsumerState.@Nullable SavedCursor saved) {
         FeedCursor cursor = saved == null ? null : FeedCursorCodec.decode(saved.bytes());
         return cursor != null && storeSampler.predatesMostDisks(cursor);
+    }
+
+    private boolean predatesAcceptedLoss(ConsumerState.@Nullable SavedCursor saved) {
+        FeedCursor cursor = saved == null ? null : FeedCursorCodec.decode(saved.bytes());
+        Ring ring = storeSampler.ring();
+        return cursor != null
+                && ring != null
+                && cursor.strongSince() != 0
+                && cursor.strongSince() != ring.level().strongSince();
     }
 
     /** A node that has not received the ring of a recovery yet also refuses the cursors from after it. */

@@ -25,6 +25,7 @@ public enum CoverageDimension {
     STRONG_KEYS(CoverageEvent.STRONG_CHANGED, CoverageEvent.STRONG_CHANGED_IN_A_MOVE),
     LOCKS(CoverageEvent.LOCK_GRANTED),
     FEEDS(CoverageEvent.FEED_COMPARED),
+    CLUSTER_FEEDS(CoverageEvent.CLUSTER_FEED_COMPARED),
     STREAMS(CoverageEvent.STREAM_ANSWERED),
     SDK(CoverageEvent.SDK_CART_CHECKED),
     BUCKET_SETTINGS(CoverageEvent.SETTING_CHANGED, CoverageEvent.SETTING_PENDING),

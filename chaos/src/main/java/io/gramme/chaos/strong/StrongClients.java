@@ -22,6 +22,8 @@ import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -58,6 +60,7 @@ public final class StrongClients {
     private final Set<Key> keys = new LinkedHashSet<>();
     private final Set<Key> cutKeys = new HashSet<>();
     private final Map<Key, Integer> cutCounts = new HashMap<>();
+    private final List<Acknowledged> acknowledged = new ArrayList<>();
 
     /** By key and version, the time after which no read may begin and return that version. */
     private final Map<String, Long> expiryDeadlineNanos = new HashMap<>();
@@ -82,6 +85,9 @@ public final class StrongClients {
             return firstClockStepNanos == Long.MAX_VALUE;
         }
     }
+
+    /** A change that a client knows to be applied, and the times of its call. */
+    public record Acknowledged(Key key, long version, long startNanos, long endNanos) {}
 
     /** @param onSent receives each attempt and the number of its machine */
     public record Observers(
@@ -109,6 +115,16 @@ public final class StrongClients {
     /** The keys that calls have used so far. */
     public List<Key> keys() {
         return List.copyOf(keys);
+    }
+
+    /** The acknowledged changes so far, oldest first. */
+    public List<Acknowledged> acknowledged() {
+        return Collections.unmodifiableList(acknowledged);
+    }
+
+    /** Whether a key's history has never been cut. */
+    public boolean isHistoryWhole(Key key) {
+        return !cutCounts.containsKey(key);
     }
 
     /** Whether every call has ended and no attempt is still on its way to a node. */
@@ -155,7 +171,7 @@ public final class StrongClients {
 
     /** A key may keep its highest fencing token across a cut, but its new history starts without one. */
     boolean isFenceKnown(Key key) {
-        return !cutCounts.containsKey(key);
+        return isHistoryWhole(key);
     }
 
     boolean isHistoryCut(Key key) {
@@ -217,6 +233,7 @@ public final class StrongClients {
             }
             if (result instanceof StrongResult.Applied applied) {
                 newestVersion = Math.max(newestVersion, applied.version());
+                acknowledged.add(new Acknowledged(key, applied.version(), startNanos, loop.nowNanos()));
                 count(isMoving(key) ? CoverageEvent.STRONG_CHANGED_IN_A_MOVE : CoverageEvent.STRONG_CHANGED);
             }
             onEnd.accept(result);

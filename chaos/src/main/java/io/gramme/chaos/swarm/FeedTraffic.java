@@ -5,6 +5,7 @@ import io.gramme.chaos.cluster.RetentionPeriods;
 import io.gramme.chaos.documents.DocumentClients;
 import io.gramme.chaos.feed.FeedConsumers;
 import io.gramme.chaos.oracle.Oracle;
+import io.gramme.chaos.strong.StrongClients;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -13,7 +14,8 @@ import java.util.stream.Stream;
 final class FeedTraffic {
     private FeedTraffic() {}
 
-    static FeedConsumers consumers(SwarmPlan plan, Oracle oracle, Workload workload, DocumentClients documents) {
+    static FeedConsumers consumers(
+            SwarmPlan plan, Oracle oracle, Workload workload, DocumentClients documents, StrongClients strong) {
         RetentionPeriods retention = Objects.requireNonNullElse(plan.shape().retention(), RetentionPeriods.UNLIMITED);
         return new FeedConsumers(
                 workload.cluster(),
@@ -28,6 +30,7 @@ final class FeedTraffic {
                         oracle,
                         workload.readCheck(),
                         documents,
+                        strong,
                         () -> Stream.concat(oracle.keys().stream(), documents.keys().stream())
                                 .toList(),
                         workload::count));

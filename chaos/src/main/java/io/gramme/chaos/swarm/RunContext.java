@@ -76,7 +76,7 @@ final class RunContext {
                 plan,
                 responders,
                 new DocumentClients.Observers(oracle::reportProblem, coverage, workload.open()::put));
-        this.feeds = FeedTraffic.consumers(plan, oracle, workload, documents.clients());
+        this.feeds = FeedTraffic.consumers(plan, oracle, workload, documents.clients(), strong.clients());
         this.sdk = new SdkClients(
                 cluster,
                 new SdkClients.Conditions(plan.hasStrongKeys(), plan.clocksAgree()),

@@ -97,7 +97,7 @@ final class SafetyPhase {
         } else if (step.action().isDocumentOperation()) {
             run.documents.apply(step);
         } else if (step.action() == Action.START_FEED_CONSUMER) {
-            run.feeds.add(FeedTraffic.buckets(plan), step.randomness());
+            run.feeds.add(FeedTraffic.buckets(plan), plan.hasStrongKeys(), step.randomness());
         } else if (step.action().isFault()) {
             run.ringMonitor.beforeFault(step.machine());
             run.collectionChecks.beforeFault(step);

@@ -63,6 +63,10 @@ final class StrongTraffic {
         workload.step(step.randomness());
     }
 
+    StrongClients clients() {
+        return clients;
+    }
+
     List<Key> keys() {
         return clients.keys();
     }
