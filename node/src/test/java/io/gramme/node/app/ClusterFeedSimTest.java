@@ -234,7 +234,8 @@ class ClusterFeedSimTest {
         long writtenMillis = wallMillis();
 
         fixture.stepClocks(Duration.ofHours(1));
-        fixture.run(Duration.ofSeconds(20));
+        // The agreed clock follows only after the nodes have compared their clocks again.
+        fixture.run(Duration.ofMinutes(2));
 
         assertThat(consumer.lastPage().cursor().completeUntilMillis()).isLessThan(writtenMillis);
         noReads.remove();
