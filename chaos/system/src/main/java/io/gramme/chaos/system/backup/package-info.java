@@ -1,0 +1,2 @@
+/** {@code ./chaos/run backup}: continuous backups through faults, an accident and the loss of the cluster. */
+package io.gramme.chaos.system.backup;
