@@ -174,7 +174,8 @@ final class ComparedStore {
         afterTrialTasks.forEach(Runnable::run);
     }
 
-    private void awaitQuiet() throws InterruptedException {
+    /** Waits up to two seconds for background work to end. */
+    void awaitQuiet() throws InterruptedException {
         for (int i = 0; i < MAX_QUIET_WAITS; i++) {
             long cpuNanosBefore = CpuNanos.totalOf(pids());
             TimeUnit.MILLISECONDS.sleep(QUIET_MILLIS);

@@ -44,14 +44,15 @@ final class Report {
         StringBuilder table = new StringBuilder("\n| median (least to greatest) |");
         columns.forEach(column -> table.append(' ').append(column).append(" |"));
         table.append("\n|---|").append("---|".repeat(columns.size())).append('\n');
-        rows.forEach((row, values) -> {
-            table.append("| ").append(row).append(" |");
-            columns.forEach(column -> table.append(' ')
-                    .append(formatCell(values.getOrDefault(column, List.of("-"))))
-                    .append(" |"));
-            table.append('\n');
-        });
+        rows.keySet().forEach(row -> table.append(row(row)));
         return table.toString();
+    }
+
+    /** Renders one line of the table. */
+    String row(String name) {
+        return columns.stream()
+                .map(column -> formatCell(rows.get(name).getOrDefault(column, List.of("-"))))
+                .collect(Collectors.joining(" | ", "| " + name + " | ", " |\n"));
     }
 
     private static String formatCell(List<Object> values) {

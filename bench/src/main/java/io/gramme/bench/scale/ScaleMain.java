@@ -2,6 +2,7 @@ package io.gramme.bench.scale;
 
 import io.gramme.testkit.measure.CommandOptions;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The command {@code bench/run scale}. */
 public final class ScaleMain {
@@ -46,6 +47,7 @@ public final class ScaleMain {
             new Scenario("locks", LocksScenario.DEFAULTS, LocksScenario::run),
             new Scenario("documents", DocumentsScenario.DEFAULTS, DocumentsScenario::run),
             new Scenario("feed", FeedScenario.DEFAULTS, FeedScenario::run),
+            new Scenario("backup", BackupScenario.DEFAULTS, BackupScenario::run),
             new Scenario("regions", RegionsScenario.DEFAULTS, RegionsScenario::run));
 
     private ScaleMain() {}
@@ -71,7 +73,20 @@ public final class ScaleMain {
                     "  %-11s %s%n", available.name, new CommandOptions(available.defaults, List.of())));
             System.exit(2);
         }
-        System.exit(runScenario(scenario, List.of(arguments).subList(1, arguments.length)));
+        List<String> options = List.of(arguments).subList(1, arguments.length);
+        System.exit(runScenario(scenario, scenario.defaults.startsWith("scenes=") ? withScenes(options) : options));
+    }
+
+    /** Turns the words before the first option into the option {@code --scenes}. */
+    private static List<String> withScenes(List<String> arguments) {
+        List<String> scenes =
+                arguments.stream().takeWhile(word -> !word.startsWith("-")).toList();
+        return scenes.isEmpty()
+                ? arguments
+                : Stream.concat(
+                                Stream.of("--scenes", String.join(",", scenes)),
+                                arguments.stream().skip(scenes.size()))
+                        .toList();
     }
 
     private static int runScenario(Scenario scenario, List<String> arguments) {
