@@ -246,6 +246,19 @@ class RestoreIT {
     }
 
     @Test
+    void undoesTheEndOfAnAccidentThatReachedTheBackupLate() throws IOException {
+        backup.commit(then, value("late", "cleared", "a"), value("late", "reused", "b"));
+        String rewritten = "{'contentType':'text/plain; charset=utf-8','text':'new','lastModified':'"
+                + Instant.ofEpochMilli(then + 4_000) + "'}";
+        backup.commit(then + 5_000, deleted("late", "cleared"), event("late", "reused", rewritten));
+        put("late", "reused", "new");
+
+        assertThat(counts(restore("late --in-place --no-undo --at " + then + " --until " + (then + 2_000))))
+                .isEqualTo("1 creates, 1 spared");
+        assertRefused("late --in-place --at " + then + " --until " + (then + 6_000), "is not complete until");
+    }
+
+    @Test
     void aKeyThatCannotBeWrittenFailsTheRestoreWhichResumesAtTheSameTime() throws IOException {
         backup.commit(then, value("resume", "a", "old"), event("resume", "b", "{'metadata':{'a b':'c'},'text':''}"));
         assertRefused("resume --latest --into resumed", "conflict: resumed/b", "the restore is incomplete");

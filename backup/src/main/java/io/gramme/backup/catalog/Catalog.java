@@ -86,12 +86,38 @@ public final class Catalog {
         } else if (best == null) {
             throw refusal(time + " is before the first complete copy");
         } else if (!isCommitted) {
-            throw refusal(time + " is after the last commit; wait a few seconds, or use --latest");
+            throw refusal(time + " is after the last commit; use an earlier time or --latest");
         } else if (best.isInGap() && !allowGap) {
             throw refusal(time + " is in a gap; --allow-gap restores a state that is complete only until "
                     + Instant.ofEpochMilli(best.completeMillis()));
         }
         return best;
+    }
+
+    /**
+     * The earliest state that includes every write up to a cluster time. It may also include later ones.
+     *
+     * @throws BackupException if there is none, or only one from over a minute later and gaps are not allowed
+     */
+    public RestorePoint completeUntil(long millis, boolean allowGap) throws IOException {
+        RestorePoint earliest = null;
+        for (String name : repository.generations().descendingSet()) {
+            Generation generation = read(name);
+            RestorePoint point = generation.completeUntil(millis);
+            if (point != null && (earliest == null || point.atMillis() < earliest.atMillis())) {
+                earliest = point;
+            }
+            if (generation.at(millis) != null) {
+                break;
+            }
+        }
+        if (earliest == null) {
+            throw refusal("the backup is not complete until " + Instant.ofEpochMilli(millis));
+        } else if (earliest.atMillis() - millis > Ranges.MAX_BEHIND_MILLIS && !allowGap) {
+            throw refusal(Instant.ofEpochMilli(millis) + " is in a gap; --allow-gap uses the state of "
+                    + Instant.ofEpochMilli(earliest.atMillis()));
+        }
+        return earliest;
     }
 
     private Generation read(String name) throws IOException {
@@ -101,6 +127,17 @@ public final class Catalog {
     private BackupException refusal(String reason) throws IOException {
         return new BackupException(
                 reason + "; " + rangesOf(examine(object -> false)).describe());
+    }
+
+    /** The last mark of the newest restorable generation. It reads one commit, and so does not notice damage. */
+    public Commit.Mark newestMark() throws IOException {
+        for (String name : repository.generations().descendingSet()) {
+            Commit commit = repository.newestCommit(name);
+            if (commit != null && commit.hasMarks()) {
+                return commit.lastMark();
+            }
+        }
+        return new Commit.Mark(0, 0);
     }
 
     /** The highest fence or fencing token anywhere in the backup. */

@@ -99,6 +99,18 @@ final class Generation {
         return best;
     }
 
+    /** The earliest state that is complete until a time, or {@code null} if there is none. */
+    @Nullable
+    RestorePoint completeUntil(long millis) {
+        return intact.values().stream()
+                .flatMap(commit -> commit.marks().stream())
+                .filter(mark -> mark.complete() >= millis)
+                .map(Mark::at)
+                .min(Long::compare)
+                .map(this::at)
+                .orElse(null);
+    }
+
     GenerationSummary summary() {
         Ranges ranges = Ranges.NONE;
         long completeMillis = 0;

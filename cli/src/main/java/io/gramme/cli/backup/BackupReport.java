@@ -7,6 +7,7 @@ import io.gramme.backup.catalog.Catalog;
 import io.gramme.backup.catalog.GenerationSummary;
 import io.gramme.backup.format.Repository;
 import io.gramme.backup.store.ObjectStore;
+import io.gramme.cli.api.PrintableName;
 import io.gramme.cli.cluster.MoveProgress;
 import io.gramme.cli.output.Console;
 import io.gramme.cli.output.Json;
@@ -99,7 +100,7 @@ final class BackupReport {
 
     private static void line(StringBuilder out, String name, String value) {
         if (!value.isEmpty()) {
-            out.append(String.format(Locale.ROOT, "%-12s%s\n", name, value));
+            out.append(String.format(Locale.ROOT, "%-12s%s\n", name, PrintableName.escapeControls(value)));
         }
     }
 

@@ -5,6 +5,7 @@ import io.gramme.backup.catalog.RestorePoint;
 import io.gramme.backup.format.EntrySink;
 import io.gramme.backup.format.KeyId;
 import io.gramme.backup.format.Repository;
+import io.gramme.cli.api.Await;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.command.ArgumentBytes;
 import io.gramme.cli.command.CommandFailure;
@@ -13,6 +14,7 @@ import io.gramme.cli.output.Console;
 import io.gramme.cli.output.ProgressBar;
 import io.gramme.common.text.Units;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.ZoneId;
 import java.util.Arrays;
 import java.util.Objects;
@@ -24,6 +26,8 @@ import picocli.CommandLine.Parameters;
 
 /** The options that select keys and a time in a backup. */
 final class BackupSelection {
+    private static final long COMMIT_WAIT_SECONDS = 25;
+
     @Parameters(
             arity = "0..1",
             paramLabel = "BUCKET[/KEY]",
@@ -94,9 +98,20 @@ final class BackupSelection {
     }
 
     RestorePoint point(Catalog catalog, long nowMillis) throws IOException {
-        return at == null
-                ? catalog.latest()
-                : catalog.at(PointInTime.parse(at, nowMillis, ZoneId.systemDefault()), allowGap);
+        if (at == null) {
+            return catalog.latest();
+        }
+        long atMillis = PointInTime.parse(at, nowMillis, ZoneId.systemDefault());
+        awaitCommit(catalog, atMillis, nowMillis);
+        return catalog.at(atMillis, allowGap);
+    }
+
+    /** Gives the agent time to commit a moment that has only just passed. */
+    static void awaitCommit(Catalog catalog, long millis, long nowMillis) throws IOException {
+        long ageSeconds = (nowMillis - millis) / 1_000;
+        while (ageSeconds++ < COMMIT_WAIT_SECONDS && catalog.newestMark().complete() < millis) {
+            Await.pause(Duration.ofSeconds(1));
+        }
     }
 
     /** Downloads and verifies the selected entries, with a progress display. */

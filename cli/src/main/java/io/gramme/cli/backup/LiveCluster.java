@@ -141,8 +141,16 @@ final class LiveCluster {
     }
 
     void mergeTokens(JsonNode tokens) {
-        admin.send(CliRequest.json("POST", BackupRoutes.STATUS + "/tokens", tokens))
-                .orFail();
+        JsonNode result = admin.send(CliRequest.json("POST", BackupRoutes.STATUS + "/tokens", tokens))
+                .orFail()
+                .json();
+        cli.console().note("access tokens added: " + result.path("added").size());
+        for (JsonNode token : result.path("skipped")) {
+            cli.console()
+                    .warn("the token " + token.path("name").asText() + " was not restored: "
+                            + token.path("reason").asText());
+        }
+        result.path("notes").forEach(note -> cli.console().warn(note.asText()));
     }
 
     private CliResponse send(CliRequest request) {
@@ -223,18 +231,13 @@ final class LiveCluster {
                     remedy);
         }
         cli.console().note("waiting until the backup covers the present");
+        Catalog catalog = new Catalog(repository);
         Duration timeout = cli.timeoutOr(COVERAGE_TIMEOUT);
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         while (System.nanoTime() - deadlineNanos < 0) {
-            for (String generation : repository.generations().descendingSet()) {
-                Commit commit = repository.newestCommit(generation);
-                if (commit != null && commit.hasMarks() && commit.lastMark().complete() >= nowMillis) {
-                    RestorePoint point =
-                            new Catalog(repository).at(commit.lastMark().at(), true);
-                    if (point.completeMillis() >= nowMillis) {
-                        return point;
-                    }
-                }
+            Commit.Mark mark = catalog.newestMark();
+            if (mark.complete() >= nowMillis) {
+                return catalog.at(mark.at(), true);
             }
             Await.pause(Duration.ofSeconds(1));
         }

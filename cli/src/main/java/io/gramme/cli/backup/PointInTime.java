@@ -28,7 +28,9 @@ final class PointInTime {
         String upper = text.strip().toUpperCase(Locale.ROOT);
         Matcher clock = CLOCK_TIME.matcher(upper);
         try {
-            if (upper.endsWith("AGO")) {
+            if (upper.equals("NOW")) {
+                return nowMillis;
+            } else if (upper.endsWith("AGO")) {
                 String amount = upper.toLowerCase(Locale.ROOT)
                         .replaceAll("\\s|ago$", "")
                         .replaceAll("(?<=\\d)(?:(s)ec(?:ond)?|(m)in(?:ute)?|(h)our|(d)ay)s?", "$1$2$3$4");

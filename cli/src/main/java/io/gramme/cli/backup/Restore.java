@@ -98,6 +98,7 @@ final class Restore {
                     command,
                     settings,
                     point.atMillis(),
+                    untilMillis(),
                     cluster.timeMillis(),
                     shiftMillis,
                     fenceMillis << TOKEN_COUNTER_BITS,
@@ -126,16 +127,23 @@ final class Restore {
         return Long.parseLong(note.getProperty(name));
     }
 
+    private long untilMillis() {
+        return command.until == null
+                ? Long.MAX_VALUE
+                : PointInTime.parse(command.until, noted("started"), ZoneId.systemDefault());
+    }
+
+    /** A state with the whole accident. The state at that very time could lack its end, because the feed lags. */
     private @Nullable RestorePoint untilPoint(RestorePoint point) throws IOException {
         if (command.until == null) {
             return null;
         }
-        long untilMillis = PointInTime.parse(command.until, noted("started"), ZoneId.systemDefault());
         BackupSelection.require(
-                untilMillis > point.atMillis(),
-                "--until is " + PointInTime.format(untilMillis) + ", but must be after "
+                untilMillis() > point.atMillis(),
+                "--until is " + PointInTime.format(untilMillis()) + ", but must be after "
                         + PointInTime.format(point.atMillis()));
-        return catalog.at(untilMillis, selection.allowGap);
+        BackupSelection.awaitCommit(catalog, untilMillis(), noted("started"));
+        return catalog.completeUntil(untilMillis(), selection.allowGap);
     }
 
     /** Returns the target's time once it is safely past every saved fencing token, or 0 if there is none. */
@@ -250,7 +258,8 @@ final class Restore {
         report.put("changedSettings", newSettings.size());
         StringBuilder text = new StringBuilder("state " + BackupSelection.describe(point) + "\n");
         if (until != null) {
-            text.append("sparing changes since the state " + BackupSelection.describe(until) + "\n");
+            text.append("sparing writes after " + PointInTime.format(untilMillis()) + " and deletes after "
+                    + PointInTime.format(until.atMillis()) + "\n");
         }
         newSettings.forEach((bucket, settings) ->
                 text.append("settings of " + PrintableName.escapeControls(bucket) + ": " + settings + "\n"));

@@ -27,6 +27,7 @@ final class RestorePlan implements Closeable {
      * What determines the writes, apart from the keys' states.
      *
      * @param atMillis the time of the saved state
+     * @param untilMillis a key that was written after this time is spared
      * @param shiftMillis is added to every saved expiry time
      * @param newFence replaces every fence that is not 0, unless it is 0 itself
      * @param majority the owners that must store each write
@@ -35,6 +36,7 @@ final class RestorePlan implements Closeable {
             RestoreCommand command,
             SavedSettings settings,
             long atMillis,
+            long untilMillis,
             long nowMillis,
             long shiftMillis,
             long newFence,
@@ -73,6 +75,9 @@ final class RestorePlan implements Closeable {
         JsonNode untilLine = StoredValue.parseLine(row.get(ScratchTable.Column.LATER));
         RestoreAction action = RestoreAction.decide(
                 saved, mayOverwrite ? null : StoredValue.visible(untilLine, siblings, rules.nowMillis), live);
+        if (action != RestoreAction.KEEP && StoredValue.lastModifiedMillis(untilLine) > rules.untilMillis) {
+            action = RestoreAction.SPARE;
+        }
         long fence = savedLine.path("fence").asLong();
         boolean isAbsent = saved.isEmpty() && live.isEmpty();
         if (!isAbsent) {

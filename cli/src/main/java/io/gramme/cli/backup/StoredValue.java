@@ -34,6 +34,17 @@ record StoredValue(ByteBuffer bytes, String contentType, JsonNode metadata, long
                 : 0;
     }
 
+    /** The time of a line's newest sibling, rounded down to a second, or 0 if it has none. */
+    static long lastModifiedMillis(JsonNode line) {
+        return line.path("siblings")
+                .valueStream()
+                .filter(sibling -> sibling.has("lastModified"))
+                .mapToLong(sibling ->
+                        Instant.parse(sibling.path("lastModified").asText()).toEpochMilli())
+                .max()
+                .orElse(0);
+    }
+
     /** Parses a line of a {@link ScratchTable}. A key without one has no siblings. */
     static JsonNode parseLine(byte @Nullable [] line) throws IOException {
         return line == null ? MissingNode.getInstance() : StoredJson.read(line);
@@ -70,6 +81,7 @@ record StoredValue(ByteBuffer bytes, String contentType, JsonNode metadata, long
     }
 
     /** Adds the value to a batch's put. */
+    @SuppressWarnings("ByteBufferBackingArray") // the buffer wraps a whole array, only to compare its content
     ObjectNode addTo(ObjectNode put) {
         put.put("contentType", contentType).put("base64", Base64.getEncoder().encodeToString(bytes.array()));
         if (!metadata.isEmpty()) {
