@@ -106,8 +106,8 @@ class RetentionTest {
     }
 
     @Test
-    void deletesAnAbandonedCopyOnceALaterOneIsComplete() throws IOException {
-        backup.start(ModelBackup.generationsOf(3_600, 3_600));
+    void keepsAnUnfinishedCopyUntilItExpiresBecauseAnotherAgentMayCompleteIt() throws IOException {
+        backup.start(SETTINGS);
         for (int key = 0; key < 100; key++) {
             cluster.write("logs/k" + key, "first");
         }
@@ -118,7 +118,24 @@ class RetentionTest {
         assertThat(abandoned).hasSize(1);
         backup.run(30);
 
-        assertThat(backup.generations()).hasSize(1).doesNotContainAnyElementsOf(abandoned);
+        assertThat(backup.generations()).hasSize(2).containsAll(abandoned);
+        backup.run(200);
+        assertThat(backup.generations()).doesNotContainAnyElementsOf(abandoned);
+    }
+
+    @Test
+    void doesNotReportALateCommitInADeletedGenerationAsDamage() throws IOException {
+        String oldest = writeGenerations().get(0);
+        String commit = backup.repository.commits(oldest).lastKey();
+        byte[] bytes = backup.store.get(commit);
+        expireAll(backup.repository);
+        backup.store.put(commit, bytes);
+
+        Maintenance.Report ofItsWriter =
+                new Maintenance(Set.of(), Set.of(oldest), OptionalLong.of(Long.MAX_VALUE)).run(backup.repository);
+
+        assertThat(ofItsWriter.generations()).hasSize(3).noneMatch(generation -> generation.isDamaged());
+        assertThat(expireAll(backup.repository).deleted()).containsExactly(oldest);
     }
 
     @Test

@@ -52,16 +52,22 @@ public record Maintenance(Set<String> readBack, Set<String> inUse, OptionalLong 
 
     /** Replaces the successor's summary with the result of reading it back. */
     private List<String> findObsolete(Catalog catalog, List<GenerationSummary> generations) throws IOException {
-        Retention retention = Retention.of(generations, inUse, keepFromMillis.getAsLong());
-        List<String> obsolete = new ArrayList<>(retention.abandoned());
+        Retention retention = Retention.of(generations, keepFromMillis.getAsLong());
         if (retention.successor() != null && !retention.expired().isEmpty()) {
             GenerationSummary successor = catalog.examine(retention.successor(), object -> true);
             generations.replaceAll(generation -> generation.name().equals(successor.name()) ? successor : generation);
             if (!successor.isDamaged() && successor.isRestorable()) {
-                obsolete.addAll(retention.expired());
+                // An agent that was paused may have added commits to a generation after its deletion.
+                generations.replaceAll(generation ->
+                        generation.isDamaged() && retention.expired().contains(generation.name())
+                                ? partlyDeleted(generation.name())
+                                : generation);
+                return retention.expired().stream()
+                        .filter(name -> !inUse.contains(name))
+                        .toList();
             }
         }
-        return obsolete;
+        return List.of();
     }
 
     private static GenerationSummary partlyDeleted(String name) {
