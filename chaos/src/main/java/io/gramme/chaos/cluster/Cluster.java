@@ -169,6 +169,12 @@ public final class Cluster {
         hosts.get(number).setSeeds(machineNames);
     }
 
+    /** Changes a setting of all machines, effective from their next start. */
+    public void configure(String key, String value) {
+        shape = shape.with(key, value);
+        hosts.forEach(host -> host.configure(key, value));
+    }
+
     /** Sets the tap that observes every message sent from now on. */
     public void tapMessages(MessageTap newTap) {
         messageTap = newTap;

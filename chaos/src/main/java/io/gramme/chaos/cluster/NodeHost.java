@@ -30,12 +30,13 @@ final class NodeHost implements NodeProgram<RunningNode> {
 
     private static final FeatureLevel NEWEST_LEVEL = new FeatureLevel(FeatureLevel.NEWEST, "simulated");
 
-    private final ClusterShape shape;
     private final int machine;
     private final Simulation simulation;
     private final NodeMetrics metrics;
     private final MessageTap tap;
     private final RequestTap requestTap;
+    private ClusterShape shape;
+    private List<String> seedMachines;
     private GrammeConfig config;
     private FeatureLevel releaseLevel;
 
@@ -43,10 +44,9 @@ final class NodeHost implements NodeProgram<RunningNode> {
             ClusterShape shape, int machine, Simulation simulation, NodeMetrics metrics, T tap) {
         this.shape = shape;
         this.machine = machine;
-        this.config = config(
-                shape,
-                machine,
-                IntStream.range(0, shape.nodes()).mapToObj(ClusterShape::name).toList());
+        this.seedMachines =
+                IntStream.range(0, shape.nodes()).mapToObj(ClusterShape::name).toList();
+        this.config = config(shape, machine, seedMachines);
         this.simulation = simulation;
         this.metrics = metrics;
         this.tap = tap;
@@ -63,8 +63,15 @@ final class NodeHost implements NodeProgram<RunningNode> {
         return releaseLevel.equals(NEWEST_LEVEL);
     }
 
+    /** Changes a setting from the next start. */
+    void configure(String key, String value) {
+        shape = shape.with(key, value);
+        setSeeds(seedMachines);
+    }
+
     /** Sets the machines that are the node's seeds from its next start. */
     void setSeeds(List<String> machines) {
+        seedMachines = machines;
         config = config(shape, machine, machines);
     }
 

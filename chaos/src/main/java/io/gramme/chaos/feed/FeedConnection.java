@@ -155,7 +155,7 @@ final class FeedConnection implements FeedSink {
             eventCount += change.kind() == Change.Kind.PURGED ? 0 : 1;
             oracle.checkEvent(consumer.behavior, change, openedMillis, this);
             if (change.key().isStrong()) {
-                oracle.strongEvents.checkEvent(consumer.behavior, change, lastStrongValues, this);
+                oracle.strongEvents.checkEvent(request.selection(), change, lastStrongValues, this);
             } else if (FeedOracle.isModelled(change.key())) {
                 orderChecks
                         .computeIfAbsent(change.key(), key -> new EventOrderCheck(oracle))

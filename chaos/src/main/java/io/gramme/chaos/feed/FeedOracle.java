@@ -86,12 +86,18 @@ final class FeedOracle {
      * @param earliestMillis the serving node's clock when the feed was opened
      */
     void checkEvent(ConsumerBehavior behavior, Change change, long earliestMillis, Object source) {
+        if (selector(behavior).test(change.key())) {
+            checkChange(change, earliestMillis, source);
+        } else {
+            reportProblem(source + " received " + change.key() + ", which it has not selected");
+        }
+    }
+
+    void checkChange(Change change, long earliestMillis, Object source) {
         Key key = change.key();
         LiveView view = change.view();
         long expiredMillis = conditions.clocksAgree() ? earliestMillis : 0;
-        if (!selector(behavior).test(key)) {
-            reportProblem(source + " received " + key + ", which it has not selected");
-        } else if ((change.kind() == Change.Kind.VALUE) != (view != null && !view.isNotFound())) {
+        if ((change.kind() == Change.Kind.VALUE) != (view != null && !view.isNotFound())) {
             reportProblem(source + " received " + change);
         } else if (!isModelled(key)) {
             return;
@@ -152,6 +158,10 @@ final class FeedOracle {
         } else if (!consumer.behavior.initialCopy() && !consumer.state().events.containsKey(key)) {
             return !consumer.expectsEvent(key, record.context());
         }
+        return shows(key, view, record);
+    }
+
+    boolean shows(Key key, @Nullable LiveView view, KeyRecord record) {
         return DocumentClients.isDocument(key) ? isDocumentOf(view, record) : isViewOf(key, view, record);
     }
 

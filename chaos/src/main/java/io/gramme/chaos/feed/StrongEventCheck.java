@@ -6,6 +6,7 @@ import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.chaos.strong.StrongClients;
 import io.gramme.node.replication.coordinator.Leases;
 import io.gramme.node.replication.feed.Change;
+import io.gramme.node.replication.feed.FeedSelection;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.Receipt;
@@ -60,12 +61,12 @@ final class StrongEventCheck {
      *
      * @param lastValues by key, the connection's last value
      */
-    void checkEvent(ConsumerBehavior behavior, Change change, Map<Key, LastValue> lastValues, Object source) {
+    void checkEvent(FeedSelection selection, Change change, Map<Key, LastValue> lastValues, Object source) {
         Key key = change.key();
         Sibling value = valueOf(change.view());
         boolean isLease = value != null && Leases.isLease(value.content());
         oracle.count(change.lockToken() != 0 ? CoverageEvent.FEED_LOCK_TOKEN : CoverageEvent.FEED_STRONG_KEY);
-        if (!behavior.selection().isCluster() && (isLease || change.lockToken() != 0 || change.fence() != 0)) {
+        if (!selection.isCluster() && (isLease || change.lockToken() != 0 || change.fence() != 0)) {
             oracle.reportProblem(source + " received a lock or a fence: " + change);
         }
         if (value == null || !clients.isHistoryWhole(key)) {

@@ -26,6 +26,7 @@ public enum CoverageDimension {
     LOCKS(CoverageEvent.LOCK_GRANTED),
     FEEDS(CoverageEvent.FEED_COMPARED),
     CLUSTER_FEEDS(CoverageEvent.CLUSTER_FEED_COMPARED),
+    BACKUPS(CoverageEvent.BACKUP_COMPARED),
     STREAMS(CoverageEvent.STREAM_ANSWERED),
     SDK(CoverageEvent.SDK_CART_CHECKED),
     BUCKET_SETTINGS(CoverageEvent.SETTING_CHANGED, CoverageEvent.SETTING_PENDING),

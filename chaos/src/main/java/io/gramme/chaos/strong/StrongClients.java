@@ -56,6 +56,7 @@ public final class StrongClients {
     private final Observers observers;
     private final StrongHistory history;
     private final StrongListCheck listCheck;
+    private final StrongChanges changes;
     private final StreamClientTransport streams;
     private final Set<Key> keys = new LinkedHashSet<>();
     private final Set<Key> cutKeys = new HashSet<>();
@@ -102,6 +103,7 @@ public final class StrongClients {
         this.conditions = conditions;
         this.observers = observers;
         this.history = new StrongHistory(observers.writer);
+        this.changes = new StrongChanges(loop::nowNanos);
         this.listCheck = new StrongListCheck(cluster, observers);
         this.streams = new StreamClientTransport(
                 cluster, () -> count(CoverageEvent.STREAM_ANSWERED), () -> count(CoverageEvent.STREAM_CALL_LOST));
@@ -130,6 +132,10 @@ public final class StrongClients {
     /** Whether every call has ended and no attempt is still on its way to a node. */
     boolean isIdle() {
         return inFlight == 0;
+    }
+
+    public StrongChanges changes() {
+        return changes;
     }
 
     StrongListCheck listCheck() {
@@ -164,6 +170,7 @@ public final class StrongClients {
     /** Stops recording a key, because its acknowledged changes may be lost. Its calls in flight stay unknown. */
     void cutHistory(Key key) {
         listCheck.forget(key);
+        changes.forget(key);
         if (cutKeys.add(key)) {
             cutCounts.merge(key, 1, Integer::sum);
         }
@@ -220,8 +227,9 @@ public final class StrongClients {
         if (behavior.delayMillis() > 0) {
             schedule(behavior.delayMillis(), () -> {});
         }
-        Consumer<RetriedCall.CallResult> listObserver =
-                isHistoryCut(key) ? unused -> {} : listCheck.onCall(key, request);
+        Consumer<RetriedCall.CallResult> listObserver = isHistoryCut(key)
+                ? unused -> {}
+                : listCheck.onCall(key, request).andThen(changes.onCall(key, request.command()));
         newCall(network, request.command(), behavior, random).start(sinceVersion(random), callResult -> {
             inFlight--;
             StrongResult result = callResult.result();

@@ -45,6 +45,10 @@ public enum Action {
     START_FEED_CONSUMER(false),
     /** Changes one to three settings of a bucket. */
     BUCKET_CHANGE(false),
+    /** Starts a continuous backup, which runs until the end. */
+    START_BACKUP(false),
+    /** Kills, stops or pauses a backup agent, or makes its store fail or hang. */
+    DISTURB_BACKUP(false),
 
     /** A power failure: any unsynced page or directory entry may be lost. */
     POWER_CUT(true),
@@ -184,6 +188,8 @@ public enum Action {
                 && this != STRONG_OPERATION
                 && this != START_FEED_CONSUMER
                 && this != BUCKET_CHANGE
+                && this != START_BACKUP
+                && this != DISTURB_BACKUP
                 && !isDocumentOperation();
     }
 

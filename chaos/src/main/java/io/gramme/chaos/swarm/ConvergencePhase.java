@@ -52,6 +52,7 @@ final class ConvergencePhase {
             // feeds.
             if (run.deadMachine() < 0 || plan.diskFaultMachine() < 0) {
                 run.feeds.compareWithStore(convergence::agreedRecord);
+                run.backup.compareWithStore();
             }
         }
     }

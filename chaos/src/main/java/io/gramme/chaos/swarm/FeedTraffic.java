@@ -1,5 +1,6 @@
 package io.gramme.chaos.swarm;
 
+import io.gramme.chaos.backup.BackupTraffic;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RetentionPeriods;
 import io.gramme.chaos.documents.DocumentClients;
@@ -10,30 +11,45 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Derives the conditions and the buckets of a run's consumers from its plan. */
+/** Derives the conditions and the buckets of a run's consumers and backup from its plan. */
 final class FeedTraffic {
     private FeedTraffic() {}
 
     static FeedConsumers consumers(
             SwarmPlan plan, Oracle oracle, Workload workload, DocumentClients documents, StrongClients strong) {
-        RetentionPeriods retention = Objects.requireNonNullElse(plan.shape().retention(), RetentionPeriods.UNLIMITED);
         return new FeedConsumers(
                 workload.cluster(),
-                new FeedConsumers.Conditions(
-                        plan.purges(),
-                        plan.clocksAgree(),
-                        !plan.losesData() && !plan.changesRing(),
-                        plan.isFaultless(),
-                        retention.ledgerKeep().toMillis(),
-                        consumerRegion(plan)),
-                new FeedConsumers.Observers(
-                        oracle,
-                        workload.readCheck(),
-                        documents,
-                        strong,
-                        () -> Stream.concat(oracle.keys().stream(), documents.keys().stream())
-                                .toList(),
-                        workload::count));
+                conditions(plan, consumerRegion(plan)),
+                observers(oracle, workload, documents, strong));
+    }
+
+    static BackupTraffic backup(
+            SwarmPlan plan, Oracle oracle, Workload workload, DocumentClients documents, StrongClients strong) {
+        return new BackupTraffic(
+                workload.cluster(), region -> conditions(plan, region), observers(oracle, workload, documents, strong));
+    }
+
+    private static FeedConsumers.Conditions conditions(SwarmPlan plan, String region) {
+        RetentionPeriods retention = Objects.requireNonNullElse(plan.shape().retention(), RetentionPeriods.UNLIMITED);
+        return new FeedConsumers.Conditions(
+                plan.purges(),
+                plan.clocksAgree(),
+                !plan.losesData() && !plan.changesRing(),
+                plan.isFaultless(),
+                retention.ledgerKeep().toMillis(),
+                region);
+    }
+
+    private static FeedConsumers.Observers observers(
+            Oracle oracle, Workload workload, DocumentClients documents, StrongClients strong) {
+        return new FeedConsumers.Observers(
+                oracle,
+                workload.readCheck(),
+                documents,
+                strong,
+                () -> Stream.concat(oracle.keys().stream(), documents.keys().stream())
+                        .toList(),
+                workload::count);
     }
 
     /** Prefers a region that is restored. A plan without a surviving region has no consumers. */

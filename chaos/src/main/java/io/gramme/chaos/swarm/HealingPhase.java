@@ -33,6 +33,7 @@ final class HealingPhase {
         run.workload.stopScans();
         run.documents.stop();
         run.feeds.stopFaults();
+        run.backup.stopFaults();
         run.sdk.heal();
 
         run.faults.heal(plan.deadMachine());

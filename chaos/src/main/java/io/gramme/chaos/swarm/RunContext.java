@@ -1,5 +1,6 @@
 package io.gramme.chaos.swarm;
 
+import io.gramme.chaos.backup.BackupTraffic;
 import io.gramme.chaos.cluster.BootstrappedDisks;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.documents.DocumentClients;
@@ -34,6 +35,7 @@ final class RunContext {
     final StrongTraffic strong;
     final DocumentTraffic documents;
     final FeedConsumers feeds;
+    final BackupTraffic backup;
     final SdkClients sdk;
     final InFlightCalls inFlightCalls;
     final RegionOracles regionOracles;
@@ -77,6 +79,7 @@ final class RunContext {
                 responders,
                 new DocumentClients.Observers(oracle::reportProblem, coverage, workload.open()::put));
         this.feeds = FeedTraffic.consumers(plan, oracle, workload, documents.clients(), strong.clients());
+        this.backup = FeedTraffic.backup(plan, oracle, workload, documents.clients(), strong.clients());
         this.sdk = new SdkClients(
                 cluster,
                 new SdkClients.Conditions(plan.hasStrongKeys(), plan.clocksAgree()),

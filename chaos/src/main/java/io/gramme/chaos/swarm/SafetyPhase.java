@@ -98,6 +98,10 @@ final class SafetyPhase {
             run.documents.apply(step);
         } else if (step.action() == Action.START_FEED_CONSUMER) {
             run.feeds.add(FeedTraffic.buckets(plan), plan.hasStrongKeys(), step.randomness());
+        } else if (step.action() == Action.START_BACKUP) {
+            run.backup.start(step.randomness());
+        } else if (step.action() == Action.DISTURB_BACKUP) {
+            run.backup.injectFault(step.randomness());
         } else if (step.action().isFault()) {
             run.ringMonitor.beforeFault(step.machine());
             run.collectionChecks.beforeFault(step);

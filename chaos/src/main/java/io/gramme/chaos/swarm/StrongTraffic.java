@@ -140,7 +140,8 @@ final class StrongTraffic {
         }
     }
 
-    private void followAdvice() {
+    /** From now on, an operator accepts the loss of strong keys whenever a node advises it. */
+    void followAdvice() {
         cluster.simulation().loop().schedule(ADVICE_INTERVAL_NANOS, "operator", this::followAdvice);
         List<RunningNode> members =
                 cluster.running().stream().filter(RunningNode::isServing).toList();

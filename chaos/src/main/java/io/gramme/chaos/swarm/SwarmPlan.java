@@ -73,13 +73,18 @@ public record SwarmPlan(
             plan = workload == Bias.FEED ? FeedSteps.addTo(plan) : FeedSteps.maybeAddTo(plan);
         }
         plan = SettingSteps.maybeAddTo(plan);
+        plan = plan.isShort() ? BackupSteps.maybeAddTo(plan) : plan;
         return bias.chooseStreams(random.fork("streams")) ? plan.withStreams() : plan;
     }
 
-    /** Consumers need a region that survives, and their oracle is too slow for a cut of an hour. */
+    /** Consumers need a region that survives. */
     private boolean allowsConsumers() {
-        return !survivingRegions().isEmpty()
-                && steps.stream().allMatch(step -> step.atNanos() < LONG_LEDGER_RETENTION.toNanos());
+        return !survivingRegions().isEmpty() && isShort();
+    }
+
+    /** The oracles of feeds and backups are too slow for a cut of an hour. */
+    private boolean isShort() {
+        return steps.stream().allMatch(step -> step.atNanos() < LONG_LEDGER_RETENTION.toNanos());
     }
 
     /**

@@ -58,6 +58,7 @@ final class SwarmRun {
         runStage(convergence::converge);
         runIf(hasDeadMachine, healing::restartDeadMachine);
         runIf(hasDeadMachine, convergence::converge);
+        run.backup.stop();
         runStage(this::checkStrongKeys);
         runStage(run.sdk::verify);
         runStage(convergence::idleDocuments);
@@ -66,9 +67,11 @@ final class SwarmRun {
         runStage(liveness::checkSessions);
         runStage(liveness::checkBuckets);
         runIf(plan.hasRestorePhase(), () -> new RestorePhase(run).run());
+        runIf(plan.hasRestorePhase(), this::checkBackupRecovered);
         runIf(!plan.clocksAgree() && !plan.losesNodes(), lateFaults::stepClocksPastExpiry);
         checkDisks();
         runIf(plan.losesNodes(), this::recover);
+        runIf(plan.losesNodes(), this::checkBackupRecovered);
         runStage(run.collectionChecks::auditAll);
         run.strong.checkHistory();
         checkUnexpectedStops();
@@ -90,6 +93,15 @@ final class SwarmRun {
     private void checkStrongKeys() {
         run.enterPhase("checking the strong keys");
         run.strong.checkHealed();
+    }
+
+    /** A copy waits for strong keys that have lost a majority of their disks, until an operator accepts the loss. */
+    private void checkBackupRecovered() {
+        if (run.backup.isStarted()) {
+            run.enterPhase("resuming the backup");
+            run.strong.followAdvice();
+            run.backup.checkRecovered();
+        }
     }
 
     private void recover() {

@@ -10,17 +10,18 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class SwarmPlanTest {
-    private static final Map<String, Predicate<SwarmPlan>> FEATURES = Map.of(
-            "regions", plan -> plan.shape().topology().regions().size() > 1,
-            "a change of N", hasAction(Action.REPLICAS_CHANGE),
-            "streams", SwarmPlan::usesClientStreams,
-            "strong keys", hasAction(Action.STRONG_OPERATION),
-            "documents", hasAction(Action.DOCUMENT),
-            "feeds", hasAction(Action.START_FEED_CONSUMER),
-            "clears", hasAction(Action.CLEAR),
-            "clock steps", hasAction(Action.CLOCK_STEP),
-            "several restored machines", SwarmPlan::hasRestorePhase,
-            "the previous release", plan -> plan.shape().featureLevel() == FeatureLevel.NEWEST - 1);
+    private static final List<Map.Entry<String, Predicate<SwarmPlan>>> FEATURES = List.of(
+            Map.entry("regions", plan -> plan.shape().topology().regions().size() > 1),
+            Map.entry("a change of N", hasAction(Action.REPLICAS_CHANGE)),
+            Map.entry("streams", SwarmPlan::usesClientStreams),
+            Map.entry("strong keys", hasAction(Action.STRONG_OPERATION)),
+            Map.entry("documents", hasAction(Action.DOCUMENT)),
+            Map.entry("feeds", hasAction(Action.START_FEED_CONSUMER)),
+            Map.entry("backups", hasAction(Action.START_BACKUP)),
+            Map.entry("clears", hasAction(Action.CLEAR)),
+            Map.entry("clock steps", hasAction(Action.CLOCK_STEP)),
+            Map.entry("several restored machines", SwarmPlan::hasRestorePhase),
+            Map.entry("the previous release", plan -> plan.shape().featureLevel() == FeatureLevel.NEWEST - 1));
 
     private static Predicate<SwarmPlan> hasAction(Action action) {
         return plan -> plan.steps().stream().anyMatch(step -> step.action() == action);
@@ -32,9 +33,9 @@ class SwarmPlanTest {
                 .mapToObj(seed -> SwarmPlan.generate(seed, 200))
                 .toList();
 
-        FEATURES.forEach((name, feature) ->
-                FEATURES.forEach((otherName, other) -> assertThat(plans.stream().anyMatch(feature.and(other)))
-                        .as("%s with %s", name, otherName)
-                        .isTrue()));
+        FEATURES.forEach(feature -> FEATURES.forEach(other -> assertThat(
+                        plans.stream().anyMatch(feature.getValue().and(other.getValue())))
+                .as("%s with %s", feature.getKey(), other.getKey())
+                .isTrue()));
     }
 }
