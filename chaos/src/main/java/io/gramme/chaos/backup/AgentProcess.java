@@ -150,8 +150,12 @@ final class AgentProcess implements AgentPorts {
     /** Tries the nodes in turn that are in the home region according to their own rings, which may be outdated. */
     @Override
     public FeedConnection openFeed(FeedTarget target, FeedListener listener) {
-        List<RunningNode> nodes =
-                backup.cluster.running().stream().filter(AgentProcess::isHome).toList();
+        Ring members = backup.usesOnlyMembers ? backup.cluster.newestRing() : null;
+        List<RunningNode> nodes = backup.cluster.running().stream()
+                .filter(AgentProcess::isHome)
+                .filter(node ->
+                        members == null || members.members().byId(node.id()).isPresent())
+                .toList();
         int choice = firstNode + target.part() + target.attempt();
         AgentFeed feed = new AgentFeed(this, backup, listener);
         feeds.add(feed);
