@@ -334,6 +334,13 @@ class RestoreIT {
     }
 
     @Test
+    void refusesAClockBeforeTheLastCommitAlthoughTheBackupHasNoToken() throws IOException {
+        backup.commit(then + 7_200_000, value("released", "k", "v"));
+
+        assertRefused("--all --latest", "the cluster's clock shows", "nothing was changed");
+    }
+
+    @Test
     void waitsForTheBackupAndPrintsTheCommandThatUndoesTheRestore() throws IOException {
         backup.commit(then, value("undo", "k", "old"));
         put("undo", "k", "present");

@@ -146,12 +146,14 @@ final class Restore {
         return catalog.completeUntil(untilMillis(), selection.allowGap);
     }
 
-    /** Returns the target's time once it is safely past every saved fencing token, or 0 if there is none. */
+    /** Returns the target's time once it is safely past every fencing token, or 0 if the backup has no fence. */
     private long checkClock() throws IOException {
-        long highest = catalog.highestToken();
-        if (highest == 0) {
+        long saved = catalog.highestToken();
+        if (saved == 0 && !cluster.hasStrongKeys()) {
             return 0;
         }
+        // A copy omits the locks that were released before it. Their tokens are older than the last commit.
+        long highest = Math.max(saved, catalog.newestMark().at() << TOKEN_COUNTER_BITS);
         long neededMillis = (highest >>> TOKEN_COUNTER_BITS) + TOKEN_MARGIN_MILLIS + 1;
         long missingMillis = neededMillis - cluster.timeMillis();
         if (missingMillis > 0 && missingMillis <= 2 * TOKEN_MARGIN_MILLIS) {
@@ -162,10 +164,10 @@ final class Restore {
             throw refusal(
                     "the cluster's clock shows " + PointInTime.format(nowMillis) + ", but must be past "
                             + PointInTime.format(neededMillis) + ", or new locks would get lower fencing tokens than "
-                            + highest + ", the highest in the backup",
+                            + highest + ", the highest that the backup may cover",
                     "correct the nodes' clocks; if that fence came from another system, restore each bucket with --into");
         }
-        return nowMillis;
+        return saved == 0 ? 0 : nowMillis;
     }
 
     /** Returns the names of the selected buckets. */
