@@ -164,6 +164,48 @@ class AgentTest {
     }
 
     @Test
+    void idlesWhileTheClusterRequiresAnotherLocation() {
+        ModelAgent agent = backup.start(DEFAULTS);
+        backup.run(20);
+        cluster.requiredLocation = "elsewhere";
+        backup.run(10);
+        agent.pages = 0;
+        backup.run(100);
+
+        assertThat(agent.pages).isZero();
+        assertThat(agent.log).anyMatch(line -> line.contains("the cluster's backup is at elsewhere"));
+    }
+
+    @Test
+    void commitsAChangedSettingAtOnce() throws IOException {
+        backup.start(DEFAULTS);
+        backup.run(25);
+        cluster.setting = "second";
+        long soonAfter = cluster.millis + 3_000;
+        backup.run(20);
+
+        assertThat(backup.catalog.at(soonAfter, false).readBuckets(backup.repository))
+                .hasToString("[\"second\"]");
+    }
+
+    @Test
+    void doesNotDateASettingBackToPagesThatWaitedForTheStore() throws IOException {
+        ModelAgent agent = backup.start(ModelBackup.generationsOf(3_600, 3_600));
+        backup.run(20);
+        agent.storeHangs = true;
+        backup.run(40);
+        long before = cluster.millis;
+        cluster.setting = "accident";
+        backup.run(10);
+        agent.storeHangs = false;
+        backup.run(30);
+
+        assertThat(backup.catalog.at(before, true).readBuckets(backup.repository))
+                .hasToString("[\"first\"]");
+        assertThat(backup.catalog.latest().readBuckets(backup.repository)).hasToString("[\"accident\"]");
+    }
+
+    @Test
     void stopsReadingAndReportingProgressWhileTheStoreHangs() throws IOException {
         ModelAgent agent = backup.start(ModelBackup.generationsOf(3_600, 3_600));
         backup.run(20);
@@ -302,10 +344,16 @@ class AgentTest {
 
     @Test
     void reportsAMissingObjectOnceAndReplacesItsGeneration() throws IOException {
-        backup.start(ModelBackup.generationsOf(3_600, 3_600));
-        backup.run(40);
-        String lost = backup.repository.dataObjects(backup.generations().get(0)).firstKey();
+        backup.start(DEFAULTS);
+        backup.run(100);
+        String lost = backup.repository
+                .newestCommit(backup.generations().get(0))
+                .data()
+                .get(0)
+                .name();
         backup.store.objects.remove(lost);
+        backup.run(70);
+        assertThat(cluster.verifications).isNotEmpty();
         backup.run(200);
 
         assertThat(cluster.verifications).hasSize(1);

@@ -35,6 +35,7 @@ final class ModelCluster {
     long fence;
     String setting = "first";
     boolean stopped;
+    String requiredLocation;
     private long reportedMillis;
 
     void write(String name, String value) {
@@ -61,6 +62,7 @@ final class ModelCluster {
     JsonNode source() {
         ObjectNode source = JsonNodeFactory.instance.objectNode();
         source.put("cluster", id).put("time", millis).put("members", PARTS).put("partitions", 8);
+        source.put("requiredLocation", requiredLocation);
         source.put("tokens", "tokens at " + setting).putArray("buckets").add(setting);
         ObjectNode backup = source.putObject("backup").put("state", stopped ? "stopped" : "on");
         if (!reports.isEmpty() && lastReport().has("agent")) {

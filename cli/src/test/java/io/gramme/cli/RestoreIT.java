@@ -246,6 +246,25 @@ class RestoreIT {
     }
 
     @Test
+    void aFailedRestoreDoesNotChangeWhatALaterOneSelects() throws IOException {
+        backup.commit(then, value("twice", "a", "old"), event("twice", "b", "{'metadata':{'a b':'c'},'text':''}"));
+        assertRefused("twice --latest --in-place --no-undo", "the restore is incomplete");
+        backup.commit(then + 1_000, deleted("twice", "b"), value("twice", "order", "paid"));
+
+        restore("twice --latest --in-place --no-undo");
+
+        assertThat(texts("twice", "order")).containsExactly("paid");
+    }
+
+    @Test
+    void refusesASelectionWithoutKeys() throws IOException {
+        backup.commit(then, value("spelt", "k", "v"));
+
+        assertRefused("misspelt --latest --into nothing", "the backup has no selected key of misspelt");
+        assertRefused("spelt --prefix= --latest --in-place", "--prefix is empty");
+    }
+
+    @Test
     void undoesTheEndOfAnAccidentThatReachedTheBackupLate() throws IOException {
         backup.commit(then, value("late", "cleared", "a"), value("late", "reused", "b"));
         String rewritten = "{'contentType':'text/plain; charset=utf-8','text':'new','lastModified':'"
@@ -261,11 +280,13 @@ class RestoreIT {
     @Test
     void aKeyThatCannotBeWrittenFailsTheRestoreWhichResumesAtTheSameTime() throws IOException {
         backup.commit(then, value("resume", "a", "old"), event("resume", "b", "{'metadata':{'a b':'c'},'text':''}"));
-        assertRefused("resume --latest --into resumed", "conflict: resumed/b", "the restore is incomplete");
+        String printed = "--at " + Instant.ofEpochMilli(then);
+        assertRefused("resume --latest --into resumed", "conflict: resumed/b", "repeat the command with " + printed);
         backup.commit(then + 1_000, value("resume", "a", "newer"));
         put("resumed", "b", "written meanwhile");
 
-        Result again = run("backup restore -y -o json resume --latest --into resumed" + backup.options());
+        assertRefused("resume --latest --into resumed", "is not empty", "the --at that it printed");
+        Result again = run("backup restore -y -o json resume --into resumed " + printed + backup.options());
 
         assertThat(again.code()).isEqualTo(1);
         assertThat(counts(Json.read(again.out()))).isEqualTo("1 spared, 1 unchanged");

@@ -75,10 +75,11 @@ public final class Agent {
         boolean hasRival = source.agent() != null
                 && source.agentSilentMillis() < context.settings().takeoverMillis()
                 && (active == null || !active.id().equals(source.agent()));
-        if (source.stopped()) {
-            logState("Backups are stopped; gramme backup start resumes them.");
+        String idleReason = idleReason(source);
+        if (idleReason != null) {
+            logState("Idle: " + idleReason);
             if (active != null) {
-                active.stop("backups were stopped");
+                active.stop(idleReason);
             }
         } else if (active != null) {
             continueSession(active, source, hasRival);
@@ -88,6 +89,18 @@ public final class Agent {
         } else if (!takingOver && !stopping) {
             takeOver(source);
         }
+    }
+
+    private @Nullable String idleReason(Source source) {
+        String location = context.repository().location();
+        if (source.stopped()) {
+            return "backups are stopped; gramme backup start resumes them";
+        } else if (source.requiredLocation() != null
+                && !source.requiredLocation().equals(location)) {
+            return "the cluster's backup is at " + source.requiredLocation() + "; to use " + location
+                    + " instead, run gramme backup start --no-agent with that location";
+        }
+        return null;
     }
 
     private void continueSession(Session active, Source source, boolean hasRival) {

@@ -37,7 +37,9 @@ final class GenerationWriter {
     private Commit.Totals totals;
     private long atMillis;
     private @Nullable Commit head;
-    private @Nullable JsonNode metadata;
+    private @Nullable Source pendingSource;
+    private JsonNode metadata;
+    private @Nullable JsonNode storedMetadata;
     private @Nullable DataObject metadataObject;
     private long commitDueMillis;
     private boolean hasNewPages;
@@ -55,6 +57,7 @@ final class GenerationWriter {
         this.session = session;
         this.name = name;
         this.head = head;
+        this.metadata = session.source().metadata();
         this.uploads = new Uploads(context, this::proceed);
         this.totals = head == null ? new Commit.Totals(0, 0, 0) : head.totals();
         this.atMillis = head == null ? 0 : head.at();
@@ -150,10 +153,26 @@ final class GenerationWriter {
                 totals.copyBytes() + (isCopy ? bytes : 0),
                 totals.changeBytes() + (isCopy ? 0 : bytes));
         mark();
+        adoptMetadata();
         if (buffer.size() >= context.settings().objectBytes()) {
             storeBuffer();
         }
         proceed();
+    }
+
+    void onSource(Source source) {
+        if (pendingSource == null || source.timeMillis() < pendingSource.timeMillis()) {
+            pendingSource = source;
+        }
+    }
+
+    /** Settings and tokens join the sequence only at their own time, and a change is committed at once. */
+    private void adoptMetadata() {
+        if (pendingSource != null && pendingSource.timeMillis() <= atMillis) {
+            commitDueMillis = metadata.equals(pendingSource.metadata()) ? commitDueMillis : context.now();
+            metadata = pendingSource.metadata();
+            pendingSource = null;
+        }
     }
 
     private void mark() {
@@ -188,9 +207,9 @@ final class GenerationWriter {
         if (buffer.size() > 0) {
             storeBuffer();
         }
-        JsonNode current = session.source().metadata();
-        if (!current.equals(metadata)) {
-            metadata = current;
+        JsonNode current = metadata;
+        if (!current.equals(storedMetadata)) {
+            storedMetadata = current;
             String object = Names.data(name, context.ports().randomId());
             uploads.add(() -> () -> context.repository().putMetadata(object, current), put -> metadataObject = put);
         }

@@ -10,6 +10,7 @@ import io.gramme.backup.format.Names;
 import io.gramme.backup.format.Repository;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
@@ -25,11 +26,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class Session {
     private static final int MAX_REPORTED_RANGES = 20;
+    private static final int OBJECTS_PER_INSPECTION = 10_000;
 
     private final AgentContext context;
     private final String id;
     private final Maintainer maintainer;
     private final List<GenerationWriter> writers = new ArrayList<>();
+    /** The objects that the store has listed or accepted, and must list again. */
+    private Set<String> knownObjects = new HashSet<>();
+
     private Source source;
     private @Nullable String newestGeneration;
     private @Nullable Commit lastRestorable;
@@ -89,6 +94,7 @@ final class Session {
 
     void onSource(Source fresh) {
         source = fresh;
+        writers.forEach(writer -> writer.onSource(fresh));
     }
 
     long highestToken() {
@@ -170,6 +176,8 @@ final class Session {
 
     void onCommitted(Commit commit, Ranges ranges, boolean completesCopy) {
         activeMillis = context.now();
+        knownObjects.addAll(List.of(commit.name(), commit.metadata().name()));
+        commit.data().forEach(object -> knownObjects.add(object.name()));
         maintainer.onCommitted(commit.generation(), ranges, completesCopy);
         if (commit.hasMarks()) {
             lastRestorable = commit;
@@ -216,37 +224,45 @@ final class Session {
         context.ports().reportProgress(progress);
     }
 
-    private record Inspection(NavigableSet<String> generations, boolean suspectsDamage) {}
+    private record Inspection(NavigableSet<String> generations, Set<String> objects, boolean suspectsDamage) {}
 
-    /** Uploads succeed in an emptied store too, and beside another agent's newer generation. */
+    /** Uploads succeed beside another agent's newer generation too, and after a lost object has made them useless. */
     private void inspect() {
         nextInspectionMillis = Long.MAX_VALUE;
         Repository repository = context.repository();
-        List<String> committed = writers.stream()
-                .filter(writer -> writer.head() != null)
-                .map(GenerationWriter::name)
-                .toList();
+        Set<String> inUse = generationsInUse();
+        Set<String> expected = knownObjects;
+        knownObjects = new HashSet<>();
+        expected.removeIf(object -> !inUse.contains(Names.generationOf(object)));
         AgentPorts.StoreTask<Inspection> task = () -> {
-            boolean suspectsDamage = repository.repairMarker();
-            for (String generation : committed) {
-                suspectsDamage |= !repository.hasFirstCommit(generation);
+            boolean lostMarker = repository.repairMarker();
+            Set<String> objects = new HashSet<>();
+            for (String generation : inUse) {
+                objects.addAll(repository.commits(generation).keySet());
+                objects.addAll(repository.dataObjects(generation).keySet());
             }
-            return new Inspection(repository.generations(), suspectsDamage);
+            return new Inspection(repository.generations(), objects, lostMarker || !objects.containsAll(expected));
         };
-        context.ports().run(task, inspection -> onInspected(inspection, committed), failure -> {
-            nextInspectionMillis = context.now() + context.settings().inspectionMillis();
+        context.ports().run(task, this::onInspected, failure -> {
+            knownObjects.addAll(expected);
+            scheduleInspection();
             if (failure instanceof BackupException) {
                 abort(String.valueOf(failure.getMessage()));
             }
         });
     }
 
-    private void onInspected(Inspection inspection, List<String> committed) {
-        nextInspectionMillis = context.now() + context.settings().inspectionMillis();
+    /** A large generation is listed less often, because stores charge for each page of a list. */
+    private void scheduleInspection() {
+        nextInspectionMillis = context.now()
+                + context.settings().inspectionMillis() * (1 + knownObjects.size() / OBJECTS_PER_INSPECTION);
+    }
+
+    private void onInspected(Inspection inspection) {
+        knownObjects.addAll(inspection.objects);
+        scheduleInspection();
         if (newestGeneration != null && inspection.generations.higher(newestGeneration) != null) {
             abort("another agent has begun a newer generation");
-        } else if (!inspection.generations.containsAll(committed)) {
-            abort("the current generation has been deleted");
         } else if (inspection.suspectsDamage) {
             maintainer.runSoon();
         }

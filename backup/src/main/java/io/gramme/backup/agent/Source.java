@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param timeMillis the cluster's time, which was {@code clockOffsetMillis} ahead of this machine's
  * @param parts the number of parts for a new generation's feed
  * @param metadata the bucket settings and access tokens
+ * @param requiredLocation the only location to which agents may write, if an admin has chosen one
  * @param agent the id of the agent that reported the last commit, {@code agentSilentMillis} ago
  * @param damaged the objects at which a verification has failed
  */
@@ -26,6 +27,7 @@ record Source(
         JsonNode metadata,
         Map<String, Long> regionLagMillis,
         boolean stopped,
+        @Nullable String requiredLocation,
         @Nullable String agent,
         long agentSilentMillis,
         Set<String> damaged) {
@@ -53,6 +55,7 @@ record Source(
                 metadata,
                 regionLag,
                 backup.path("state").asText().equals("stopped"),
+                json.path("requiredLocation").textValue(),
                 backup.path("agent").textValue(),
                 backup.path("agentSilentMillis").asLong(),
                 damaged);

@@ -146,10 +146,6 @@ public final class Repository {
         return list(Names.commitPrefix(generation));
     }
 
-    public boolean hasFirstCommit(String generation) throws IOException {
-        return !list(Names.commit(generation, 1, "")).isEmpty();
-    }
-
     /** The names and sizes of a generation's data and metadata objects. */
     public NavigableMap<String, Long> dataObjects(String generation) throws IOException {
         return list(Names.dataPrefix(generation));

@@ -63,6 +63,7 @@ final class BackupSelection {
         require(all == (name == null), "give either a bucket, a key such as cart/alice, or --all");
         require(latest == (at == null), "give either --at TIME or --latest");
         require(name == null || !name.isEmpty(), "the name of the bucket is empty");
+        require(prefix == null || !prefix.isEmpty(), "--prefix is empty; omit it to select the whole bucket");
         require(key() == null || prefix == null, "--prefix applies to a bucket, not to a key");
         require(!all || prefix == null, "--prefix applies to one bucket, not to --all");
     }
@@ -86,7 +87,7 @@ final class BackupSelection {
     /** A prefix of all selected keys, or {@code null} if whole buckets are selected. */
     @Nullable
     String commonPrefix() {
-        return prefix == null || prefix.isEmpty() ? key() : prefix;
+        return prefix == null ? key() : prefix;
     }
 
     /** Tests the keys of the selected bucket. */

@@ -129,6 +129,14 @@ final class LiveCluster {
         return source().path("time").asLong();
     }
 
+    /** How far the slowest other region's writes are behind; {@link Long#MAX_VALUE} if that is not known. */
+    long regionLagMillis() {
+        JsonNode lags = source().path("regionLagMillis");
+        return lags.size() < ring.path("regions").size() - 1
+                ? Long.MAX_VALUE
+                : lags.valueStream().mapToLong(JsonNode::asLong).max().orElse(0);
+    }
+
     ObjectNode settings(String bucket) {
         return SavedSettings.normalize(send(CliRequest.get(DocumentSupport.settingsPath(bucket)))
                 .orFail()
@@ -164,10 +172,10 @@ final class LiveCluster {
     }
 
     /** Lists a bucket's plain keys, items and strong keys, but no locks. Fails unless the list is complete. */
-    void list(String bucket, @Nullable String prefix, KeyReader reader) throws IOException {
+    void list(String bucket, @Nullable String prefix, boolean withStrong, KeyReader reader) throws IOException {
         try (ProgressBar bar = new ProgressBar(cli.console(), "list " + PrintableName.escapeControls(bucket), "keys")) {
             long count = 0;
-            for (boolean strong : hasStrongKeys() ? List.of(false, true) : List.of(false)) {
+            for (boolean strong : withStrong && hasStrongKeys() ? List.of(false, true) : List.of(false)) {
                 String cursor = null;
                 do {
                     JsonNode page = page(bucket, prefix, strong, cursor);
@@ -219,7 +227,13 @@ final class LiveCluster {
      */
     RestorePoint awaitBackup(Repository repository, String remedy) throws IOException {
         JsonNode source = source();
-        long nowMillis = source.path("time").asLong();
+        // Another region's writes reach the backup through the home region.
+        long nowMillis = source.path("time").asLong()
+                + source.path("regionLagMillis")
+                        .valueStream()
+                        .mapToLong(JsonNode::asLong)
+                        .max()
+                        .orElse(0);
         JsonNode status = source.path("backup");
         String state = status.path("stalled").asBoolean()
                 ? "stalled"

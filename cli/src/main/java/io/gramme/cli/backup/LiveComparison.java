@@ -70,7 +70,7 @@ final class LiveComparison {
                 table.put(Column.SAVED, entry.key(), entry.line());
             });
             for (String bucket : buckets) {
-                cluster.list(bucket, null, (key, line) -> table.put(Column.LIVE, key, line));
+                cluster.list(bucket, null, true, (key, line) -> table.put(Column.LIVE, key, line));
             }
             RestorePoint after = cluster.awaitBackup(repository, "see gramme backup status, or verify without --live");
             RestorePoint changes = after.since(before);

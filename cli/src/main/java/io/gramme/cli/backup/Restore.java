@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One run of a restore. It downloads and verifies the selection, lists the target, plans, asks, and only then writes:
  * bucket settings first and access tokens last. A rerun computes the differences again, so resuming needs only a note
- * that pins the times and admits a target that is no longer empty.
+ * that admits a target that is no longer empty.
  */
 final class Restore {
     /** A fencing token is a timestamp with its milliseconds above this many bits. */
@@ -43,8 +43,10 @@ final class Restore {
     /** How far a node's clock, and thus a token, may be ahead of the cluster's time. */
     private static final long TOKEN_MARGIN_MILLIS = 10_000;
 
-    /** After this time, the same command in place is a new restore, whose relative times are not pinned. */
+    /** After this time, the same command in place is a new restore, whose TTLs are shifted again. */
     private static final long IN_PLACE_RESUME_MILLIS = Duration.ofDays(1).toMillis();
+
+    private static final long MAX_REGION_LAG_MILLIS = 10_000;
 
     private final CliContext cli;
     private final RestoreCommand command;
@@ -52,10 +54,13 @@ final class Restore {
     private final Repository repository;
     private final Catalog catalog;
     private final LiveCluster cluster;
-    private final ResumeCheckpoint checkpoint;
     private final Properties note = new Properties();
     private final Map<String, JsonNode> newSettings = new TreeMap<>();
+    private final long startMillis;
+    private final long untilMillis;
     private boolean resuming;
+    /** The options with which a repeated command selects the same times. */
+    private String times = "";
 
     Restore(CliContext cli, RestoreCommand command, Repository repository) {
         this.cli = cli;
@@ -64,26 +69,24 @@ final class Restore {
         this.repository = repository;
         this.catalog = new Catalog(repository);
         this.cluster = new LiveCluster(cli);
-        this.checkpoint = new ResumeCheckpoint(
-                cli.console(),
-                "restore",
-                repository.cluster(),
-                cluster.id(),
-                Arrays.asList(selection.name, selection.prefix, selection.at, command.until, command.into)
-                        .toString());
+        this.startMillis = cluster.timeMillis();
+        this.untilMillis = command.until == null
+                ? Long.MAX_VALUE
+                : PointInTime.parse(command.until, startMillis, ZoneId.systemDefault());
     }
 
     int run() throws IOException {
-        long startMillis = cluster.timeMillis();
         if (command.inPlace && !repository.cluster().equals(cluster.id())) {
             throw refusal(
                     repository.location() + " holds the backup of another cluster, which cannot be restored in place",
                     "restore it with --into BUCKET, or with --all into an empty cluster");
         }
-        loadNote(startMillis);
-        RestorePoint point = resuming ? catalog.at(noted("at"), true) : selection.point(catalog, startMillis);
-        note.setProperty("at", Long.toString(point.atMillis()));
+        if (command.inPlace) {
+            checkRegions();
+        }
+        RestorePoint point = selection.point(catalog, startMillis);
         RestorePoint until = untilPoint(point);
+        ResumeCheckpoint checkpoint = loadNote(point);
         long fenceMillis = selection.all ? checkClock() : 0;
         JsonNode tokens = command.tokens ? catalog.readTokens() : null;
         SavedSettings settings = SavedSettings.read(repository, point);
@@ -98,7 +101,7 @@ final class Restore {
                     command,
                     settings,
                     point.atMillis(),
-                    untilMillis(),
+                    untilMillis,
                     cluster.timeMillis(),
                     shiftMillis,
                     fenceMillis << TOKEN_COUNTER_BITS,
@@ -106,31 +109,52 @@ final class Restore {
             try (RestorePlan plan = new RestorePlan(rules, cli.console())) {
                 table.drain(plan::add);
                 ObjectNode report = confirm(point, until, plan);
-                return command.dryRun ? ExitCodes.OK : execute(plan, report, tokens, fenceMillis != 0);
+                if (!command.dryRun) {
+                    execute(plan, report, checkpoint, tokens, fenceMillis != 0);
+                }
+                return ExitCodes.OK;
             }
         }
     }
 
-    private void loadNote(long nowMillis) {
+    /** The lists cannot show what another region has not passed on, and the backup cannot undo its loss. */
+    private void checkRegions() {
+        if (cluster.regionLagMillis() <= MAX_REGION_LAG_MILLIS) {
+            return;
+        }
+        String problem = "another region is cut off or behind, so the restore would miss its writes";
+        if (!command.noUndo) {
+            throw refusal(problem, "wait until gramme cluster regions shows no lag, or pass --no-undo");
+        }
+        cli.console().warn(problem);
+    }
+
+    /** A note belongs to absolute times, so an old one never changes what a relative time means. */
+    private ResumeCheckpoint loadNote(RestorePoint point) {
+        times = "--at " + PointInTime.format(point.atMillis())
+                + (command.until == null ? "" : " --until " + PointInTime.format(untilMillis))
+                + (point.isInGap() ? " --allow-gap" : "");
+        ResumeCheckpoint checkpoint = new ResumeCheckpoint(
+                cli.console(),
+                "restore",
+                repository.cluster(),
+                cluster.id(),
+                Arrays.asList(selection.name, selection.prefix, times, command.into)
+                        .toString());
         Properties saved = Objects.requireNonNullElseGet(checkpoint.load(), Properties::new);
         long startedMillis = Long.parseLong(saved.getProperty("started", "0"));
-        resuming = saved.containsKey("at") && (!command.inPlace || nowMillis - startedMillis < IN_PLACE_RESUME_MILLIS);
+        resuming = startedMillis > 0 && (!command.inPlace || startMillis - startedMillis < IN_PLACE_RESUME_MILLIS);
         if (resuming) {
             note.putAll(saved);
             cli.console().note("resuming the restore that began at " + PointInTime.format(startedMillis));
         } else {
-            note.setProperty("started", Long.toString(nowMillis));
+            note.setProperty("started", Long.toString(startMillis));
         }
+        return checkpoint;
     }
 
     private long noted(String name) {
         return Long.parseLong(note.getProperty(name));
-    }
-
-    private long untilMillis() {
-        return command.until == null
-                ? Long.MAX_VALUE
-                : PointInTime.parse(command.until, noted("started"), ZoneId.systemDefault());
     }
 
     /** A state with the whole accident. The state at that very time could lack its end, because the feed lags. */
@@ -139,11 +163,11 @@ final class Restore {
             return null;
         }
         BackupSelection.require(
-                untilMillis() > point.atMillis(),
-                "--until is " + PointInTime.format(untilMillis()) + ", but must be after "
+                untilMillis > point.atMillis(),
+                "--until is " + PointInTime.format(untilMillis) + ", but must be after "
                         + PointInTime.format(point.atMillis()));
-        BackupSelection.awaitCommit(catalog, untilMillis(), noted("started"));
-        return catalog.completeUntil(untilMillis(), selection.allowGap);
+        BackupSelection.awaitCommit(catalog, untilMillis, startMillis);
+        return catalog.completeUntil(untilMillis, selection.allowGap);
     }
 
     /** Returns the target's time once it is safely past every fencing token, or 0 if the backup has no fence. */
@@ -212,7 +236,10 @@ final class Restore {
             boolean isSpared = command.inPlace
                     && (selection.commonPrefix() != null
                             || (until != null && !until.of(bucket).equals(live)));
-            if (!isSpared && !wanted.equals(live) && !saved.of(bucket).equals(live)) {
+            boolean differs = !wanted.equals(live) && !saved.of(bucket).equals(live);
+            if (differs && isSpared) {
+                cli.console().warn("the settings of " + target + " stay " + live + ", although they were " + wanted);
+            } else if (differs) {
                 newSettings.put(target, wanted);
             }
             if (!isSpared && !saved.fittedTo(bucket, cluster.replicas()).equals(saved.of(bucket))) {
@@ -227,12 +254,12 @@ final class Restore {
         boolean mustBeEmpty = !command.inPlace && !resuming;
         Predicate<KeyId> isSelected = selection.keyFilter();
         byte[] savedBucket = ArgumentBytes.bytes(bucket);
-        cluster.list(target, mustBeEmpty ? null : selection.commonPrefix(), (key, line) -> {
+        cluster.list(target, mustBeEmpty ? null : selection.commonPrefix(), !command.noStrong, (key, line) -> {
             if (mustBeEmpty) {
                 throw refusal(
                         "the bucket " + target + " is not empty: it has " + LiveCluster.describe(key),
                         "restore into an empty " + (selection.all ? "cluster" : "bucket")
-                                + ", or use --in-place on a bucket");
+                                + ", use --in-place on a bucket, or resume a restore with the --at that it printed");
             } else if (isSelected.test(key)) {
                 put(table, Column.LIVE, new KeyId(savedBucket, key.key(), key.sort(), key.strong()), line);
             }
@@ -247,6 +274,12 @@ final class Restore {
                     "gramme cluster enable strong, or leave them out with --no-strong");
         }
         ObjectNode counts = plan.counts();
+        if (!selection.all && newSettings.isEmpty() && counts.valueStream().allMatch(count -> count.asLong() == 0)) {
+            throw refusal(
+                    "the backup has no selected key of " + selection.name + " at "
+                            + PointInTime.format(point.atMillis()),
+                    "check the name and the time");
+        }
         ObjectNode report = Json.object()
                 .put("at", point.atMillis())
                 .put("complete", point.completeMillis())
@@ -260,7 +293,7 @@ final class Restore {
         report.put("changedSettings", newSettings.size());
         StringBuilder text = new StringBuilder("state " + BackupSelection.describe(point) + "\n");
         if (until != null) {
-            text.append("sparing writes after " + PointInTime.format(untilMillis()) + " and deletes after "
+            text.append("sparing writes after " + PointInTime.format(untilMillis) + " and deletes after "
                     + PointInTime.format(until.atMillis()) + "\n");
         }
         newSettings.forEach((bucket, settings) ->
@@ -288,18 +321,21 @@ final class Restore {
         return report;
     }
 
-    private int execute(RestorePlan plan, ObjectNode report, @Nullable JsonNode tokens, boolean hasFences)
+    private void execute(
+            RestorePlan plan,
+            ObjectNode report,
+            ResumeCheckpoint checkpoint,
+            @Nullable JsonNode tokens,
+            boolean hasFences)
             throws IOException {
         if (command.inPlace && !command.noUndo && (plan.changedKeys > 0 || !newSettings.isEmpty())) {
             RestorePoint present = cluster.awaitBackup(
                     repository,
                     "nothing was changed; see gramme backup status, or pass --no-undo to restore without a way back");
-            note.putIfAbsent("undo", Long.toString(present.atMillis()));
-        }
-        if (note.containsKey("undo")) {
-            report.put("undo", command.commandFor(noted("undo")));
+            report.put("undo", command.commandFor(present.atMillis()));
             cli.console().note("to undo this restore: " + report.path("undo").asText());
         }
+        cli.console().note("if it is interrupted, repeat the command with " + times);
         checkpoint.save(note);
         long fencesRaisedNanos = System.nanoTime();
         newSettings.forEach(cluster::putSettings);
@@ -320,10 +356,9 @@ final class Restore {
                     ExitCodes.ERROR,
                     "the restore is incomplete: the keys with a conflict were left as they are",
                     "stop the writers of these keys" + (command.inPlace ? "" : ", delete the keys")
-                            + " and run the same command again");
+                            + " and repeat the command with " + times);
         }
         checkpoint.delete();
-        return ExitCodes.OK;
     }
 
     /** Returns the number of conflicts. */

@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Restores a key, a prefix, a bucket or everything to its state at an earlier time.",
             "Verifies the backup, shows what will change and asks before it writes. Locks are never restored. To resume"
-                    + " an interrupted restore, run the same command again. Exits with 1 if a key was not restored."
+                    + " an interrupted restore, repeat the command with the times that it printed. Exits with 1 if a key was not restored."
         })
 final class RestoreCommand implements Callable<Integer> {
     /** The options that another command needs to reach the same backup and cluster. The token is never printed. */

@@ -137,7 +137,7 @@ final class RestoreWriter implements AutoCloseable {
             throw new CommandFailure(
                     cause.exitCode(),
                     "the restore is incomplete: " + cause.getMessage(),
-                    "run the same command again to resume");
+                    "to resume, repeat the command with the times that it printed");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CommandFailure(ExitCodes.ERROR, "interrupted");
@@ -192,6 +192,7 @@ final class RestoreWriter implements AutoCloseable {
                 && KEY_FAILURES.contains(status)
                 && change.next().remove("document") != null) {
             // A document that has outgrown every limit is still readable as a plain value.
+            console.warn(describe(change.next()) + " is restored as a plain value, not as a document: " + detail);
             change.attempts = 0;
         } else if (KEY_FAILURES.contains(status)) {
             String key = describe(change.next());

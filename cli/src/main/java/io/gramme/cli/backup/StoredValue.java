@@ -34,7 +34,7 @@ record StoredValue(ByteBuffer bytes, String contentType, JsonNode metadata, long
                 : 0;
     }
 
-    /** The time of a line's newest sibling, rounded down to a second, or 0 if it has none. */
+    /** The time of a line's newest sibling, or 0 if it has none. */
     static long lastModifiedMillis(JsonNode line) {
         return line.path("siblings")
                 .valueStream()

@@ -126,9 +126,13 @@ public final class BackupRegistry {
         });
     }
 
-    /** Records an agent's report. If it loses to an entry that this node had missed, the next report wins. */
+    /** Records an agent's report. One for another location than the required one is ignored. */
     public void onProgress(BackupReport report, Consumer<ReplicationResult> onReplicated) {
         BackupStatus status = status();
+        if (!status.requiredLocation().isEmpty() && !status.requiredLocation().equals(report.location())) {
+            map.edit(map.entries(), onReplicated);
+            return;
+        }
         Progress previous = status.progress;
         double copied = report.copied() == BackupReport.NO_COPY ? previous.lastCopied() : report.copied();
         long advancedMillis = status.state() == State.OFF || copied != previous.lastCopied()

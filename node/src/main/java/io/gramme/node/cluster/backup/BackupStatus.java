@@ -61,11 +61,14 @@ public final class BackupStatus {
         return setting.stopped() ? State.STOPPED : location().isEmpty() ? State.OFF : State.ON;
     }
 
-    /** The location that was enabled or reported last; empty if there is none. */
+    /** The required location, or else the one that an agent reported last; empty if there is none. */
     public String location() {
-        return setting.timestamp() > progress.timestamp()
-                ? setting.location()
-                : progress.report().location();
+        return requiredLocation().isEmpty() ? progress.report().location() : requiredLocation();
+    }
+
+    /** The location that an admin has chosen, which no agent may change; empty if there is none. */
+    public String requiredLocation() {
+        return setting.location();
     }
 
     /** The last report, which is empty unless it is about the current location. */

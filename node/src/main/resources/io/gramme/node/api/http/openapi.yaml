@@ -2789,6 +2789,7 @@ components:
         time: {type: integer, format: int64}
         members: {type: integer, description: The number of members in the home region.}
         partitions: {type: integer}
+        requiredLocation: {type: string, description: "The location that an admin has set. Agents of other locations stay idle, and their reports are ignored."}
         buckets: {type: array, items: {type: object, required: [settings], properties: {bucket: {type: string}, bucketBase64: {type: string}, settings: {type: object}}}}
         tokens: {$ref: "#/components/schemas/BackupTokens"}
         regionLagMillis: {type: object, additionalProperties: {type: integer, format: int64}, description: "Each other region's lag towards the home region, if it is known."}

@@ -182,6 +182,18 @@ class BackupRouteTest {
         }
     }
 
+    @Test
+    void ignoresTheReportsOfAnAgentAtAnotherLocationThanTheAdminHasChosen() {
+        enable(0, "/b");
+        report(0, "'agent':'a','complete':5");
+
+        JsonNode status = ok(1, "PUT", PROGRESS, "{'location':'/old','agent':'b','complete':9}");
+
+        assertThat(status.toString()).contains("\"location\":\"/b\"", "\"agent\":\"a\"", "\"complete\":5");
+        assertThat(ok(1, "GET", BACKUP + "/source", "").path("requiredLocation").asText())
+                .isEqualTo("/b");
+    }
+
     private void stepAllClocks(Duration step) {
         for (int node = 0; node < 3; node++) {
             cluster.nodes().stepClock(node, step);

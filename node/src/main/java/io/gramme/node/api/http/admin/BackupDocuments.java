@@ -117,6 +117,9 @@ public final class BackupDocuments {
                 .put("time", backup.status().nowMillis())
                 .put("members", ring.members().inRegion(home).size())
                 .put("partitions", ring.shape().partitions().count());
+        if (!backup.status().requiredLocation().isEmpty()) {
+            json.put("requiredLocation", backup.status().requiredLocation());
+        }
         ArrayNode buckets = json.putArray("buckets");
         sources.buckets.forEach((name, settings) -> {
             ObjectNode bucket = buckets.addObject();

@@ -47,7 +47,7 @@ public final class ChangeFormat {
     /** The format of the cluster's feed. Backups store its events, which therefore have no context, ETag or tag. */
     public static ChangeFormat ofCluster(
             ClusterId cluster, LongSupplier wallMillis, Function<FeedCursor, String> cursors, @Nullable String accept) {
-        return new ChangeFormat(new OfCluster(cluster, wallMillis, new SiblingsJson(false)), cursors, accept);
+        return new ChangeFormat(new OfCluster(cluster, wallMillis, new SiblingsJson(false, true)), cursors, accept);
     }
 
     private ChangeFormat(Scope scope, Function<FeedCursor, String> cursors, @Nullable String accept) {

@@ -21,12 +21,19 @@ final class SiblingsJson {
     private static final SerializableString SIZE = new SerializedString("size");
 
     private final boolean includeTags;
+    private final boolean exactTimes;
     private long lastSecond;
     private SerializableString lastSecondText = new SerializedString(Instant.EPOCH.toString());
 
     /** @param includeTags whether to include the siblings' tags, which are meaningful only in this cluster */
     SiblingsJson(boolean includeTags) {
+        this(includeTags, false);
+    }
+
+    /** @param exactTimes whether modification times have milliseconds, by which a restore tells later writes apart */
+    SiblingsJson(boolean includeTags, boolean exactTimes) {
         this.includeTags = includeTags;
+        this.exactTimes = exactTimes;
     }
 
     void write(JsonGenerator out, LiveView view) throws IOException {
@@ -53,7 +60,11 @@ final class SiblingsJson {
             out.writeString(content.contentType());
         }
         out.writeFieldName(LAST_MODIFIED);
-        out.writeString(formatSecond(content.lastModifiedMillis()));
+        if (exactTimes) {
+            out.writeString(Instant.ofEpochMilli(content.lastModifiedMillis()).toString());
+        } else {
+            out.writeString(formatSecond(content.lastModifiedMillis()));
+        }
         if (content.expiryMillis() > 0) {
             out.writeStringField(
                     "expires", Instant.ofEpochMilli(content.expiryMillis()).toString());

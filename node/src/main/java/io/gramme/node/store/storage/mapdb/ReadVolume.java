@@ -188,14 +188,21 @@ final class ReadVolume extends RunVolume {
         return damage == null ? damageOf(lastAccessedPage, "the disk could not read it") : damage;
     }
 
-    /** Returns the damage if an unreadable page caused the exception, and otherwise rethrows the exception. */
+    /** Returns the damage if an unreadable or altered page caused the exception, and otherwise rethrows it. */
     IndexDamage damageOrRethrow(RuntimeException failure) {
         try {
             checkReadFault();
         } catch (InternalError readFault) {
             return onReadFault();
         }
-        throw failure;
+        // The page may have changed on disk since it was verified.
+        IndexDamage damage = verify(lastAccessedPage);
+        if (damage == null) {
+            throw failure;
+        }
+        verified[lastAccessedPage] = false;
+        currentPage = -1;
+        return damage;
     }
 
     private IndexDamage damageOf(int page, String reason) {
