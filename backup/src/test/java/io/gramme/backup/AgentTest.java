@@ -217,6 +217,7 @@ class AgentTest {
 
         assertThat(agent.pages).isZero();
         assertThat(cluster.lastReport().has("agent")).isFalse();
+        assertThat(cluster.lastReport().path("problem").asText()).contains("does not finish");
         assertThat(cluster.lastReport().get("complete").asLong()).isLessThan(hungMillis);
         agent.storeHangs = false;
         backup.run(30);
@@ -291,6 +292,45 @@ class AgentTest {
         backup.run(40);
 
         backup.assertUpToDate();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void doesNotCopyNodesThatReturnAfterTheyWereDeclaredLost(boolean restarts) throws IOException {
+        ModelAgent first = backup.start(DEFAULTS);
+        cluster.term = 2;
+        backup.run(30);
+        first.paused = restarts;
+        cluster.term = 1;
+        cluster.write("cart/k0", "outdated");
+        if (restarts) {
+            backup.start(DEFAULTS);
+        }
+        backup.run(100);
+
+        assertThat(ModelBackup.read(backup.repository, backup.catalog.latest(), null))
+                .doesNotContainValue("outdated");
+        cluster.term = 2;
+        backup.run(60);
+        backup.assertUpToDate();
+    }
+
+    @Test
+    void doesNotRestoreALaterCopyOfNodesThatWereDeclaredLost() throws IOException {
+        ModelBackup lost = new ModelBackup(2);
+        lost.cluster.write("cart/k0", "outdated");
+        lost.writing = false;
+        lost.start(ModelBackup.generationsOf(10, 3_600));
+        lost.run(50);
+        lost.repository.delete(lost.generations().get(0));
+        cluster.term = 2;
+        backup.start(DEFAULTS);
+        backup.run(45);
+
+        lost.store.objects.forEach(backup.store.objects::putIfAbsent);
+
+        backup.assertUpToDate();
+        backup.assertRestores(cluster.millis - 15_000);
     }
 
     @Test

@@ -69,7 +69,7 @@ final class ModelAgent implements AgentPorts {
     }
 
     @Override
-    public void fetchSource(Consumer<JsonNode> onResponse, Consumer<String> onFailure) {
+    public void fetchSource(int term, Consumer<JsonNode> onResponse, Consumer<String> onFailure) {
         responses.add(() -> onResponse.accept(cluster.source()));
     }
 

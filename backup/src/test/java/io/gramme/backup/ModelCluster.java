@@ -62,7 +62,7 @@ final class ModelCluster {
     JsonNode source() {
         ObjectNode source = JsonNodeFactory.instance.objectNode();
         source.put("cluster", id).put("time", millis).put("members", PARTS).put("partitions", 8);
-        source.put("requiredLocation", requiredLocation);
+        source.put("requiredLocation", requiredLocation).put("term", term);
         source.put("tokens", "tokens at " + setting).putArray("buckets").add(setting);
         ObjectNode backup = source.putObject("backup").put("state", stopped ? "stopped" : "on");
         if (!reports.isEmpty() && lastReport().has("agent")) {
@@ -112,7 +112,9 @@ final class ModelCluster {
             copied.forEach(name -> send(name, state));
             copiedUntil = copied.isEmpty() ? COPIED : copied.get(copied.size() - 1);
             ObjectNode cursor = JsonNodeFactory.instance.objectNode().put("type", "cursor");
-            cursor.put("cursor", cursorTerm + " " + next + " " + copiedUntil).put("cluster", id);
+            cursor.put("cursor", cursorTerm + " " + next + " " + copiedUntil)
+                    .put("cluster", id)
+                    .put("term", term);
             cursor.put("at", millis).put("complete", completeMillis).put("copying", !copiedUntil.equals(COPIED));
             if (part == 2 && lagMillis > 0) {
                 cursor.putArray("silent").add("n2");

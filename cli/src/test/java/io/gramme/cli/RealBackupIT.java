@@ -35,11 +35,15 @@ class RealBackupIT {
     private final List<String> credentials = new ArrayList<>();
 
     private JsonNode run(String... words) throws IOException {
+        return run(0, words);
+    }
+
+    private JsonNode run(int exitCode, String... words) throws IOException {
         List<String> args = new ArrayList<>(List.of(words));
         args.addAll(List.of("-o", "json"));
         args.addAll(credentials);
         InProcessCli.Result result = InProcessCli.run(args);
-        assertThat(result.code()).as(result.toString()).isZero();
+        assertThat(result.code()).as(result.toString()).isEqualTo(exitCode);
         return Json.read(result.out());
     }
 
@@ -75,7 +79,7 @@ class RealBackupIT {
             run("backup", "stop");
             assertThat(ProcessStatus.isRunning(withToken)).isFalse();
             assertThat(Files.readString(log)).endsWith(" Stopped.\n");
-            assertThat(run("backup", "status").path("state").asText()).isEqualTo("stopped");
+            assertThat(run(1, "backup", "status").path("state").asText()).isEqualTo("stopped");
 
             ProcessHandle resumed = agentOf(run("backup", "start"));
             assertThat(run("token", "list").path("tokens")).hasSize(2);

@@ -234,7 +234,7 @@ class RestoreIT {
         put("cart", STRONG, "2");
         String arguments = "cart --in-place --no-undo --at " + then + " --until " + (then + 1_000);
 
-        assertRefused(arguments, "1 strong keys", "--no-strong");
+        assertRefused(arguments, "strong keys (1)", "--no-strong");
         assertThat(counts(restore(arguments + " --no-strong")))
                 .isEqualTo("1 creates, 1 replacements, 1 deletes, 1 spared");
         assertThat(texts("cart", STRONG)).containsExactly("2");
@@ -261,6 +261,8 @@ class RestoreIT {
         backup.commit(then, value("spelt", "k", "v"));
 
         assertRefused("misspelt --latest --into nothing", "the backup has no selected key of misspelt");
+        assertRefused("spelt --at 2020-01-01T10:00 --into nothing", "was read in the time zone");
+        assertRefused("spelt --latest --into nothing --s3-region north", "is a directory");
         assertRefused("spelt --prefix= --latest --in-place", "--prefix is empty");
     }
 

@@ -71,6 +71,7 @@ final class WrittenBackup {
                 Names.commit(GENERATION, sequence, id + "c"),
                 parent,
                 repository.cluster(),
+                1,
                 atMillis,
                 events.length == 0 ? List.of() : List.of(repository.putData(data, buffer)),
                 List.of(new Commit.Mark(atMillis, atMillis)),

@@ -38,7 +38,7 @@ public final class Agent {
         }
         if (!polling && !stopping && context.now() >= pollDueMillis) {
             polling = true;
-            context.ports().fetchSource(this::onSource, reason -> {
+            context.ports().fetchSource(context.term(), this::onSource, reason -> {
                 endPoll();
                 logState("Cannot reach the cluster: " + reason);
             });
@@ -70,6 +70,11 @@ public final class Agent {
             context.repository().requireCluster(source.cluster());
         } catch (BackupException e) {
             logState("Ignoring a node: " + e.getMessage());
+            return;
+        }
+        if (!context.acceptsTerm(source.term())) {
+            logState("Ignoring a node whose ring is older than the backup's. If the cluster was restored from an older"
+                    + " snapshot, give it a new location.");
             return;
         }
         boolean hasRival = source.agent() != null
@@ -123,7 +128,8 @@ public final class Agent {
                         () -> Session.Takeover.read(context.repository()),
                         takeover -> {
                             takingOver = false;
-                            if (!stopping) {
+                            context.acceptsTerm(takeover.term());
+                            if (!stopping && context.acceptsTerm(source.term())) {
                                 logState("Backing up to " + context.repository().location());
                                 session = new Session(context, source, takeover);
                             }

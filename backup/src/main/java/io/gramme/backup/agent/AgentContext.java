@@ -3,8 +3,45 @@ package io.gramme.backup.agent;
 import io.gramme.backup.format.Repository;
 
 /** What all parts of an agent share. */
-record AgentContext(AgentPorts ports, Repository repository, AgentSettings settings) {
+final class AgentContext {
+    private final AgentPorts ports;
+    private final Repository repository;
+    private final AgentSettings settings;
+    private int term;
+
+    AgentContext(AgentPorts ports, Repository repository, AgentSettings settings) {
+        this.ports = ports;
+        this.repository = repository;
+        this.settings = settings;
+    }
+
+    AgentPorts ports() {
+        return ports;
+    }
+
+    Repository repository() {
+        return repository;
+    }
+
+    AgentSettings settings() {
+        return settings;
+    }
+
     long now() {
         return ports.monotonicMillis();
+    }
+
+    /** The highest ring term of any node or commit so far. */
+    int term() {
+        return term;
+    }
+
+    /**
+     * Notes a ring term, and returns whether it is current. Nodes that a recovery has declared lost may return with the
+     * old ring, and would present their outdated data as the cluster's latest state.
+     */
+    boolean acceptsTerm(int seen) {
+        term = Math.max(term, seen);
+        return seen == term;
     }
 }

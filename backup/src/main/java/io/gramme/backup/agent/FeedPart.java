@@ -83,6 +83,9 @@ final class FeedPart {
         if (!page.cluster().equals(context.repository().cluster())) {
             retry("the node belongs to another cluster (" + page.cluster() + ")");
             return;
+        } else if (!context.acceptsTerm(page.term())) {
+            retry("the node has an outdated ring");
+            return;
         } else if (page.atMillis() < atMillis - MAX_STEP_BACK_MILLIS) {
             writer.finish("the cluster's clock was set back");
             return;

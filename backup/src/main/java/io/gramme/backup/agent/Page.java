@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param position where the part stands after this page
  * @param silent the members whose logs the serving node cannot read
  */
-public record Page(List<Entry> entries, String cluster, long atMillis, Commit.Part position, List<String> silent) {
+public record Page(
+        List<Entry> entries, String cluster, int term, long atMillis, Commit.Part position, List<String> silent) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** Assembles pages from the lines of one response. May run on that connection's thread. */
@@ -60,7 +61,12 @@ public record Page(List<Entry> entries, String cluster, long atMillis, Commit.Pa
             List<String> silent = new ArrayList<>();
             event.path("silent").forEach(member -> silent.add(member.asText()));
             Page page = new Page(
-                    entries, event.path("cluster").asText(), event.path("at").asLong(), position, silent);
+                    entries,
+                    event.path("cluster").asText(),
+                    event.path("term").asInt(),
+                    event.path("at").asLong(),
+                    position,
+                    silent);
             entries = new ArrayList<>();
             return page;
         }

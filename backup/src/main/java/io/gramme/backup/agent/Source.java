@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Source(
         String cluster,
+        int term,
         long timeMillis,
         long clockOffsetMillis,
         int parts,
@@ -49,6 +50,7 @@ record Source(
                 Math.min(json.path("members").asInt(), json.path("partitions").asInt());
         return new Source(
                 json.path("cluster").asText(),
+                json.path("term").asInt(),
                 json.path("time").asLong(),
                 json.path("time").asLong() - wallMillis,
                 Math.max(1, Math.min(MAX_PARTS, parts)),

@@ -20,6 +20,7 @@ final class Uploads {
     private boolean running;
     private boolean cancelled;
     private long retryMillis;
+    private long startedMillis;
     private @Nullable String problem;
 
     Uploads(AgentContext context, Runnable onAdvanced) {
@@ -37,10 +38,14 @@ final class Uploads {
         return queue.size();
     }
 
-    /** Why the last attempt failed. */
+    /** Why the last attempt failed, or that this one hangs. */
     @Nullable
     String problem() {
-        return problem;
+        boolean hangs =
+                running && context.now() - startedMillis >= context.settings().stallMillis();
+        return problem == null && hangs
+                ? "an upload to " + context.repository().location() + " does not finish"
+                : problem;
     }
 
     void cancel() {
@@ -56,6 +61,7 @@ final class Uploads {
 
     private <T> void start(Upload<T> upload) {
         running = true;
+        startedMillis = context.now();
         context.ports().run(upload.task.get(), result -> onDone(upload, result), failure -> {
             running = false;
             retryMillis = context.now() + context.settings().pollMillis();

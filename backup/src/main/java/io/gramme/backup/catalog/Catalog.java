@@ -6,7 +6,9 @@ import io.gramme.backup.format.Commit;
 import io.gramme.backup.format.Repository;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -46,7 +48,7 @@ public final class Catalog {
      * @throws BackupException if there is none, or damage hides a newer state
      */
     public RestorePoint latest() throws IOException {
-        for (String name : repository.generations().descendingSet()) {
+        for (String name : newestFirst()) {
             Generation generation = read(name);
             RestorePoint point = generation.at(Long.MAX_VALUE);
             if (generation.hides(Long.MAX_VALUE)) {
@@ -68,7 +70,7 @@ public final class Catalog {
         RestorePoint best = null;
         String damage = null;
         boolean isCommitted = false;
-        for (String name : repository.generations().descendingSet()) {
+        for (String name : newestFirst()) {
             Generation generation = read(name);
             isCommitted |= generation.lastMillis() >= atMillis;
             RestorePoint point = generation.at(atMillis);
@@ -101,7 +103,7 @@ public final class Catalog {
      */
     public RestorePoint completeUntil(long millis, boolean allowGap) throws IOException {
         RestorePoint earliest = null;
-        for (String name : repository.generations().descendingSet()) {
+        for (String name : newestFirst()) {
             Generation generation = read(name);
             RestorePoint point = generation.completeUntil(millis);
             if (point != null && (earliest == null || point.atMillis() < earliest.atMillis())) {
@@ -120,6 +122,22 @@ public final class Catalog {
         return earliest;
     }
 
+    /** A generation with a lower term than its predecessor is a copy of nodes that were declared lost, and comes last. */
+    private Deque<String> newestFirst() throws IOException {
+        Deque<String> names = new ArrayDeque<>();
+        int term = 0;
+        for (String name : repository.generations()) {
+            Commit first = repository.firstCommit(name);
+            if (first != null && first.term() < term) {
+                names.addLast(name);
+            } else {
+                term = first == null ? term : first.term();
+                names.addFirst(name);
+            }
+        }
+        return names;
+    }
+
     private Generation read(String name) throws IOException {
         return GenerationReader.read(repository, name, object -> false);
     }
@@ -131,7 +149,7 @@ public final class Catalog {
 
     /** The last mark of the newest restorable generation. It reads one commit, and so does not notice damage. */
     public Commit.Mark newestMark() throws IOException {
-        for (String name : repository.generations().descendingSet()) {
+        for (String name : newestFirst()) {
             Commit commit = repository.newestCommit(name);
             if (commit != null && commit.hasMarks()) {
                 return commit.lastMark();
@@ -152,7 +170,7 @@ public final class Catalog {
 
     /** The access tokens of the newest commit, so that every recorded revocation holds. */
     public JsonNode readTokens() throws IOException {
-        for (String name : repository.generations().descendingSet()) {
+        for (String name : newestFirst()) {
             Commit commit = repository.newestCommit(name);
             if (commit != null) {
                 return repository.readMetadata(commit.metadata()).path("tokens");

@@ -15,6 +15,10 @@ import java.util.stream.IntStream;
 
 /** The content of a key file: a Tink keyset of AES-256-GCM keys. The newest encrypts, and all decrypt. Immutable. */
 public final class BackupKey {
+    /** The fault of an object that was written after a rotation, or whose key id is damaged. */
+    public static final String UNKNOWN_KEY =
+            "is encrypted with an unknown key: it needs a newer key file, or is damaged";
+
     /** A ciphertext begins with a version byte and the id of its key. */
     private static final int PREFIX_BYTES = 1 + Integer.BYTES;
 
@@ -89,9 +93,7 @@ public final class BackupKey {
         } catch (GeneralSecurityException e) {
             throw new DamagedObjectException(
                     object,
-                    namesAnotherKey(ciphertext)
-                            ? "is damaged, or needs a newer key file: this one lacks the key that it names"
-                            : "is damaged: it was altered, truncated or replaced");
+                    namesAnotherKey(ciphertext) ? UNKNOWN_KEY : "is damaged: it was altered, truncated or replaced");
         }
     }
 

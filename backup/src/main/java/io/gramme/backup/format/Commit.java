@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * needs to continue. Times are cluster times in epoch milliseconds. The components' names are part of the format.
  *
  * @param parent the name of the previous commit; {@code null} for a generation's first
+ * @param term the ring term of the nodes that were copied
  * @param at the time of the last page. The pages of all parts form one sequence, whose times never decrease
  * @param data the objects with the entries since the parent, in order
  * @param marks the progress since the parent, in order; empty until the initial copy is complete
@@ -20,6 +21,7 @@ public record Commit(
         String name,
         @Nullable String parent,
         String cluster,
+        int term,
         long at,
         List<DataObject> data,
         List<Mark> marks,
@@ -64,6 +66,17 @@ public record Commit(
     /** Drops the cursors, which a reader of many commits has no memory for. */
     public Commit withoutParts() {
         return new Commit(
-                name, parent, cluster, at, data, marks, metadata, regionLagMillis, highestToken, totals, List.of());
+                name,
+                parent,
+                cluster,
+                term,
+                at,
+                data,
+                marks,
+                metadata,
+                regionLagMillis,
+                highestToken,
+                totals,
+                List.of());
     }
 }

@@ -81,7 +81,7 @@ public final class Repository {
         throw new BackupException(
                 isEmpty(store)
                         ? "there is no backup at " + location() + ": " + ObjectStore.MARKER
-                                + " is missing; check the location, and that its volume is mounted"
+                                + " is missing; check the location, and that any volume is mounted"
                         : "the key file does not open the backup at " + location()
                                 + "; use the key file with which that backup was started");
     }
@@ -163,6 +163,12 @@ public final class Repository {
 
     public Commit readCommit(String name) throws IOException {
         return Encoding.JSON.readValue(Encoding.decode(key, get(name), name, 0), Commit.class);
+    }
+
+    /** A generation's first commit, if it can be read. */
+    public @Nullable Commit firstCommit(String generation) throws IOException {
+        NavigableMap<String, Long> names = list(Names.commit(generation, 1, ""));
+        return names.isEmpty() ? null : tryCommit(names.firstKey());
     }
 
     /** A generation's newest commit that can be read, whatever the state of its chain. */

@@ -108,7 +108,7 @@ final class AgentProcess implements AgentPorts {
     }
 
     @Override
-    public void fetchSource(Consumer<JsonNode> onResponse, Consumer<String> onFailure) {
+    public void fetchSource(int term, Consumer<JsonNode> onResponse, Consumer<String> onFailure) {
         boolean[] ended = {false};
         Consumer<Runnable> end = callback -> {
             if (!ended[0]) {
@@ -150,12 +150,8 @@ final class AgentProcess implements AgentPorts {
     /** Tries the nodes in turn that are in the home region according to their own rings, which may be outdated. */
     @Override
     public FeedConnection openFeed(FeedTarget target, FeedListener listener) {
-        Ring members = backup.usesOnlyMembers ? backup.cluster.newestRing() : null;
-        List<RunningNode> nodes = backup.cluster.running().stream()
-                .filter(AgentProcess::isHome)
-                .filter(node ->
-                        members == null || members.members().byId(node.id()).isPresent())
-                .toList();
+        List<RunningNode> nodes =
+                backup.cluster.running().stream().filter(AgentProcess::isHome).toList();
         int choice = firstNode + target.part() + target.attempt();
         AgentFeed feed = new AgentFeed(this, backup, listener);
         feeds.add(feed);

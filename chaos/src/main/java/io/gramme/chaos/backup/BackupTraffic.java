@@ -20,7 +20,6 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -241,7 +240,6 @@ public final class BackupTraffic {
 
     /** After {@link #stop} and the loss or restore of disks, requires that a new agent repairs the backup. */
     public void checkRecovered() {
-        Objects.requireNonNull(backup).usesOnlyMembers = true;
         stopped = false;
         compareWithStore();
         stop();

@@ -33,9 +33,6 @@ final class SimBackup {
     final Repository repository;
     final Catalog catalog;
 
-    /** Whether agents open feeds only on members of the newest ring, and not on nodes that were declared lost. */
-    boolean usesOnlyMembers;
-
     private final Randomness random;
     private final List<AgentProcess> agents = new ArrayList<>();
 

@@ -165,7 +165,8 @@ final class AgentShell implements AgentPorts {
     }
 
     @Override
-    public void fetchSource(Consumer<JsonNode> onResponse, Consumer<String> onFailure) {
+    public void fetchSource(int term, Consumer<JsonNode> onResponse, Consumer<String> onFailure) {
+        link.requireTerm(term);
         polls.execute(() -> {
             try {
                 JsonNode source = link.fetchSource();

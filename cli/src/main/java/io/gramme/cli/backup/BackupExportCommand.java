@@ -66,7 +66,7 @@ final class BackupExportCommand implements Callable<Integer> {
             });
         }
         out.flush();
-        cli.console().note("keys written: " + exported + ", " + BackupSelection.describe(point));
+        cli.console().note("keys exported: " + exported + ", " + BackupSelection.describe(point));
         return ExitCodes.OK;
     }
 

@@ -73,7 +73,7 @@ final class BackupReport {
         line(out, "location", report.path("location").asText());
         if (report.path("state").asText().equals("on")) {
             String silence = formatSeconds(report.path("agentSilentMillis"));
-            line(out, "agent", report.hasNonNull("agent") ? "reported " + silence + " ago" : "none is active");
+            line(out, "agent", report.hasNonNull("agent") ? "reported " + silence + " ago" : "none is committing");
         }
         if (report.has("copied")) {
             line(out, "copy", (int) (report.path("copied").asDouble() * 100) + "% done");

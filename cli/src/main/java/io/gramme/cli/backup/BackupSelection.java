@@ -2,6 +2,7 @@ package io.gramme.cli.backup;
 
 import io.gramme.backup.catalog.Catalog;
 import io.gramme.backup.catalog.RestorePoint;
+import io.gramme.backup.format.BackupException;
 import io.gramme.backup.format.EntrySink;
 import io.gramme.backup.format.KeyId;
 import io.gramme.backup.format.Repository;
@@ -104,7 +105,15 @@ final class BackupSelection {
         }
         long atMillis = PointInTime.parse(at, nowMillis, ZoneId.systemDefault());
         awaitCommit(catalog, atMillis, nowMillis);
-        return catalog.at(atMillis, allowGap);
+        try {
+            return catalog.at(atMillis, allowGap);
+        } catch (BackupException e) {
+            boolean isLocal = PointInTime.dependsOnZone(at);
+            throw isLocal
+                    ? new BackupException(
+                            e.getMessage() + "; '" + at + "' was read in the time zone " + ZoneId.systemDefault())
+                    : e;
+        }
     }
 
     /** Gives the agent time to commit a moment that has only just passed. */

@@ -42,6 +42,7 @@ final class ClusterLink {
     private int pollsSinceRing;
     private volatile @Nullable URI lastAdminAddress;
     private volatile @Nullable String cluster;
+    private volatile int minTerm;
     private volatile Addresses members = new Addresses(List.of(), List.of(), List.of());
     private volatile NodeHttp http;
 
@@ -59,6 +60,11 @@ final class ClusterLink {
 
     NodeHttp http() {
         return http;
+    }
+
+    /** From now on, a node with an older ring counts as failed. */
+    void requireTerm(int term) {
+        minTerm = term;
     }
 
     /** Returns the source document of the first node that serves it. */
@@ -174,6 +180,17 @@ final class ClusterLink {
         } else if (!actual.equals(cluster)) {
             throw new CommandFailure(
                     ExitCodes.ERROR, response.baseUri() + " belongs to another cluster (" + actual + ")");
+        }
+        // The source document has the term, and the ring has an epoch such as 2.14 or, in the first term, 13.
+        String epoch = response.json().path("epoch").asText();
+        int term = response.json()
+                .path("term")
+                .asInt(epoch.contains(".") ? Integer.parseInt(epoch.substring(0, epoch.indexOf('.'))) : 1);
+        if (term < minTerm) {
+            throw new CommandFailure(
+                    ExitCodes.ERROR,
+                    response.baseUri() + " has an older ring than the backup; if the cluster was restored from an older"
+                            + " snapshot, give it a new location");
         }
         return response;
     }

@@ -51,6 +51,11 @@ final class PointInTime {
         throw new CommandFailure(ExitCodes.USAGE, "'" + text + "' is not a time; " + FORMS);
     }
 
+    static boolean dependsOnZone(String text) {
+        Matcher clock = CLOCK_TIME.matcher(text.strip().toUpperCase(Locale.ROOT));
+        return clock.matches() && clock.group(3) == null;
+    }
+
     private static long resolve(String text, LocalDateTime local, ZoneId zone) {
         ZoneOffsetTransition change = zone.getRules().getTransition(local);
         if (change != null) {

@@ -46,7 +46,7 @@ final class Restore {
     /** After this time, the same command in place is a new restore, whose TTLs are shifted again. */
     private static final long IN_PLACE_RESUME_MILLIS = Duration.ofDays(1).toMillis();
 
-    private static final long MAX_REGION_LAG_MILLIS = 10_000;
+    private static final long NOTABLE_LAG_MILLIS = 10_000;
 
     private final CliContext cli;
     private final RestoreCommand command;
@@ -119,7 +119,7 @@ final class Restore {
 
     /** The lists cannot show what another region has not passed on, and the backup cannot undo its loss. */
     private void checkRegions() {
-        if (cluster.regionLagMillis() <= MAX_REGION_LAG_MILLIS) {
+        if (cluster.regionLagMillis() <= NOTABLE_LAG_MILLIS) {
             return;
         }
         String problem = "another region is cut off or behind, so the restore would miss its writes";
@@ -275,7 +275,8 @@ final class Restore {
         }
         ObjectNode counts = plan.counts();
         if (!selection.all && newSettings.isEmpty() && counts.valueStream().allMatch(count -> count.asLong() == 0)) {
-            throw refusal(
+            throw new CommandFailure(
+                    ExitCodes.NOT_FOUND,
                     "the backup has no selected key of " + selection.name + " at "
                             + PointInTime.format(point.atMillis()),
                     "check the name and the time");
@@ -309,16 +310,30 @@ final class Restore {
         } else {
             cli.console().error(text.toString());
         }
+        warn(point, plan);
         if (plan.changedStrongKeys > 0 && command.inPlace && !command.strong) {
             throw refusal(
-                    "the restore would change " + plan.changedStrongKeys
-                            + " strong keys, whose counters could then repeat numbers",
+                    "the restore would change strong keys (" + plan.changedStrongKeys
+                            + "), whose counters could then repeat numbers",
                     "pass --strong to restore them too, or --no-strong to leave them as they are");
         }
         if (!command.dryRun && (plan.changedKeys > 0 || !newSettings.isEmpty() || command.tokens)) {
-            ConfirmationPrompt.get(cli, "this writes to the cluster " + cluster.id(), "restore?", "to restore");
+            ConfirmationPrompt.get(
+                    cli, "this writes to the cluster at " + cli.baseUris().get(0), "restore?", "to restore");
         }
         return report;
+    }
+
+    private void warn(RestorePoint point, RestorePlan plan) {
+        long behindMillis = point.atMillis() - point.completeMillis();
+        if (behindMillis > NOTABLE_LAG_MILLIS) {
+            cli.console()
+                    .warn("the backup was behind: writes of the last " + behindMillis / 1_000
+                            + " s before that time may be missing");
+        }
+        if (plan.expiredKeys > 0 && !command.shiftTtl) {
+            cli.console().warn("values that have expired since are left out; --shift-ttl restores them");
+        }
     }
 
     private void execute(

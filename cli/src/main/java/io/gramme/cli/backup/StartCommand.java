@@ -39,8 +39,9 @@ import picocli.CommandLine.Option;
 /** Prepares the store, the key and a token, enables backups, and launches the agent. Every step can be repeated. */
 @Command(
         name = "start",
-        description = "Starts continuous backups: tests the store, creates a key file unless --key-file names an"
-                + " existing one, and launches the agent in the background. Repeat it to restart the agent.")
+        description =
+                "Starts continuous backups: tests the store, creates a key file unless --key-file names an"
+                        + " existing one, and launches the agent in the background. Repeating it starts an agent that has died, or applies changed options.")
 final class StartCommand implements Callable<Integer> {
     private static final String DEFAULT_KEEP = "14d";
     private static final String TEST_OBJECT = "gramme-store-test";
@@ -126,6 +127,9 @@ final class StartCommand implements Callable<Integer> {
         } else if (isNewKey) {
             KeyFile.create(keyFile, BackupKey.generate());
             cli.console().note("created the key file " + keyFile);
+            if (cli.yes) {
+                cli.console().warn(KeyFile.warning(keyFile));
+            }
         }
         BackupKey key = KeyFile.read(keyFile);
         if (isNewKey || !keyFile.toString().equals(confirmedKeyFile)) {

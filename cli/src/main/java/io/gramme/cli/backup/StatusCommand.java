@@ -15,8 +15,9 @@ import picocli.CommandLine.Mixin;
 /** Shows the state of backups. */
 @Command(
         name = "status",
-        description = "Shows the restorable times, gaps and lag; exits with 1 if backups are stalled or damaged. Reads"
-                + " the store instead of the cluster with --from, or if no node responds.")
+        description =
+                "Shows the restorable times, gaps and lag; exits with 1 if backups are off, stopped, stalled or damaged. Reads"
+                        + " the store instead of the cluster with --from, or if no node responds.")
 final class StatusCommand implements Callable<Integer> {
     /** The lag at which the nodes raise their alert. */
     private static final long STALLED_MILLIS = 5 * 60_000;
@@ -39,7 +40,10 @@ final class StatusCommand implements Callable<Integer> {
         } else if (report.path("state").asText().equals("on") && !BackgroundAgent.hasLiveAgent(report)) {
             cli.console().suggestNext("see the agent's log; gramme backup start restarts an agent that it launched");
         }
-        return report.path("stalled").asBoolean() || BackupReport.isDamaged(report) ? ExitCodes.ERROR : ExitCodes.OK;
+        boolean isOn = report.path("state").asText("on").equals("on");
+        return !isOn || report.path("stalled").asBoolean() || BackupReport.isDamaged(report)
+                ? ExitCodes.ERROR
+                : ExitCodes.OK;
     }
 
     private ObjectNode fromCluster() {

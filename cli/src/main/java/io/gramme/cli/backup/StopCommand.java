@@ -40,7 +40,7 @@ final class StopCommand implements Callable<Integer> {
             }
             throw e;
         }
-        cli.console().reportSuccess("backups have stopped; the existing backup remains restorable");
+        cli.console().reportSuccess("backups have stopped; nothing was deleted from the store");
         return ExitCodes.OK;
     }
 }

@@ -54,6 +54,14 @@ final class StoreOptions {
 
     /** The options that were given, with absolute paths. */
     Map<String, String> given(@Nullable String location) {
+        if (location != null
+                && !isS3(location)
+                && (endpoint != null || region != null || credentials != null || awsRoles)) {
+            throw new CommandFailure(
+                    ExitCodes.USAGE,
+                    "S3 options were given, but " + location
+                            + " is a directory; write s3://BUCKET/PREFIX, or omit them");
+        }
         Map<String, String> settings = new TreeMap<>();
         put(settings, LOCATION, location == null ? null : normalize(location));
         put(settings, KEY_FILE, keyFile);

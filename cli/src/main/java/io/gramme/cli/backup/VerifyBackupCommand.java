@@ -2,6 +2,7 @@ package io.gramme.cli.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.backup.format.BackupKey;
 import io.gramme.backup.format.Repository;
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.CliContext;
@@ -62,7 +63,13 @@ final class VerifyBackupCommand implements Callable<Integer> {
         }
         boolean isIntact = !BackupReport.isDamaged(report) && report.has("complete");
         report.put("intact", isIntact);
-        report.put("reported", status != null && (isIntact || BackupReport.isDamaged(report)) && send(report));
+        // An outdated copy of the key file is no reason for an alert.
+        boolean lacksKey = report.path("faults")
+                .valueStream()
+                .anyMatch(fault -> fault.asText().endsWith(BackupKey.UNKNOWN_KEY));
+        report.put(
+                "reported",
+                status != null && !lacksKey && (isIntact || BackupReport.isDamaged(report)) && send(report));
         LiveComparison.Result comparison = live && isIntact ? LiveComparison.run(cli, repository) : null;
         if (comparison != null) {
             report.set("live", Json.of(comparison));
@@ -71,11 +78,16 @@ final class VerifyBackupCommand implements Callable<Integer> {
         if (comparison != null) {
             comparison.requireEqual(cli.console());
         }
-        if (!isIntact) {
+        if (lacksKey) {
+            throw new CommandFailure(
+                    ExitCodes.ERROR,
+                    "the key file does not open all of the backup",
+                    "use the file that the last gramme backup rotate-key wrote, and replace your saved copy with it");
+        } else if (!isIntact) {
             throw new CommandFailure(
                     ExitCodes.ERROR,
                     BackupReport.isDamaged(report)
-                            ? "the backup is damaged; only the times listed as restorable can be restored"
+                            ? "the backup is damaged; until you recover the objects, only times listed as restorable can be restored"
                             : "the backup is incomplete");
         }
         cli.console().note("the backup is intact");

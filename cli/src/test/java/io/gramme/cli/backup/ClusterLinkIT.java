@@ -119,6 +119,13 @@ class ClusterLinkIT {
     }
 
     @Test
+    void refusesANodeWhoseRingIsOlderThanTheBackup() {
+        link.requireTerm(2);
+
+        assertThatThrownBy(link::fetchSource).hasMessageContaining("has an older ring than the backup");
+    }
+
+    @Test
     void usesARenewedToken(@TempDir Path dir) throws IOException {
         Path file = Files.writeString(dir.resolve("token"), "\uFEFFold\r\n");
         link = linkTo(first, file.toString());

@@ -937,6 +937,7 @@ paths:
         | member | meaning |
         |---|---|
         | `cluster` | The cluster's id. |
+        | `term` | The term of the node's ring. A node with a lower term than another was declared lost, and its data is outdated. |
         | `at` | A time after the reads of all earlier events. |
         | `complete` | Every change that a majority of its owners had stored by this time has been delivered, apart from an unfinished initial copy. |
         | `copied` | An estimate of the finished fraction of the initial copy, from 0 to 1. The copy runs within the background budget. |
@@ -2783,10 +2784,11 @@ components:
       properties: {encoded: {type: string}}
     BackupSource:
       type: object
-      required: [cluster, time, members, partitions, buckets, tokens, regionLagMillis, backup]
+      required: [cluster, term, time, members, partitions, buckets, tokens, regionLagMillis, backup]
       properties:
         cluster: {type: string}
         time: {type: integer, format: int64}
+        term: {type: integer, description: The term of the node's ring.}
         members: {type: integer, description: The number of members in the home region.}
         partitions: {type: integer}
         requiredLocation: {type: string, description: "The location that an admin has set. Agents of other locations stay idle, and their reports are ignored."}

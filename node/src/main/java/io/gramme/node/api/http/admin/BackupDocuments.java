@@ -114,6 +114,7 @@ public final class BackupDocuments {
         int home = ring.regions().home().id();
         ObjectNode json = Json.object()
                 .put("cluster", ring.shape().cluster().toString())
+                .put("term", ring.epoch().term())
                 .put("time", backup.status().nowMillis())
                 .put("members", ring.members().inRegion(home).size())
                 .put("partitions", ring.shape().partitions().count());

@@ -170,6 +170,7 @@ public final class ChangeFormat {
         out.writeEndArray();
         if (scope instanceof OfCluster cluster) {
             out.writeStringField("cluster", cluster.cluster().toString());
+            out.writeNumberField("term", page.cursor().epoch().term());
             out.writeNumberField("at", cluster.wallMillis().getAsLong());
             out.writeNumberField("complete", page.cursor().completeUntilMillis());
             out.writeNumberField("copied", page.copied());

@@ -159,7 +159,8 @@ final class ReadVolume extends RunVolume {
         if (bytes == null) {
             file.onMappedRead(position, RunFormat.PAGE_BYTES);
         }
-        if (!isVerified || (bytes != null && bytes.limit() < RunFormat.PAGE_BYTES)) {
+        // A page that has been loaded from the disk again may have changed since it was verified.
+        if (!isVerified || bytes != null) {
             IndexDamage damage = bytes == null ? verify(page) : verify(page, bytes.duplicate());
             if (damage != null) {
                 throw new DamagedPageException(damage);
@@ -188,21 +189,14 @@ final class ReadVolume extends RunVolume {
         return damage == null ? damageOf(lastAccessedPage, "the disk could not read it") : damage;
     }
 
-    /** Returns the damage if an unreadable or altered page caused the exception, and otherwise rethrows it. */
+    /** Returns the damage if an unreadable page caused the exception, and otherwise rethrows the exception. */
     IndexDamage damageOrRethrow(RuntimeException failure) {
         try {
             checkReadFault();
         } catch (InternalError readFault) {
             return onReadFault();
         }
-        // The page may have changed on disk since it was verified.
-        IndexDamage damage = verify(lastAccessedPage);
-        if (damage == null) {
-            throw failure;
-        }
-        verified[lastAccessedPage] = false;
-        currentPage = -1;
-        return damage;
+        throw failure;
     }
 
     private IndexDamage damageOf(int page, String reason) {

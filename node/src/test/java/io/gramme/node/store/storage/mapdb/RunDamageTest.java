@@ -16,6 +16,7 @@ import io.gramme.node.store.storage.MergePolicy;
 import io.gramme.node.store.storage.RunBuild;
 import io.gramme.node.store.storage.RunScrub;
 import io.gramme.node.store.storage.RunStore;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -151,6 +152,22 @@ class RunDamageTest {
                 group.close();
             }
         }
+    }
+
+    @Test
+    void verifiesAPageAgainWhenAReaderThreadHasLoadedIt() throws Exception {
+        SimFiles files = pristine.crashImage(Crash.everything());
+        IndexRun run = runStore(files).open(RUN);
+        assertThat(run.get(expected.firstKey())).isInstanceOf(IndexLookup.Hit.class);
+        files.flipBit(RUN_FILE, 100, 0);
+        run.readThrough((file, position, length, isScan) -> {
+            ByteBuffer bytes = ByteBuffer.allocate(length);
+            file.read(position, bytes);
+            return bytes.flip();
+        });
+
+        assertThat(run.get(expected.firstKey())).isInstanceOf(IndexLookup.Damaged.class);
+        run.close();
     }
 
     @Test
