@@ -186,7 +186,10 @@ final class GenerationWriter {
             }
             completeMillis = Math.min(completeMillis, part.position().complete());
         }
-        if (marks.isEmpty() && !committing && !isRestorable()) {
+        // The end of a copy, or of catching up after an outage, is committed at once.
+        long committedMillis = head != null && head.hasMarks() ? head.lastMark().complete() : 0;
+        if (!committing
+                && completeMillis - committedMillis > 2 * context.settings().commitMillis()) {
             commitDueMillis = context.now();
         }
         int last = marks.size() - 1;

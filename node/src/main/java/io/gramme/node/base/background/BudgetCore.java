@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * <pre>
  *                                           idle   serving   overloaded
  * recovery: transfers, repair, hints        1      1/2       1/8
- * maintenance: compaction, purges, scrubs   1      1/8       1/8, for compaction only
+ * maintenance: all other tasks             1      1/8       1/8, for compaction only
  * </pre>
  *
  * <p>Among the tasks that have tokens, the one that has received the fewest bytes is served first, so they get equal
@@ -95,8 +95,8 @@ final class BudgetCore {
         this.refilledNanos = nowNanos;
         for (Task task : Task.values()) {
             Bucket share = switch (task) {
-                case TRANSFER, REPAIR, HINTS, FEED -> recovery;
-                case COMPACTION, PURGE, SCRUB -> maintenance;
+                case TRANSFER, REPAIR, HINTS -> recovery;
+                case COMPACTION, PURGE, SCRUB, FEED -> maintenance;
             };
             queues.put(task, new TaskQueue(task, share));
         }
@@ -168,7 +168,7 @@ final class BudgetCore {
     }
 
     private long nanosUntilTurn(TaskQueue queue) {
-        boolean isOptional = queue.task == Task.PURGE || queue.task == Task.SCRUB;
+        boolean isOptional = queue.task == Task.PURGE || queue.task == Task.SCRUB || queue.task == Task.FEED;
         return isOptional && level == Level.OVERLOADED
                 ? Long.MAX_VALUE
                 : Math.max(total.nanosUntilTokens(), queue.share.nanosUntilTokens());

@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 final class CopyCheck {
     private static final int MAX_CONCURRENT = 8;
     /** Rereading a log is costly, so a member that still responds to polls gets a few seconds to recover. */
+    /** What a key costs in the background budget at least. A majority read needs CPU time however small the key is. */
+    private static final int MIN_KEY_BYTES = 8 << 10;
+
     private static final int MAX_FAILURES = 10;
 
     private static final int LIVENESS_CHECK_MILLIS = 1_000;
@@ -142,8 +145,8 @@ final class CopyCheck {
     private void copyWithinBudget(List<ListedKey> keys, Runnable onCopied) {
         int count = 0;
         long bytes = 0;
-        while (count < keys.size() && bytes < ports.background().transferStepBytes()) {
-            bytes += keys.get(count++).bytes();
+        while (count < keys.size() && bytes < ports.background().stepBytes()) {
+            bytes += Math.max(MIN_KEY_BYTES, keys.get(count++).bytes());
         }
         List<ListedKey> step = keys.subList(0, count);
         List<ListedKey> rest = keys.subList(count, keys.size());

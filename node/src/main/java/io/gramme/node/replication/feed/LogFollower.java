@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * change is in the other owners' logs too. Confined to the feed's event loop.
  */
 final class LogFollower {
+    /** A backup needs no prompt events, so its feed collects notices instead of spending a poll on each write. */
+    private static final long BACKUP_PAUSE_MILLIS = 250;
+
     private final FeedPorts ports;
     private final Feed feed;
     private final Member member;
@@ -131,7 +134,11 @@ final class LogFollower {
         }
         if (!stopped) {
             feed.onProgress(!reply.notices().isEmpty());
-            poll();
+            if (feed.selection().isCluster() && !reply.notices().isEmpty() && position.position() >= reply.logEnd()) {
+                ports.shard().timers().schedule(BACKUP_PAUSE_MILLIS, this::poll);
+            } else {
+                poll();
+            }
         }
     }
 }
