@@ -211,6 +211,27 @@ class LostNodesSimTest {
         assertRecovers(fixture, 1, 2);
     }
 
+    @Test
+    void advisesARecoveryIfTheOnlyPeerOfARestoredNodeWasLeaving() throws Exception {
+        LostNodesFixture fixture = clusterWithKeys(11);
+        fixture.killAndAwaitDead(3);
+        fixture.leave(3);
+        fixture.awaitNoTransfers();
+        fixture.leave(2);
+        SimFiles snapshot = fixture.backUp(1);
+        fixture.killAndAwaitDead(1, 2);
+        fixture.startWithDisk(1, snapshot);
+        fixture.cluster.run(Duration.ofSeconds(20));
+        assertThat(SimHealth.reasons(fixture.firstAlive().node))
+                .anyMatch(text ->
+                        text.contains("is leaving the ring") && text.contains("only if these nodes will never return"));
+
+        fixture.recover(SimHealth.membersToDeclareLost(fixture.firstAlive().node));
+
+        fixture.awaitNoTransfers();
+        fixture.awaitFound(KEYS);
+    }
+
     /** Loses two nodes, restores one from a snapshot, and expects the advised recovery to keep all keys. */
     private static void assertRecovers(LostNodesFixture fixture, int restored, int lost) throws Exception {
         SimFiles snapshot = fixture.backUp(restored);

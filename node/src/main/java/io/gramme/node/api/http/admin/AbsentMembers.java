@@ -121,14 +121,19 @@ final class AbsentMembers {
 
     /**
      * Whether a plan can be decided. Voters with restored disks cannot vote. If they alone break the majority, they
-     * regain their votes in a new term, provided that more than half of the members are up.
+     * regain their votes in a new term, provided that more than half of the members are up and they reach a peer.
      */
     private boolean canCommitPlan() {
         List<Member> active = ring.members().active();
         long upCount =
                 active.stream().filter(member -> owners.isUp(member.index())).count();
+        List<Member> all = ring.members().all();
+        boolean isAlone = all.size() > 1
+                && all.stream().filter(member -> owners.isUp(member.index())).count() == 1;
         return owners.hasVotingMajority()
-                || (!ring.voters().hasMajorityWithout(view.abstainingMembers()) && upCount > active.size() / 2);
+                || (!isAlone
+                        && !ring.voters().hasMajorityWithout(view.abstainingMembers())
+                        && upCount > active.size() / 2);
     }
 
     private boolean isRegionLeaving() {
