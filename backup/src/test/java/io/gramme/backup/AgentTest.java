@@ -192,8 +192,17 @@ class AgentTest {
     void doesNotDateASettingBackToPagesThatWaitedForTheStore() throws IOException {
         ModelAgent agent = backup.start(ModelBackup.generationsOf(3_600, 3_600));
         backup.run(20);
+        int reports = cluster.reports.size();
+        while (cluster.reports.size() == reports) {
+            backup.run(1);
+        }
         agent.storeHangs = true;
-        backup.run(40);
+        for (int second = 0; second < 5; second++) {
+            for (int key = 0; key < 20; key++) {
+                cluster.write("logs/k" + key, "fills the queue of uploads");
+            }
+            backup.run(1);
+        }
         long before = cluster.millis;
         cluster.setting = "accident";
         backup.run(10);

@@ -65,6 +65,21 @@ class RetentionTest {
     }
 
     @Test
+    void keepsAGenerationThatOutlastedALaterOneIntoThePeriod() throws IOException {
+        ModelBackup rival = new ModelBackup(2);
+        rival.start(ModelBackup.generationsOf(10, 3_600));
+        rival.run(60);
+        rival.repository.delete(rival.generations().get(0));
+        backup.start(ModelBackup.DEFAULTS);
+        backup.run(200);
+        rival.store.objects.forEach(backup.store.objects::putIfAbsent);
+
+        new Maintenance(Set.of(), Set.of(), OptionalLong.of(cluster.millis - 50_000)).run(backup.repository);
+
+        backup.assertRestores(cluster.millis - 20_000);
+    }
+
+    @Test
     void keepsTwoGenerationsIfAllClocksAreAYearAhead() throws IOException {
         List<String> generations = writeGenerations();
 

@@ -29,6 +29,9 @@ record Retention(List<String> expired, @Nullable String successor) {
         String expiredBefore = successor == null ? "" : successor;
         return new Retention(
                 generations.stream()
+                        // Another agent's generation may have ended before this earlier one did.
+                        .filter(generation ->
+                                generation.ranges().list().stream().allMatch(range -> range.until() < keepFromMillis))
                         .map(GenerationSummary::name)
                         .filter(name -> name.compareTo(expiredBefore) < 0)
                         .toList(),
