@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class PastStates {
     private final FeedOracle oracle;
     private final StoreSampler sampler;
-    private final Map<DurableRecord, Long> currentUntilNanos = new IdentityHashMap<>();
+    private final IdentityHashMap<DurableRecord, Long> currentUntilNanos = new IdentityHashMap<>();
 
     public PastStates(Cluster cluster, FeedConsumers.Conditions conditions, FeedConsumers.Observers observers) {
         this.oracle = new FeedOracle(cluster, conditions, observers);

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Keeps the last line of each key in each column, for more keys than fit into memory. Lines are spilled by key hash;
  * a part whose rows turn out to exceed the memory budget is split again with another hash. Not thread-safe.
  */
+@SuppressWarnings("EnumOrdinal") // the files do not outlive the process
 final class ScratchTable implements Closeable {
     private static final int PARTS = 64;
     private static final long MEMORY_BYTES = 8 << 20;

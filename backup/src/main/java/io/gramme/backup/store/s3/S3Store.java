@@ -3,6 +3,7 @@ package io.gramme.backup.store.s3;
 import io.gramme.backup.store.ObjectStore;
 import io.gramme.backup.store.S3Settings;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -22,8 +23,11 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
+import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.core.pagination.sync.SdkIterable;
 import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.AbortableInputStream;
 import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.profiles.ProfileFile;
@@ -42,6 +46,7 @@ public final class S3Store implements ObjectStore {
     private static final Duration CALL_TIMEOUT = Duration.ofMinutes(3);
 
     private final S3Client client;
+    private final Duration callTimeout;
     private final String service;
     private final String bucket;
     /** Empty, or ends with a slash. */
@@ -66,6 +71,7 @@ public final class S3Store implements ObjectStore {
             throw new IllegalArgumentException("--s3-endpoint must be a URL such as https://s3.example.com:9000");
         }
         service = endpoint == null ? "AWS S3" : endpoint.toString();
+        this.callTimeout = callTimeout;
         client = client(settings, callTimeout);
     }
 
@@ -144,9 +150,10 @@ public final class S3Store implements ObjectStore {
 
     private byte[] read(String name, @Nullable String range) throws IOException {
         try {
-            return client.getObjectAsBytes(
-                            get -> get.bucket(bucket).key(root + name).range(range))
-                    .asByteArrayUnsafe();
+            long deadlineNanos = System.nanoTime() + callTimeout.toNanos();
+            return client.getObject(
+                    get -> get.bucket(bucket).key(root + name).range(range),
+                    (response, body) -> readUntil(body, deadlineNanos));
         } catch (RuntimeException e) {
             return switch (S3Failures.code(e)) {
                 case "InvalidRange" -> new byte[0];
@@ -154,6 +161,24 @@ public final class S3Store implements ObjectStore {
                 default -> throw failure("read " + name, e);
             };
         }
+    }
+
+    /** The SDK's timeout cannot end a body that trickles, because closing it needs a lock that the reader holds. */
+    private byte[] readUntil(AbortableInputStream body, long deadlineNanos) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        byte[] buffer = new byte[1 << 16];
+        try {
+            for (int count = body.read(buffer); count >= 0; count = body.read(buffer)) {
+                bytes.write(buffer, 0, count);
+                if (System.nanoTime() - deadlineNanos > 0) {
+                    body.abort();
+                    throw ApiCallTimeoutException.create(callTimeout.toMillis());
+                }
+            }
+        } catch (IOException e) {
+            throw RetryableException.create("the response broke off", e);
+        }
+        return bytes.toByteArray();
     }
 
     @Override
