@@ -319,6 +319,7 @@ class AgentTest {
 
         assertThat(ModelBackup.read(backup.repository, backup.catalog.latest(), null))
                 .doesNotContainValue("outdated");
+        assertThat(backup.generations()).hasSize(1);
         cluster.term = 2;
         backup.run(60);
         backup.assertUpToDate();
