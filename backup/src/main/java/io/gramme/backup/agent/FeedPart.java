@@ -21,6 +21,7 @@ final class FeedPart {
     private @Nullable FeedConnection connection;
     private int attempt;
     private boolean pageRequested;
+    private boolean hasDelivered;
     private long reconnectMillis;
     private long progressMillis;
     private @Nullable String problem;
@@ -31,6 +32,7 @@ final class FeedPart {
         this.number = number;
         this.count = all.size();
         this.position = all.get(number - 1);
+        this.hasDelivered = position.cursor() != null;
         this.atMillis = atMillis;
         this.reconnectMillis = context.now();
     }
@@ -75,6 +77,8 @@ final class FeedPart {
         reconnectMillis =
                 context.now() + (problem == null ? 0 : context.settings().pollMillis());
         problem = "cannot read the change feed: " + reason;
+        // The cursor of a node with an outdated ring would be refused elsewhere, and end each new generation.
+        position = hasDelivered ? position : Commit.Part.START;
         disconnect();
     }
 
@@ -99,6 +103,7 @@ final class FeedPart {
             progressMillis = context.now();
             problem = null;
         }
+        hasDelivered |= !page.entries().isEmpty() || !next.copying();
         position = next;
         atMillis = page.atMillis();
         if (context.now() - progressMillis >= context.settings().stallMillis()) {
