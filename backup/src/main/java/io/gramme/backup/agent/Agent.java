@@ -45,7 +45,7 @@ public final class Agent {
         }
     }
 
-    /** Commits what has been read. The agent needs further ticks until {@link #hasStopped}. */
+    /** Commits the buffered pages. The agent needs further ticks until {@link #hasStopped}. */
     public void stop() {
         stopping = true;
         if (session != null) {

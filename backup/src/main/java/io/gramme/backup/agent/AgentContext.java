@@ -2,7 +2,7 @@ package io.gramme.backup.agent;
 
 import io.gramme.backup.format.Repository;
 
-/** What all parts of an agent share. */
+/** The dependencies and the ring term, shared by all parts of an agent. */
 final class AgentContext {
     private final AgentPorts ports;
     private final Repository repository;

@@ -112,7 +112,7 @@ final class FeedPart {
         writer.onPage(page);
     }
 
-    /** Ignores what a closed connection had already queued. */
+    /** Ignores the queued callbacks of a closed connection. */
     private final class Listener implements FeedListener {
         private final int connectionAttempt;
 

@@ -85,7 +85,7 @@ final class GenerationWriter {
         return head != null && head.hasMarks();
     }
 
-    /** Whether the writer has stopped reading; it may still be storing what it has read. */
+    /** Whether the writer has stopped reading; its uploads may still be running. */
     boolean isFinished() {
         return finished;
     }
@@ -119,7 +119,7 @@ final class GenerationWriter {
         }
     }
 
-    /** Commits what has been read, and reads no more. */
+    /** Commits the buffered pages, and reads no more. */
     void finish(String reason) {
         if (!finished) {
             context.ports().log("Stopped writing the generation " + name + ": " + reason);

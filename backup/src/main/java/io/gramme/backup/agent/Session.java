@@ -157,7 +157,7 @@ final class Session {
                         && head.totals().changeBytes() > head.totals().copyBytes());
     }
 
-    /** Commits what has been read, and then lets another agent take over at once. */
+    /** Commits the buffered pages, and then lets another agent take over at once. */
     void stop(String reason) {
         stopping = true;
         writers.forEach(writer -> writer.finish(reason));

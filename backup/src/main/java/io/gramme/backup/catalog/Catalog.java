@@ -12,7 +12,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Answers what a backup can restore. Each call reads the store again, one generation at a time. */
+/** Finds the restorable states of a backup. Each call reads the store again, one generation at a time. */
 public final class Catalog {
     private final Repository repository;
 

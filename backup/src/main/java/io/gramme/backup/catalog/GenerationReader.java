@@ -30,7 +30,7 @@ final class GenerationReader {
         while (true) {
             GenerationReader reader = new GenerationReader(repository);
             Generation generation = reader.read(name, listed, readBack);
-            // What the retention has deleted meanwhile is not damage. Each repetition has fewer commits.
+            // Objects that the retention deleted meanwhile are not damage. Each repetition has fewer commits.
             NavigableMap<String, Long> remaining = reader.damage.isEmpty() ? listed : repository.commits(name);
             if (remaining.size() >= listed.size()) {
                 return generation;

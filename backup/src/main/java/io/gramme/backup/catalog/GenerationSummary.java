@@ -3,7 +3,7 @@ package io.gramme.backup.catalog;
 import java.util.SortedMap;
 
 /**
- * What one generation can restore.
+ * The restorable times, size and damage of one generation.
  *
  * @param completeMillis the completeness time of its newest intact state; 0 if its initial copy is not complete
  * @param bytes the size of its objects

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One round of the agent's work on what it has already stored: it looks for damage, and applies the retention.
+ * One round of the agent's work on the stored generations: it looks for damage, and applies the retention.
  *
  * @param readBack the generations and objects whose content is verified too
  * @param inUse the generations that the agent is writing

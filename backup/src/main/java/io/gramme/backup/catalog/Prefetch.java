@@ -14,7 +14,7 @@ final class Prefetch {
     private static final int MAX_DOWNLOADS = 32;
     private static final long MAX_BYTES = 16L << 20;
 
-    /** What to do with a finished download. */
+    /** Processes a finished download. */
     @FunctionalInterface
     interface Step {
         void run() throws IOException;

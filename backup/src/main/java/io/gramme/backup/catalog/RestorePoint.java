@@ -59,7 +59,7 @@ public final class RestorePoint {
         return atMillis - completeMillis > Ranges.MAX_BEHIND_MILLIS;
     }
 
-    /** How far the writes of other regions were behind, which adds to what may be missing. */
+    /** How far the writes of other regions were behind, in addition to the completeness time. */
     public Map<String, Long> regionLagMillis() {
         return commitBefore().regionLagMillis();
     }

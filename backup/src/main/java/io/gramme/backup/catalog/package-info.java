@@ -1,5 +1,5 @@
 /**
- * What a backup can restore: chains of commits, restorable times, verification and retention. Start at {@link
+ * The contents of a backup: chains of commits, restorable times, verification and retention. Start at {@link
  * io.gramme.backup.catalog.Catalog}.
  *
  * <p>Thread rule: no clock or threads. Methods that take a repository block on its store; the others are pure.

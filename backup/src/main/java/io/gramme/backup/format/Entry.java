@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ArrayRecordComponent") // entries are never compared
 public record Entry(Kind kind, KeyId key, long fence, byte[] line) {
-    /** What the key holds. */
+    /** The kind of the key's state. */
     public enum Kind {
         VALUE,
         DELETED,

@@ -77,7 +77,7 @@ public final class DirectoryStore implements ObjectStore {
         }
     }
 
-    /** Deletes what killed processes left. Ages are measured by the file system's clock, which may be a server's. */
+    /** Deletes orphaned temporary files. Ages are measured by the file system's clock, which may be a server's. */
     private void deleteAbandoned(Path fresh) throws IOException {
         long limit = Files.getLastModifiedTime(fresh).toMillis() - ABANDONED_AFTER.toMillis();
         for (Path file : entries(root)) {

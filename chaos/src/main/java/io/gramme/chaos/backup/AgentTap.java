@@ -5,7 +5,7 @@ import io.gramme.backup.agent.Page;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.node.replication.feed.FeedPage;
 
-/** Observes what the agents receive and report. */
+/** Observes the agents' pages and reports. */
 interface AgentTap {
     /**
      * Receives a page at the moment at which its node sends it.

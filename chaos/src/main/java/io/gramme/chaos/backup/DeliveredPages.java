@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What the nodes have sent to any agent. It traces restored entries to reads, and cluster times to true times. */
+/** The pages that were sent to any agent. It traces restored entries to reads, and cluster times to true times. */
 final class DeliveredPages {
     private static final long NANOS_PER_MILLI = 1_000_000;
 

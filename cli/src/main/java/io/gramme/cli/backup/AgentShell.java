@@ -65,7 +65,7 @@ final class AgentShell implements AgentPorts {
         this.log = log;
     }
 
-    /** Makes {@link #runAgent} commit what it has read and return, within ten seconds. Thread-safe. */
+    /** Makes {@link #runAgent} commit its buffered pages and return, within ten seconds. Thread-safe. */
     void requestStop() {
         stopRequested = true;
     }

@@ -144,7 +144,7 @@ final class BackupSelection {
         }
     }
 
-    /** States what a point includes. */
+    /** Describes a point's times and the other regions' lag. */
     static String describe(RestorePoint point) {
         StringBuilder text = new StringBuilder("as of " + PointInTime.format(point.atMillis()) + ", complete until "
                 + PointInTime.format(point.completeMillis()));

@@ -117,7 +117,7 @@ final class Restore {
         }
     }
 
-    /** The lists cannot show what another region has not passed on, and the backup cannot undo its loss. */
+    /** The lists omit another region's unreplicated writes, and the backup cannot undo their loss. */
     private void checkRegions() {
         if (cluster.regionLagMillis() <= NOTABLE_LAG_MILLIS) {
             return;
@@ -129,7 +129,7 @@ final class Restore {
         cli.console().warn(problem);
     }
 
-    /** A note belongs to absolute times, so an old one never changes what a relative time means. */
+    /** A note belongs to absolute times, so an old one never changes the meaning of a relative time. */
     private ResumeCheckpoint loadNote(RestorePoint point) {
         times = "--at " + PointInTime.format(point.atMillis())
                 + (command.until == null ? "" : " --until " + PointInTime.format(untilMillis))

@@ -3,7 +3,7 @@ package io.gramme.cli.backup;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a restore does to one key. */
+/** The effect of a restore on one key. */
 enum RestoreAction {
     CREATE("creates"),
     REPLACE("replacements"),

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RestorePlan implements Closeable {
     /**
-     * What determines the writes, apart from the keys' states.
+     * The inputs of the plan, apart from the keys' states.
      *
      * @param atMillis the time of the saved state
      * @param untilMillis a key that was written after this time is spared

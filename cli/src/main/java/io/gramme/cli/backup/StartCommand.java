@@ -120,7 +120,7 @@ final class StartCommand implements Callable<Integer> {
                         "pass that backup's key with --key-file, or choose an empty location");
             }
             Repository.open(store, KeyFile.read(keyFile), Runnable::run).requireCluster(cluster);
-            // A default could delete what an earlier --keep has preserved.
+            // A default could delete generations that an earlier --keep has preserved.
             StoreOptions.require(settings, KEEP, "--keep, such as 14d or forever,");
         } else if (status.path("state").asText().equals("on") && BackupRoutes.hasLocation(status, store.location())) {
             throw BackupRoutes.vanished(store.location());

@@ -28,7 +28,7 @@ public record BackupReport(
         return ranges == null ? List.of() : ranges;
     }
 
-    /** Adds what an agent does not know before it has read the store. */
+    /** Adds the fields that an agent omits until it has read the store. */
     BackupReport completedFrom(BackupReport previous) {
         BackupReport known = location.equals(previous.location) ? previous : NONE;
         return new BackupReport(

@@ -118,7 +118,7 @@ public final class BackupStatus {
         return isCurrent ? damage.objects() : List.of();
     }
 
-    /** What the verification reported about {@link #damagedObjects}; may be empty. */
+    /** The verification's description of {@link #damagedObjects}; may be empty. */
     public String damageDetail() {
         return damagedObjects().isEmpty() ? "" : damage.detail();
     }

@@ -24,7 +24,7 @@ public sealed interface StrongResult
     }
 
     /**
-     * What a change feed reads.
+     * The result of a change feed's read.
      *
      * @param version the key's value or tombstone; {@code null} if the key has no record
      * @param timestamp no record with this timestamp or a lower one can become the key's state later

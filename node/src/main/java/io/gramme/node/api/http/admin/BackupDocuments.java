@@ -41,7 +41,7 @@ public final class BackupDocuments {
     private final BackupRegistry backup;
     private final Sources sources;
 
-    /** What a backup needs from a node besides the change feed. */
+    /** The node's state that a backup needs besides the change feed. */
     public record Sources(
             ClusterViews views,
             Supplier<List<UnmetCondition>> unmetConditions,

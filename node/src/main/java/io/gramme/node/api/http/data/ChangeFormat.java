@@ -32,7 +32,7 @@ public final class ChangeFormat {
     private final Function<FeedCursor, String> cursors;
     private final boolean eventStream;
 
-    /** What differs between the feed of a bucket and that of the cluster. */
+    /** The differences between the feed of a bucket and that of the cluster. */
     private sealed interface Scope {}
 
     private record OfBucket(ValueResponses values) implements Scope {}
