@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.gramme.client.json.Json;
 import io.gramme.ring.Key;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -47,19 +48,20 @@ public final class AsyncBucket<K, V> {
     /** The resolver for siblings and the session that reads must be consistent with; both are optional. */
     record Policy<V>(
             @Nullable Resolver<V> resolver, @Nullable Session session) {
-        Context seenContext(Key key) {
-            return session == null ? Context.none() : session.seenContext(key);
+        List<Context> requiredContexts(Key key) {
+            return session == null ? List.of() : session.requiredContexts(key);
         }
 
-        void onRead(Key key, Context required, Context returned) {
+        void onRead(Key key, List<Context> required, Context returned) {
             if (session != null) {
-                session.onRead(key, required, returned);
+                session.onResponse(key, required, returned);
             }
         }
 
-        void onSeen(Key key, Context context) {
-            if (session != null) {
-                session.onSeen(key, context);
+        /** @param sentToken the context that the write replaced, if any */
+        void onWritten(Key key, @Nullable String sentToken, Context returned) {
+            if (session != null && !returned.isNone()) {
+                session.onResponse(key, sentToken == null ? List.of() : List.of(new Context(sentToken)), returned);
             }
         }
     }
@@ -133,17 +135,28 @@ public final class AsyncBucket<K, V> {
 
     <T> CompletableFuture<T> read(K key, ReadOptions options, BiFunction<Siblings<V>, FinalResponse, T> mapper) {
         Key fullKey = fullKey(key);
-        Context required = policy.seenContext(fullKey);
-        Call call = call(fullKey)
-                .header("Accept", "*/*")
-                .context("Gramme-Read-After", required)
-                .options(requireNonNull(options, NULL_OPTIONS))
-                .get();
-        return calls.send("get", scope.bucket, call, response -> {
-            Siblings<V> siblings = ValueDecoder.siblings(response, values);
-            policy.onRead(fullKey, required, siblings.context());
-            return mapper.apply(siblings, response);
-        });
+        List<Context> required = policy.requiredContexts(fullKey);
+        Function<List<Context>, CompletableFuture<T>> send = contexts -> {
+            Call call = call(fullKey)
+                    .header("Accept", "*/*")
+                    .header("Gramme-Read-After", contexts.isEmpty() ? null : Session.headerOf(contexts))
+                    .options(requireNonNull(options, NULL_OPTIONS))
+                    .get();
+            return calls.send("get", scope.bucket, call, response -> {
+                Siblings<V> siblings = ValueDecoder.siblings(response, values);
+                policy.onRead(fullKey, required, siblings.context());
+                return mapper.apply(siblings, response);
+            });
+        };
+        if (required.size() <= 1) {
+            return send.apply(required);
+        }
+        // A node of release 0.4.0 or older accepts only one context.
+        return send.apply(required)
+                .exceptionallyCompose(failure -> Bucket.cause(failure) instanceof InvalidRequestException invalid
+                                && invalid.failure().type().equals("invalid-context")
+                        ? send.apply(required.subList(required.size() - 1, required.size()))
+                        : CompletableFuture.failedFuture(Bucket.cause(failure)));
     }
 
     /** Calls {@link #put(Object, Object, Context, WriteOptions)} with the bucket's default settings. */
@@ -228,7 +241,7 @@ public final class AsyncBucket<K, V> {
     CompletableFuture<WriteResult> write(String operation, Key key, Call call) {
         return calls.send(operation, scope.bucket, call, response -> {
             WriteResult written = ValueDecoder.writeResult(response);
-            policy.onSeen(key, written.context());
+            policy.onWritten(key, call.headers().get("Gramme-Context"), written.context());
             return written;
         });
     }

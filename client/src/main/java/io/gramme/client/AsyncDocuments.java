@@ -217,8 +217,9 @@ public final class AsyncDocuments<K, V> {
     private <T> CompletableFuture<T> sendAndRead(Key fullKey, Call call, Function<FinalResponse, T> decoder) {
         return bucket.callExecutor().send("patch", fullKey.bucket(), call, response -> {
             bucket.policy()
-                    .onSeen(
+                    .onWritten(
                             fullKey,
+                            call.headers().get("Gramme-Context"),
                             ValueDecoder.context(response.requireSuccess().raw()));
             return decoder.apply(response);
         });

@@ -99,7 +99,7 @@ public final class Batch {
         JsonObject json = writeJson("put", bucket.async().fullKey(key), options);
         putValueFields(json, bucket.async(), value, options);
         Objects.requireNonNull(context, "the context is null");
-        return addWrite(bucket, key, context.isNone() ? json : json.put("context", context.token()));
+        return addWrite(bucket, key, json, context);
     }
 
     /**
@@ -109,7 +109,7 @@ public final class Batch {
     public <K, V> CompletableFuture<WriteResult> create(Bucket<K, V> bucket, K key, V value, WriteOptions options) {
         JsonObject json = writeJson("put", bucket.async().fullKey(key), options);
         putValueFields(json, bucket.async(), value, options);
-        return addWrite(bucket, key, json.put("ifNoneMatch", "*"));
+        return addWrite(bucket, key, json.put("ifNoneMatch", "*"), Context.none());
     }
 
     /** Calls {@link #delete(Bucket, Object, Context, WriteOptions)} with the bucket's default settings. */
@@ -121,10 +121,7 @@ public final class Batch {
     public <K, V> CompletableFuture<WriteResult> delete(
             Bucket<K, V> bucket, K key, Context context, WriteOptions options) {
         JsonObject json = writeJson("delete", bucket.async().fullKey(key), options);
-        return addWrite(
-                bucket,
-                key,
-                json.put("context", AsyncBucket.requireDeleteContext(context).token()));
+        return addWrite(bucket, key, json, AsyncBucket.requireDeleteContext(context));
     }
 
     /** Adds a read of all siblings of an item. */
@@ -338,14 +335,17 @@ public final class Batch {
                 .put("sortBase64", key.isItem() ? base64.encodeToString(key.sort()) : null);
     }
 
-    private <K, V> CompletableFuture<WriteResult> addWrite(Bucket<K, V> bucket, K key, JsonObject json) {
+    private <K, V> CompletableFuture<WriteResult> addWrite(
+            Bucket<K, V> bucket, K key, JsonObject json, Context context) {
+        String contextToken = context.isNone() ? null : context.token();
+        json.put("context", contextToken);
         AsyncBucket<K, V> async = bucket.async();
         Key fullKey = async.fullKey(key);
         CompletableFuture<WriteResult> future = new CompletableFuture<>();
         add(fullKey, false, json, future, (result, response) -> {
             if (BatchResults.status(result) < 300) {
                 WriteResult written = BatchResults.writeResult(result);
-                async.policy().onSeen(fullKey, written.context());
+                async.policy().onWritten(fullKey, contextToken, written.context());
                 future.complete(written);
             } else {
                 future.completeExceptionally(

@@ -173,7 +173,7 @@ final class PatchBatchOperation implements BatchOperation {
         if (rejected.isDone()) {
             requests.patchFallbacks().onFallbackApplied(requests.wire().nanos());
         }
-        documents.bucket().policy().onSeen(key, written.context());
+        documents.bucket().policy().onWritten(key, null, written.context());
         future.complete(written);
     }
 

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
@@ -169,6 +170,57 @@ class ManyKeysTest {
         wire.run(batch.send()).join();
         wire.run(sessionBucket.async().get("a")).join();
         assertThat(wire.dataRequests().get(1).request().headers()).containsEntry("Gramme-Read-After", "c1");
+    }
+
+    @Test
+    void aSessionRequiresEveryWriteThatNoLaterResponseCovers() {
+        AtomicInteger responses = new AtomicInteger();
+        VirtualWire wire = wire(request ->
+                ScriptedResult.response(1, 200, Map.of("gramme-context", "c" + responses.incrementAndGet()), "v"));
+        GrammeClient client = client(wire);
+        AsyncBucket<String, String> bucket = bucket(client).in(client.session()).async();
+        wire.run(bucket.get("a")).join();
+        wire.run(bucket.put("a", "x", new Context("c1"))).join();
+        wire.run(bucket.put("a", "y", new Context("c1"))).join();
+        wire.run(bucket.get("a")).join();
+        wire.run(bucket.get("a")).join();
+        assertThat(wire.dataRequests().subList(3, 5))
+                .extracting(sent -> sent.request().headers().get("Gramme-Read-After"))
+                .containsExactly("c2,c3", "c4");
+    }
+
+    @Test
+    void aSlowReadDoesNotReplaceTheContextOfALaterWrite() {
+        VirtualWire wire = wire(request -> request.method().equals("GET")
+                ? ScriptedResult.response(5, 200, Map.of("gramme-context", "old"), "v")
+                : ScriptedResult.response(1, 200, Map.of("gramme-context", "new"), ""));
+        GrammeClient client = client(wire);
+        AsyncBucket<String, String> bucket = bucket(client).in(client.session()).async();
+        wire.run(CompletableFuture.allOf(bucket.get("a"), bucket.put("a", "x", Context.none())))
+                .join();
+        wire.run(bucket.get("a")).join();
+        assertThat(wire.dataRequests().get(2).request().headers()).containsEntry("Gramme-Read-After", "new,old");
+    }
+
+    @Test
+    void aSessionBoundsItsContextsAndSendsAnOldNodeOnlyTheNewest() {
+        AtomicInteger writes = new AtomicInteger(1_000);
+        VirtualWire wire = wire(request -> request.headers()
+                        .getOrDefault("Gramme-Read-After", "")
+                        .contains(",")
+                ? ScriptedResult.response(
+                        1, 400, Map.of("content-type", "application/problem+json"), "{\"type\":\"invalid-context\"}")
+                : ScriptedResult.response(1, 200, Map.of("gramme-context", "c" + writes.incrementAndGet()), "v"));
+        GrammeClient client = client(wire);
+        AsyncBucket<String, String> bucket = bucket(client).in(client.session()).async();
+        for (int i = 0; i < 400; i++) {
+            wire.run(bucket.put("a", "x", Context.none())).join();
+        }
+        assertThat(wire.run(bucket.get("a")).join()).isPresent();
+        assertThat(wire.dataRequests().get(400).request().headers().get("Gramme-Read-After"))
+                .startsWith("c1068,")
+                .endsWith(",c1400");
+        assertThat(wire.dataRequests().get(401).request().headers()).containsEntry("Gramme-Read-After", "c1400");
     }
 
     @Test

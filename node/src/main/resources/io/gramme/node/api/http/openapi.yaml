@@ -2401,7 +2401,7 @@ components:
     sibling: {name: sibling, in: query, schema: {type: string}, description: The tag of one sibling.}
     consistent: {name: consistent, in: query, schema: {type: boolean}, description: Ensures that the result is stored on R owners before it is returned.}
     prefer: {name: Prefer, in: header, schema: {type: string}, description: "`wait=n` makes the request a long poll."}
-    readAfter: {name: Gramme-Read-After, in: header, schema: {type: string}, description: "A context that the result must cover. If the local region lacks its versions, the other regions are read too. Versions that no node has any more are not required if the key was purged or written since."}
+    readAfter: {name: Gramme-Read-After, in: header, schema: {type: string}, description: "A context that the result must cover, or a comma-separated list of up to 2,048 characters. If the local region lacks its versions, the other regions are read too. Versions that no node has any more are not required if the key was purged or written since."}
     force: {name: force, in: query, schema: {type: boolean}, description: "Deletes without a context, removing exactly the versions that a read at R returns."}
     sort: {name: sort, in: path, required: true, schema: {type: string}, description: The item's sort key. It has at least 1 byte and at most 1024 bytes together with the key.}
     itemSort: {name: sort, in: query, schema: {type: string}, description: "Selects the item with this sort key instead of the plain key. Any bytes, percent-encoded."}

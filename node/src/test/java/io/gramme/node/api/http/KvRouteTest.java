@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -163,6 +164,20 @@ class KvRouteTest {
         assertThat(deleted.header("Gramme-Context"))
                 .as("the tombstone's context")
                 .isNotEmpty();
+    }
+
+    @Test
+    void aReadAcceptsAListOfContextsAndChecksEachOfThem() {
+        String first = put("listed", "a").header("Gramme-Context");
+        String second = put("listed", "b").header("Gramme-Context");
+        String foreign = put("other", "v").header("Gramme-Context");
+        assertThat(get("listed", Map.of("Gramme-Read-After", first + ", " + second))
+                        .status())
+                .isEqualTo(300);
+        for (String list : List.of(foreign + "," + first, first + "," + foreign, (first + ",").repeat(100) + first)) {
+            assertThat(get("listed", Map.of("Gramme-Read-After", list)).problemType())
+                    .isEqualTo("invalid-context");
+        }
     }
 
     @Test

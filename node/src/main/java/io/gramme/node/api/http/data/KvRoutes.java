@@ -143,7 +143,7 @@ public final class KvRoutes {
             return;
         }
         ContextHeader readAfter =
-                ContextHeader.of(services.responses().contexts(), key, exchange.header(Headers.READ_AFTER));
+                ContextHeader.ofList(services.responses().contexts(), key, exchange.header(Headers.READ_AFTER));
         if (readAfter.problem() != null) {
             exchange.problem(readAfter.problem());
             return;
