@@ -28,6 +28,8 @@ import io.gramme.cli.data.GetCommand;
 import io.gramme.cli.data.JsonNames;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.ProgressBar;
+import io.gramme.ring.Key;
+import io.gramme.ring.Partitions;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -50,6 +52,7 @@ final class LiveCluster {
     private final NodeHttp http;
     private final AdminClient admin;
     private final JsonNode ring;
+    private final List<Integer> liveMembers;
 
     LiveCluster(CliContext cli) {
         this.cli = cli;
@@ -57,6 +60,11 @@ final class LiveCluster {
         this.admin = AdminClient.of(cli);
         this.ring =
                 http.send(cli.baseUris(), CliRequest.get("/v1/ring")).orFail().json();
+        this.liveMembers = ring.path("members")
+                .valueStream()
+                .filter(member -> member.path("state").asText().equals("alive"))
+                .map(member -> member.path("index").asInt())
+                .toList();
     }
 
     static String text(byte[] name) {
@@ -81,11 +89,23 @@ final class LiveCluster {
                 strong);
     }
 
-    /** Sends a batch, first to a member that depends on {@code turn}. May be called by several threads. */
+    /** Returns the position of the first live owner of an operation's key among the live members. */
+    int firstOwner(JsonNode operation) {
+        KeyId key = keyOf(operation, String.valueOf(JsonNames.get(operation, "bucket")), false);
+        JsonNode rows = ring.path("rows");
+        return rows.path(new Partitions(rows.size()).of(Key.of(key.bucket(), key.key())))
+                .valueStream()
+                .mapToInt(owner -> liveMembers.indexOf(owner.asInt()))
+                .filter(position -> position >= 0)
+                .findFirst()
+                .orElse(0);
+    }
+
+    /** Sends a batch, first to the live member at position {@code turn}. May be called by several threads. */
     CliResponse sendBatch(int turn, ArrayNode operations) {
         List<URI> members =
                 new ArrayList<>(TargetCluster.liveEndpoints(ring, cli.baseUris().get(0)));
-        Collections.rotate(members, turn);
+        Collections.rotate(members, -turn);
         return http.send(
                 Stream.concat(members.stream(), cli.baseUris().stream())
                         .distinct()

@@ -378,7 +378,8 @@ final class Restore {
 
     /** Returns the number of conflicts. */
     private long write(RestorePlan plan, ObjectNode report) throws IOException {
-        try (RestoreWriter writer = new RestoreWriter(cluster::sendBatch, cli.console(), plan.changedKeys)) {
+        try (RestoreWriter writer =
+                new RestoreWriter(cluster::sendBatch, cluster::firstOwner, cli.console(), plan.changedKeys)) {
             plan.writeTo(writer);
             writer.finish();
             report.set("conflictingKeys", Json.of(writer.conflicts()));

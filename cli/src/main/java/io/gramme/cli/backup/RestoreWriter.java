@@ -18,16 +18,18 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ToIntFunction;
 
 /**
  * Sends the operations of a {@link RestorePlan} in parallel batches, within a bounded amount of memory. A batch has one
@@ -47,16 +49,18 @@ final class RestoreWriter implements AutoCloseable {
     /** Sends a batch's operations. */
     @FunctionalInterface
     interface Sender {
-        /** @param turn differs between batches and attempts, to spread them over the nodes */
+        /** @param turn the node to try first: the batch's owner, and the next one for each repetition */
         CliResponse send(int turn, ArrayNode operations);
     }
 
     /** One key's remaining operations. */
     private static final class Change {
         final ArrayNode operations;
+        final int bytes;
         int attempts;
 
-        Change(ArrayNode operations) {
+        Change(ArrayNode operations, int bytes) {
+            this.bytes = bytes;
             this.operations = operations;
         }
 
@@ -68,6 +72,7 @@ final class RestoreWriter implements AutoCloseable {
     private record Running(Future<?> batch, int keys, long bytes) {}
 
     private final Sender sender;
+    private final ToIntFunction<JsonNode> ownerOf;
     private final Console console;
     private final ProgressBar bar;
     private final long totalKeys;
@@ -75,15 +80,16 @@ final class RestoreWriter implements AutoCloseable {
     private final Deque<Running> running = new ArrayDeque<>();
     private final String runId = UUID.randomUUID().toString();
     private final AtomicLong requestIds = new AtomicLong();
-    private final AtomicInteger turns = new AtomicInteger();
     private final AtomicLong conflictCount = new AtomicLong();
     private final Queue<String> conflicts = new ConcurrentLinkedQueue<>();
-    private List<Change> batch = new ArrayList<>();
-    private long batchBytes;
+    private final Map<Integer, List<Change>> batchesByOwner = new TreeMap<>();
+    private long unsentBytes;
     private long finishedKeys;
 
-    RestoreWriter(Sender sender, Console console, long totalKeys) {
+    /** @param ownerOf the node that checks an operation's condition; any other node would have to forward it */
+    RestoreWriter(Sender sender, ToIntFunction<JsonNode> ownerOf, Console console, long totalKeys) {
         this.sender = sender;
+        this.ownerOf = ownerOf;
         this.console = console;
         this.totalKeys = totalKeys;
         this.bar = new ProgressBar(console, "restore", "keys");
@@ -91,8 +97,8 @@ final class RestoreWriter implements AutoCloseable {
 
     /** Adds one key's operations, as a JSON array. Blocks while too much is in flight. */
     void add(byte[] operations) throws IOException {
-        if (batch.size() == BATCH_KEYS || batchBytes + operations.length > BATCH_BYTES) {
-            submit();
+        if (unsentBytes + operations.length > BATCH_BYTES) {
+            submitAll();
         }
         while (running.size() >= 2 * THREADS
                 || (!running.isEmpty()
@@ -100,13 +106,19 @@ final class RestoreWriter implements AutoCloseable {
                                 > (long) THREADS * BATCH_BYTES)) {
             awaitOldest();
         }
-        batch.add(new Change((ArrayNode) Json.read(operations)));
-        batchBytes += operations.length;
+        Change change = new Change((ArrayNode) Json.read(operations), operations.length);
+        int owner = ownerOf.applyAsInt(change.next());
+        List<Change> batch = batchesByOwner.computeIfAbsent(owner, unused -> new ArrayList<>());
+        batch.add(change);
+        unsentBytes += change.bytes;
+        if (batch.size() == BATCH_KEYS) {
+            submit(owner, batch);
+        }
     }
 
     /** Returns once every key is written or has a conflict. */
     void finish() {
-        submit();
+        submitAll();
         while (!running.isEmpty()) {
             awaitOldest();
         }
@@ -121,11 +133,16 @@ final class RestoreWriter implements AutoCloseable {
         return List.copyOf(conflicts);
     }
 
-    private void submit() {
-        List<Change> changes = batch;
-        running.add(new Running(threads.submit(() -> write(changes)), changes.size(), batchBytes));
-        batch = new ArrayList<>();
-        batchBytes = 0;
+    private void submitAll() {
+        new TreeMap<>(batchesByOwner).forEach(this::submit);
+    }
+
+    private void submit(int owner, List<Change> batch) {
+        batchesByOwner.remove(owner);
+        int keys = batch.size();
+        long bytes = batch.stream().mapToLong(change -> change.bytes).sum();
+        unsentBytes -= bytes;
+        running.add(new Running(threads.submit(() -> write(owner, batch)), keys, bytes));
     }
 
     private void awaitOldest() {
@@ -146,7 +163,7 @@ final class RestoreWriter implements AutoCloseable {
         bar.show(finishedKeys, totalKeys);
     }
 
-    private void write(List<Change> changes) {
+    private void write(int owner, List<Change> changes) {
         while (!changes.isEmpty()) {
             ArrayNode operations = Json.array();
             for (Change change : changes) {
@@ -158,7 +175,7 @@ final class RestoreWriter implements AutoCloseable {
             int attempts =
                     changes.stream().mapToInt(change -> change.attempts).max().orElseThrow();
             Await.pause(Duration.ofMillis(attempts == 1 ? 0 : Math.min(25L << attempts, 5_000)));
-            JsonNode results = trySend(operations, attempts);
+            JsonNode results = trySend(owner, operations, attempts);
             for (int i = 0; i < results.size(); i++) {
                 onResult(changes.get(i), results.get(i));
             }
@@ -167,9 +184,9 @@ final class RestoreWriter implements AutoCloseable {
     }
 
     /** Returns no results after a failure that another attempt may cure. */
-    private JsonNode trySend(ArrayNode operations, int attempts) {
+    private JsonNode trySend(int owner, ArrayNode operations, int attempts) {
         try {
-            CliResponse response = sender.send(turns.getAndIncrement(), operations);
+            CliResponse response = sender.send(owner + attempts - 1, operations);
             return response.isRetryable() && attempts < MAX_ATTEMPTS
                     ? Json.array()
                     : response.orFail().storedJson().path("results");
@@ -216,7 +233,8 @@ final class RestoreWriter implements AutoCloseable {
         change.next().properties().stream()
                 .filter(member -> member.getKey().matches("(bucket|key|sort)(Base64)?|strong|pw"))
                 .forEach(member -> get.set(member.getKey().replace("pw", "r"), member.getValue()));
-        JsonNode current = trySend(Json.array().add(get), MAX_ATTEMPTS).path(0);
+        JsonNode current = trySend(ownerOf.applyAsInt(get), Json.array().add(get), MAX_ATTEMPTS)
+                .path(0);
         return isPut
                 ? Json.list(current.path("siblings"), StoredValue::of).equals(List.of(StoredValue.of(change.next())))
                 : current.path("status").asInt() == ExitCodes.HTTP_NOT_FOUND;

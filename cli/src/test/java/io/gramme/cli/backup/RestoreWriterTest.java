@@ -37,7 +37,8 @@ class RestoreWriterTest {
             return new CliResponse(URI.create("http://127.0.0.1"), 200, Map.of(), json(body));
         };
         PrintStream discarded = new PrintStream(OutputStream.nullOutputStream());
-        try (RestoreWriter writer = new RestoreWriter(node, new CliContext(discarded, discarded).console(), 1)) {
+        try (RestoreWriter writer =
+                new RestoreWriter(node, operation -> 0, new CliContext(discarded, discarded).console(), 1)) {
             writer.add(json(TWO_SIBLINGS));
             writer.finish();
             return writer.conflicts();
