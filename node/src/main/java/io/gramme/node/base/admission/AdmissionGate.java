@@ -95,7 +95,7 @@ public final class AdmissionGate {
         metrics.ended(kind);
     }
 
-    /** Like {@link #leave}, for a client request that did not wait for other regions. */
+    /** Like {@link #leave}, for a client request that did not wait for other regions, and is no read of a feed. */
     public void leaveAfter(long nanos) {
         leave(RequestOrigin.CLIENT);
         metrics.served(nanos);

@@ -19,8 +19,11 @@ import java.util.stream.Stream;
  * <pre>
  *                                           idle   serving   overloaded
  * recovery: transfers, repair, hints        1      1/2       1/8
- * maintenance: all other tasks             1      1/8       1/8, for compaction only
+ * maintenance: compaction, purges, scrubs   1      1/8       1/8, for compaction only
+ * a backup's copy                           1      1/32      0
  * </pre>
+ *
+ * <p>The copy's own reads make nodes serve, so it slows down only on a node that coordinates clients' requests.
  *
  * <p>Among the tasks that have tokens, the one that has received the fewest bytes is served first, so they get equal
  * parts regardless of step size. A grant may overdraw the buckets, so a large step still passes and later ones wait.
@@ -32,6 +35,7 @@ import java.util.stream.Stream;
 final class BudgetCore {
     private static final int SERVING_DIVISOR = 2;
     private static final int LOW_DIVISOR = 8;
+    private static final int COPY_DIVISOR = 32;
     /** Any machine can spare this rate, so a share is lower only if the limit is. */
     private static final long MIN_SHARE_BYTES_PER_SECOND = 4L << 20;
     /** The divisor applied to the cost of compaction bytes. */
@@ -54,6 +58,7 @@ final class BudgetCore {
     private final Bucket total = new Bucket();
     private final Bucket recovery = new Bucket();
     private final Bucket maintenance = new Bucket();
+    private final Bucket copy = new Bucket();
     private long limitBytesPerSecond;
     private Level level = Level.IDLE;
     private long refilledNanos;
@@ -96,7 +101,8 @@ final class BudgetCore {
         for (Task task : Task.values()) {
             Bucket share = switch (task) {
                 case TRANSFER, REPAIR, HINTS -> recovery;
-                case COMPACTION, PURGE, SCRUB, FEED -> maintenance;
+                case COMPACTION, PURGE, SCRUB -> maintenance;
+                case FEED -> copy;
             };
             queues.put(task, new TaskQueue(task, share));
         }
@@ -195,6 +201,7 @@ final class BudgetCore {
         total.refill(seconds, limitBytesPerSecond);
         recovery.refill(seconds, share(recoveryDivisor));
         maintenance.refill(seconds, share(level == Level.IDLE ? 1 : LOW_DIVISOR));
+        copy.refill(seconds, share(load.hasClients(nowNanos) ? COPY_DIVISOR : 1));
     }
 
     private long share(int divisor) {

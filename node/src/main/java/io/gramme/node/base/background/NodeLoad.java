@@ -17,6 +17,7 @@ final class NodeLoad {
     private static final long QUIET_BYTES = 512 << 10;
 
     private long servingUntilNanos;
+    private long coordinatingUntilNanos;
     private long overloadedUntilNanos;
     private LatencyWindow window = new LatencyWindow();
     private long windowStartNanos;
@@ -33,12 +34,16 @@ final class NodeLoad {
 
     NodeLoad(long nowNanos) {
         this.servingUntilNanos = nowNanos;
+        this.coordinatingUntilNanos = nowNanos;
         this.overloadedUntilNanos = nowNanos;
         this.windowStartNanos = nowNanos;
     }
 
     void onReport(LoadObserver.Report report, long nowNanos) {
         servingUntilNanos = nowNanos + MEMORY_NANOS;
+        if (report.latencies().total() > 0) {
+            coordinatingUntilNanos = nowNanos + MEMORY_NANOS;
+        }
         if (report.overloaded()) {
             overloadedUntilNanos = nowNanos + MEMORY_NANOS;
         }
@@ -63,6 +68,11 @@ final class NodeLoad {
             return Level.OVERLOADED;
         }
         return servingUntilNanos - nowNanos > 0 ? Level.SERVING : Level.IDLE;
+    }
+
+    /** Whether the node coordinates clients' requests. Unlike the level, this ignores the reads of feeds. */
+    boolean hasClients(long nowNanos) {
+        return coordinatingUntilNanos - nowNanos > 0;
     }
 
     /** The p99 of the last second, or 0 if it had too few requests. */

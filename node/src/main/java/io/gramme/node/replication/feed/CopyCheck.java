@@ -30,10 +30,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class CopyCheck {
     private static final int MAX_CONCURRENT = 8;
-    /** Rereading a log is costly, so a member that still responds to polls gets a few seconds to recover. */
     /** A key's least cost in the background budget. A majority read needs CPU time however small the key is. */
     private static final int MIN_KEY_BYTES = 8 << 10;
-
+    /** Rereading a log is costly, so a member that still responds to polls gets a few seconds to recover. */
     private static final int MAX_FAILURES = 10;
 
     private static final int LIVENESS_CHECK_MILLIS = 1_000;

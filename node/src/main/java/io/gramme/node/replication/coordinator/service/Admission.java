@@ -1,6 +1,7 @@
 package io.gramme.node.replication.coordinator.service;
 
 import io.gramme.node.base.metrics.AdmissionMetrics.RequestOrigin;
+import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
 import io.gramme.node.base.metrics.CoordinatorMetrics.Result;
 import io.gramme.node.replication.coordinator.KeyRequest;
 import io.gramme.node.replication.coordinator.Outcome;
@@ -36,6 +37,9 @@ final class Admission {
             request.timeline().decided(nowNanos);
             if (request.timeline().crossesRegions()) {
                 shard.ports.gate().leave(RequestOrigin.CROSS_REGION);
+            } else if (request.operation() == Operation.FEED) {
+                // A backup's copy slows down for clients, so its own reads must not count as theirs.
+                shard.ports.gate().leave(RequestOrigin.CLIENT);
             } else {
                 shard.ports.gate().leaveAfter(nowNanos - startNanos);
             }
