@@ -159,11 +159,11 @@ class ObjectStoreContractIT {
                         Stores.open("s3://absent", settings("test", System.getenv("TEST_S3_SECRET_ACCESS_KEY")));
                 ObjectStore wrongSecret = Stores.open(location, settings("test", "wrong"))) {
             assertThatThrownBy(() -> noBucket.get(MARKER))
-                    .isExactlyInstanceOf(IOException.class)
+                    .isExactlyInstanceOf(StoreRefusedException.class)
                     .hasMessageContaining("the bucket does not exist");
             assertThatThrownBy(() -> noBucket.list("")).hasMessageContaining("the bucket does not exist");
             assertThatThrownBy(() -> wrongSecret.get("g/data/a"))
-                    .isExactlyInstanceOf(IOException.class)
+                    .isExactlyInstanceOf(StoreRefusedException.class)
                     .hasMessageContaining("check the credentials");
             assertThatThrownBy(() -> wrongSecret.put("g/data/a", bytes(9 << 20)))
                     .hasMessageContaining("check the credentials");

@@ -6,6 +6,7 @@ import static io.gramme.cli.backup.StoreOptions.LOCATION;
 import io.gramme.backup.format.BackupException;
 import io.gramme.backup.format.Repository;
 import io.gramme.backup.store.ObjectStore;
+import io.gramme.backup.store.StoreRefusedException;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.command.CommandFailure;
@@ -15,6 +16,7 @@ import io.gramme.common.text.FileErrors;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
@@ -66,8 +68,11 @@ final class BackupOptions {
 
     /** A refusal exits with 1, and a failure of the store, which a retry may cure, with 5. */
     static CommandFailure failure(IOException e) {
+        boolean isRefusal = Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
+                .anyMatch(StoreRefusedException.class::isInstance);
         return new CommandFailure(
-                e instanceof BackupException ? ExitCodes.ERROR : ExitCodes.UNAVAILABLE, FileErrors.describe(e));
+                isRefusal || e instanceof BackupException ? ExitCodes.ERROR : ExitCodes.UNAVAILABLE,
+                FileErrors.describe(e));
     }
 
     /** The settings of the first candidate that has the given location, or of the first if none was given. */

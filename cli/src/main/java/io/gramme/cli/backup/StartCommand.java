@@ -154,7 +154,7 @@ final class StartCommand implements Callable<Integer> {
                 store.delete(TEST_OBJECT);
             }
         } catch (IOException e) {
-            throw new IOException(e.getMessage() + "; allow deletes, or pass --keep forever");
+            throw new IOException(e.getMessage() + "; allow deletes, or pass --keep forever", e);
         }
     }
 

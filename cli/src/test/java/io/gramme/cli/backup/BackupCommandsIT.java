@@ -2,6 +2,7 @@ package io.gramme.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchIOException;
 import static org.awaitility.Awaitility.await;
 
 import io.gramme.backup.agent.AgentSettings;
@@ -9,6 +10,7 @@ import io.gramme.backup.format.BackupKey;
 import io.gramme.backup.format.Repository;
 import io.gramme.backup.store.DirectoryStore;
 import io.gramme.backup.store.ObjectStore;
+import io.gramme.backup.store.StoreRefusedException;
 import io.gramme.cli.ClosedPort;
 import io.gramme.cli.FakeNode;
 import io.gramme.cli.Gramme;
@@ -241,6 +243,21 @@ class BackupCommandsIT {
         ObjectStore appendOnly = failingAt("delete", new IOException("access denied"));
         StartCommand.test(appendOnly, false);
         assertThatThrownBy(() -> StartCommand.test(appendOnly, true)).hasMessageContaining("--keep forever");
+    }
+
+    @Test
+    void exitsAsUnavailableOnlyIfARetryMayCureTheStoresFailure() throws IOException {
+        prepare();
+        IOException denied = new StoreRefusedException("access is denied", new IllegalStateException());
+        for (String method : List.of("put", "delete")) {
+            for (IOException cause : List.of(denied, new IOException("no response"))) {
+                ObjectStore failing = failingAt(method, cause);
+                IOException thrown = catchIOException(() -> StartCommand.test(failing, true));
+                assertThat(BackupOptions.failure(thrown).exitCode())
+                        .as("%s: %s", method, cause)
+                        .isEqualTo(cause == denied ? ExitCodes.ERROR : ExitCodes.UNAVAILABLE);
+            }
+        }
     }
 
     private ObjectStore failingAt(String method, Throwable failure) throws IOException {

@@ -6,6 +6,7 @@ import java.net.UnknownHostException;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertificateException;
 import java.util.Objects;
+import java.util.Set;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 import software.amazon.awssdk.core.exception.SdkClientException;
@@ -14,6 +15,10 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 /** Describes the SDK's failures for an operator: the cause, the remedy and the service's own words. */
 final class S3Failures {
     static final String NOT_S3 = "the response is not from an S3 service; check --s3-endpoint";
+
+    private static final Set<Integer> TRANSIENT_CLIENT_STATUSES = Set.of(408, 409, 429);
+    /** Faults of the network, which the service reports with 400. */
+    private static final Set<String> TRANSIENT_CODES = Set.of("RequestTimeout", "BadDigest", "IncompleteBody");
 
     private S3Failures() {}
 
@@ -29,6 +34,16 @@ final class S3Failures {
         return failure instanceof SdkClientException
                 && failure.getCause() instanceof IOException cause
                 && !(cause instanceof SocketTimeoutException);
+    }
+
+    /** Whether the service has refused the request, and would refuse a retry too. */
+    static boolean isPermanent(RuntimeException failure) {
+        return failure instanceof S3Exception response
+                && (response.statusCode() / 100 == 3
+                        || response.statusCode() / 100 == 4
+                        || response.statusCode() == 507)
+                && !TRANSIENT_CLIENT_STATUSES.contains(response.statusCode())
+                && !TRANSIENT_CODES.contains(code(failure));
     }
 
     static String describe(RuntimeException failure, String service) {

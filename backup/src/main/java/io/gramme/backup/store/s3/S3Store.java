@@ -2,6 +2,7 @@ package io.gramme.backup.store.s3;
 
 import io.gramme.backup.store.ObjectStore;
 import io.gramme.backup.store.S3Settings;
+import io.gramme.backup.store.StoreRefusedException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -245,8 +246,10 @@ public final class S3Store implements ObjectStore {
     }
 
     private IOException failure(String action, RuntimeException cause) {
-        return new IOException(
-                "cannot " + action + " in " + location() + ": " + S3Failures.describe(cause, service), cause);
+        String message = "cannot " + action + " in " + location() + ": " + S3Failures.describe(cause, service);
+        return S3Failures.isPermanent(cause)
+                ? new StoreRefusedException(message, cause)
+                : new IOException(message, cause);
     }
 
     @Override

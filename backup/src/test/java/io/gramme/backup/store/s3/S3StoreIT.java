@@ -11,6 +11,7 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.gramme.backup.store.ObjectStore;
 import io.gramme.backup.store.S3Settings;
+import io.gramme.backup.store.StoreRefusedException;
 import io.gramme.backup.store.Stores;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -154,9 +155,20 @@ class S3StoreIT {
         try (ObjectStore store = open(UNREACHED)) {
             for (ThrowingCallable call : everyCall(store, new byte[1])) {
                 assertThatThrownBy(call)
-                        .isExactlyInstanceOf(IOException.class)
+                        .isExactlyInstanceOf(StoreRefusedException.class)
                         .hasMessageContainingAll("s3://acme/prod", cause);
             }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"503, SlowDown", "429, TooManyRequests", "400, RequestTimeout"})
+    void aFailureThatARetryMayCureIsNoRefusal(int status, String code) throws IOException {
+        serve("http", exchange -> respond(exchange, status, "<Error><Code>" + code + "</Code></Error>"));
+        try (ObjectStore store = open(UNREACHED)) {
+            assertThatThrownBy(() -> store.get("a"))
+                    .isExactlyInstanceOf(IOException.class)
+                    .hasMessageContaining(code);
         }
     }
 
