@@ -117,8 +117,7 @@ public final class CliContext {
             paramLabel = "FILE",
             description = "Private key of the client certificate, PEM (default: GRAMME_KEY, the profile, else the"
                     + " --cert file).")
-    @Nullable
-    String key;
+    public @Nullable String key;
 
     private final Console console;
     private final EndpointOrder endpointOrder = new EndpointOrder();

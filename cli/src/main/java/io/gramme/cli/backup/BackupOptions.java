@@ -47,6 +47,7 @@ final class BackupOptions {
 
     /** Opens the backup, runs the task and closes the backup. An {@link IOException} becomes a {@link #failure}. */
     <T> T withRepository(CliContext cli, Task<T> task) {
+        KeyFile.requireNotInTlsOption(cli);
         Map<String, String> given = store.given(from);
         Map<String, String> settings =
                 StoreOptions.merge(given, from == null ? savedForCluster(cli) : savedFor(given, SavedBackup.all()));

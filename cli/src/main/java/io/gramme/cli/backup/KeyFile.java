@@ -2,6 +2,7 @@ package io.gramme.cli.backup;
 
 import io.gramme.backup.format.BackupException;
 import io.gramme.backup.format.BackupKey;
+import io.gramme.cli.api.CliContext;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.command.PrivateFiles;
@@ -23,6 +24,29 @@ final class KeyFile {
             return BackupKey.parse(TextDecoding.decode(Files.readAllBytes(file)), file.toString());
         } catch (IOException e) {
             throw new BackupException("cannot read the key file: " + FileErrors.describe(file.toString(), e));
+        }
+    }
+
+    /** Refuses a backup's key, or the name for a new one, in the global option {@code --key}, which belongs to TLS. */
+    static void requireNotInTlsOption(CliContext cli) {
+        if (cli.key != null && (Files.notExists(Path.of(cli.key)) || isKey(Path.of(cli.key)))) {
+            throw new CommandFailure(
+                    ExitCodes.USAGE,
+                    "--key takes the private key of a TLS client certificate, but names a backup's key or no file",
+                    "pass the backup's key with --key-file");
+        }
+    }
+
+    private static boolean isKey(Path file) {
+        if (!Files.isRegularFile(file)) {
+            // Reading a pipe would consume it.
+            return false;
+        }
+        try {
+            read(file);
+            return true;
+        } catch (BackupException notAKey) {
+            return false;
         }
     }
 

@@ -42,6 +42,7 @@ final class RotateKeyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        KeyFile.requireNotInTlsOption(cli);
         Path named = keyFile != null
                 ? keyFile
                 : Path.of(

@@ -59,6 +59,7 @@ final class RunCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
+        KeyFile.requireNotInTlsOption(cli);
         Map<String, String> given = options.given();
         Map<String, String> settings =
                 StoreOptions.merge(given, BackupOptions.savedFor(given, SavedBackup.at(cli.baseUris())));

@@ -60,6 +60,7 @@ final class StartCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        KeyFile.requireNotInTlsOption(cli);
         Map<String, String> given = options.given();
         AdminClient admin = AdminClient.of(cli);
         JsonNode source = BackupRoutes.require(admin.get(BackupRoutes.SOURCE)).json();

@@ -33,6 +33,7 @@ final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        KeyFile.requireNotInTlsOption(cli);
         ObjectNode report = options.isAnyGiven() ? fromStore() : fromCluster();
         BackupReport.print(cli.console(), report);
         if (report.path("state").asText().equals("off")) {

@@ -159,6 +159,20 @@ class BackupCommandsIT {
     }
 
     @Test
+    void namesTheRightOptionForAKeyFileThatIsPassedAsATlsKey() throws IOException {
+        String remedy = "pass the backup's key with --key-file";
+        assertExit(backup("start", store, "--key", key, "--no-agent", "-y"), ExitCodes.USAGE, remedy);
+        backup("create-key", key);
+        assertExit(backup("run", store, "--key", key), ExitCodes.USAGE, remedy);
+        assertExit(backup("verify", "--from", store, "--key", key), ExitCodes.USAGE, remedy);
+        assertExit(backup("status", "--key", key), ExitCodes.USAGE, remedy);
+        assertExit(backup("rotate-key", "--key", key), ExitCodes.USAGE, remedy);
+
+        Path tlsKey = Files.writeString(dir.resolve("client.key"), "-----BEGIN PRIVATE KEY-----\n");
+        assertExit(backup("status", "--key", tlsKey), ExitCodes.USAGE, "add --cert FILE");
+    }
+
+    @Test
     void savedSettingsDoNotApplyToAnotherCluster() {
         prepare();
         assertExit(backup("verify", "-e", ClosedPort.ADDRESS), ExitCodes.USAGE, "--from LOCATION is missing");
