@@ -26,10 +26,17 @@ import java.util.TreeMap;
  */
 record BackupRules(Runnable onChange) implements MetadataMap.Rules<Integer, BackupEntry> {
     private static final int VERSION = 1;
+    private static final int MAX_BACKLOG = 100;
 
     @Override
     public String name() {
         return "backup records";
+    }
+
+    /** An agent reports every ten seconds, however long a disk stays full. */
+    @Override
+    public int maxBacklog() {
+        return MAX_BACKLOG;
     }
 
     @Override

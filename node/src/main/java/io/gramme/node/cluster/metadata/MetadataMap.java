@@ -27,6 +27,10 @@ public final class MetadataMap<K, V> {
     private Broadcaster broadcaster = onReplicated -> onReplicated.accept(ReplicationResult.ALL);
     private long lastTimestamp;
     private boolean initialized;
+    /** The writes and tasks in the cell's queue. */
+    private int backlog;
+    /** Whether the entries include a merge for which the backlog had no room. */
+    private boolean hasUnqueuedMerge;
 
     /**
      * The dependencies.
@@ -58,6 +62,14 @@ public final class MetadataMap<K, V> {
         /** Whether the shards apply an edit before it is durable, so that a full disk cannot delay it. */
         default boolean isPublishedImmediately() {
             return false;
+        }
+
+        /**
+         * How many writes and tasks may wait for a full disk. Beyond that, edits are refused, and merges are written
+         * together later. A map that changes continuously needs this bound.
+         */
+        default int maxBacklog() {
+            return Integer.MAX_VALUE;
         }
     }
 
@@ -127,7 +139,23 @@ public final class MetadataMap<K, V> {
 
     /** Runs a task on the control loop once the current entries are durable and every shard has applied them. */
     public void whenApplied(Runnable task) {
-        ports.cell().afterWrites(() -> runAfterShards(0, task));
+        ports.cell().afterWrites(inBacklog(() -> runAfterShards(0, task)));
+    }
+
+    /** Whether callers must not add tasks with {@link #whenApplied}. */
+    boolean isBacklogFull() {
+        return backlog >= rules.maxBacklog();
+    }
+
+    private Runnable inBacklog(Runnable task) {
+        backlog++;
+        return () -> {
+            backlog--;
+            if (hasUnqueuedMerge) {
+                install(entries, () -> {});
+            }
+            task.run();
+        };
     }
 
     private void runAfterShards(int shard, Runnable task) {
@@ -198,6 +226,10 @@ public final class MetadataMap<K, V> {
      *     is full
      */
     public void edit(SortedMap<K, V> next, Consumer<ReplicationResult> onReplicated) {
+        if (isBacklogFull()) {
+            onReplicated.accept(ReplicationResult.DISK_FULL);
+            return;
+        }
         AtomicBoolean responded = new AtomicBoolean();
         Consumer<ReplicationResult> respond = result -> {
             if (!responded.getAndSet(true)) {
@@ -218,11 +250,14 @@ public final class MetadataMap<K, V> {
         if (rules.isPublishedImmediately()) {
             rules.publish(next);
         }
-        ports.cell().write(encoded(), () -> {
-            rules.publish(entries);
-            onDurable.run();
-            onEdit.run();
-        });
+        hasUnqueuedMerge = isBacklogFull();
+        if (!hasUnqueuedMerge) {
+            ports.cell().write(encoded(), inBacklog(() -> {
+                rules.publish(entries);
+                onDurable.run();
+                onEdit.run();
+            }));
+        }
     }
 
     /** Returns a hybrid logical clock timestamp above all seen so far, with wall milliseconds in its upper 48 bits. */

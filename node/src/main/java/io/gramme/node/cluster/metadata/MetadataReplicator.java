@@ -122,7 +122,9 @@ public final class MetadataReplicator {
     /** Marks the local map as current. The node may rely on it once it is in effect. */
     private void onUpToDate() {
         upToDate = true;
-        map.whenApplied(this::notifyApplied);
+        if (!map.isBacklogFull()) {
+            map.whenApplied(this::notifyApplied);
+        }
     }
 
     private void notifyApplied() {
@@ -262,10 +264,12 @@ public final class MetadataReplicator {
     private void onPush(MapMessage.Push push, Responder responder) {
         if (!map.isInitialized()) {
             responder.refuse(new NotServed(Reason.NOT_READY));
-        } else if (merge(push.body())) {
-            map.whenApplied(() -> responder.reply(kind.reply().apply(map.encoded())));
-        } else {
+        } else if (!merge(push.body())) {
             responder.refuse(new NotServed(Reason.UNSUPPORTED));
+        } else if (map.isBacklogFull()) {
+            responder.refuse(new NotServed(Reason.BUSY));
+        } else {
+            map.whenApplied(() -> responder.reply(kind.reply().apply(map.encoded())));
         }
     }
 

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** The state of continuous backups on three nodes, and the alarms that the nodes derive from it. */
@@ -233,6 +234,32 @@ class BackupRouteTest {
         cluster.nodes().intercept((node, message) -> message);
         ok(2, "DELETE", BACKUP, "");
         assertThat(List.of(state(0), state(1), state(2))).containsOnly("stopped");
+    }
+
+    /** Each queued report or push causes messages once it is durable, which reveals the length of the queue. */
+    @Test
+    void aNodeWithAFullDiskQueuesABoundedNumberOfReportsAndStaysInformed() {
+        reportComplete(0);
+        cluster.nodes().disk(0).setCapacity(64 << 20);
+        cluster.nodes().disk(0).setOtherUsageBytes(64 << 20);
+        for (int round = 0; round < 150; round++) {
+            assertThat(send(0, "PUT", PROGRESS, "{'location':'/b'}").status()).isEqualTo(507);
+            cluster.run(Duration.ofMillis(10));
+            reportComplete(1);
+        }
+        assertThat(status(0).path("complete")).isEqualTo(status(1).path("complete"));
+
+        AtomicInteger messages = new AtomicInteger();
+        cluster.nodes().intercept((node, message) -> {
+            if (node == 0 && (message instanceof BackupPush || message instanceof BackupReply)) {
+                messages.incrementAndGet();
+            }
+            return message;
+        });
+        cluster.nodes().disk(0).setOtherUsageBytes(0);
+        cluster.run(Duration.ofSeconds(10));
+        assertThat(messages.get()).isBetween(1, 200);
+        assertThat(reportComplete(0).path("pendingNodes")).isEmpty();
     }
 
     @Test
