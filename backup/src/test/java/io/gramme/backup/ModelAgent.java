@@ -17,6 +17,7 @@ final class ModelAgent implements AgentPorts {
     final Agent agent;
     final List<String> log = new ArrayList<>();
     final List<FeedTarget> opened = new ArrayList<>();
+    final List<FeedListener> listeners = new ArrayList<>();
     /** A paused process continues where it was; one that never continues has been killed. */
     boolean paused;
 
@@ -87,6 +88,7 @@ final class ModelAgent implements AgentPorts {
     @Override
     public FeedConnection openFeed(FeedTarget target, FeedListener listener) {
         opened.add(target);
+        listeners.add(listener);
         ModelCluster.Feed feed = cluster.new Feed(target);
         return new FeedConnection() {
             @Override

@@ -340,6 +340,20 @@ class BackupCommandsIT {
     }
 
     @Test
+    void aVerificationWithAnOutdatedKeyReportsNoDamageToTheCluster() throws Exception {
+        prepare();
+        Path old = Files.copy(key, dir.resolve("old.key"));
+        assertExit(backup("rotate-key", "--yes"), ExitCodes.OK, "rotated");
+        backUpOneKey();
+        setStatus("on", store, "");
+
+        assertExit(backup("verify", "--key-file", old), ExitCodes.ERROR, "does not open all of the backup");
+        assertThat(cluster.requests("PUT /v1/admin/backup/verification")).isEmpty();
+        assertExit(backup("verify"), ExitCodes.OK, "the backup is intact");
+        assertThat(cluster.requests("PUT /v1/admin/backup/verification")).hasSize(1);
+    }
+
+    @Test
     void doesNotInstallAnUnrelatedKeyAsTheRotatedOne() {
         backup("create-key", key);
         KeyFile.create(dir.resolve("backup.key.rotated"), BackupKey.generate());

@@ -5,8 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.node.base.metrics.BackgroundMetrics.Task;
 import io.gramme.ring.FeatureLevel;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -82,6 +84,48 @@ class ClusterChangeRouteTest {
                                 + "'value':{'c':3}}]}",
                         "{'type':'value','bucket':'a','key':'k','strong':true,'fence':7," + text + "'text':'strong'}]}",
                         "{'type':'lock','bucket':'a','key':'l','token':" + token + ",expires}");
+    }
+
+    @Test
+    void modificationTimesHaveMilliseconds() {
+        cluster.run(Duration.ofMillis(1_100 - cluster.clock(0).wallMillis() % 1_000));
+        long beforeMillis = cluster.clock(0).wallMillis();
+        put("/v1/kv/a/k?w=3", "text/plain", "v");
+        long afterMillis = cluster.clock(0).wallMillis();
+
+        JsonNode event = SimFeed.ofType(cluster.data(0).get(COPY), "value").get(0);
+        assertThat(Instant.parse(event.at("/siblings/0/lastModified").asText()).toEpochMilli())
+                .isBetween(beforeMillis, afterMillis);
+    }
+
+    @Test
+    void theCopyCountsAtLeast8KiBForEachKey() {
+        for (int i = 0; i < 20; i++) {
+            put("/v1/kv/a/k" + i + "?w=3", "text/plain", "v");
+        }
+        assertThat(SimFeed.keys(cluster.data(0).get(COPY))).hasSize(20);
+
+        JsonNode task = cluster.admin(0).get("/v1/admin/repairs").json().findParents("task").stream()
+                .filter(usage -> usage.path("task").asText().equals(Task.FEED.text()))
+                .findFirst()
+                .orElseThrow();
+        assertThat(task.path("grantedBytes").asLong()).isEqualTo(20 * 8_192);
+    }
+
+    /** With clients, the copy would get 4 MiB/s, and need five seconds of virtual time. */
+    @Test
+    void theCopysOwnReadsDoNotSlowItDown() {
+        for (int i = 0; i < 200; i++) {
+            put("/v1/kv/a/k" + i + "?w=3", "text/plain", "x".repeat(100 << 10));
+        }
+        // The first request makes the budget notice the last writes.
+        cluster.run(Duration.ofSeconds(1));
+        cluster.data(0).get(COPY);
+        cluster.run(Duration.ofSeconds(5));
+        long startMillis = cluster.clock(0).wallMillis();
+
+        assertThat(SimFeed.keys(cluster.data(0).get(COPY))).hasSize(200);
+        assertThat(cluster.clock(0).wallMillis() - startMillis).isLessThan(2_500);
     }
 
     @Test

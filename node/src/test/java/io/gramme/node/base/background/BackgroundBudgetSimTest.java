@@ -152,6 +152,24 @@ class BackgroundBudgetSimTest {
     }
 
     @Test
+    void aBackupsCopySlowsDownOnlyWhileTheNodeCoordinatesClients() {
+        long limit = 2 * HIGH_RATE;
+        budget.setLimit(limit);
+        repeat(metrics -> {
+            metrics.admitted(RequestOrigin.CLIENT);
+            metrics.admitted(RequestOrigin.REPLICA);
+        });
+        keepRequesting(Task.FEED, 1 << 19);
+        assertRate(Task.FEED, limit);
+        Runnable stopClients = serveClients(LATENCY_NANOS);
+        assertRate(Task.FEED, limit / 32);
+        budget.setLimit(HIGH_RATE / 2);
+        assertRate(Task.FEED, LOW_RATE);
+        stopClients.run();
+        assertRate(Task.FEED, HIGH_RATE / 2);
+    }
+
+    @Test
     void overloadStopsOnlyPurgesAndScrubs() {
         budget.setLimit(HIGH_RATE);
         Runnable endOverload = repeat(metrics -> metrics.shed(ShedReason.INFLIGHT));
