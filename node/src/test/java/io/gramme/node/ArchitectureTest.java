@@ -47,7 +47,8 @@ class ArchitectureTest {
             causality: ring
             document: causality
             tree:
-            storage: causality tree ring runtime metrics
+            terms: causality document ring
+            storage: causality terms tree ring runtime metrics
             register:
             transport: causality ring gossip runtime metrics tls traces
             membership: causality gossip ring transport runtime metrics
@@ -57,7 +58,8 @@ class ArchitectureTest {
             access: config ring metadata transport runtime
             backup: gossip ring metadata transport membership runtime
             topology: ring register transport membership runtime metrics
-            coordinator: causality document ring storage transport membership buckets admission requests runtime metrics traces
+            coordinator: causality document terms ring storage transport membership buckets admission requests runtime metrics traces
+            find: causality terms ring storage transport membership buckets coordinator admission background runtime metrics
             handoff: causality ring storage transport membership background coordinator runtime metrics
             names: ring storage membership background coordinator runtime metrics
             expiry: causality ring storage membership background runtime metrics
@@ -160,7 +162,7 @@ class ArchitectureTest {
         assertConfined("org.yaml..", ROOT + "base.config..");
         assertConfined("ch.qos.logback..", ROOT + "base.logging..");
         assertConfined("io.opentelemetry..", ROOT + "base.traces.otlp..");
-        assertConfined("com.fasterxml..", HTTP, APP, ROOT + "store.document..");
+        assertConfined("com.fasterxml..", HTTP, APP, ROOT + "store.document..", ROOT + "store.terms..");
     }
 
     private static void assertConfined(String library, String... adapters) {

@@ -57,6 +57,8 @@ public record FeatureLevel(int number, String release, long strongSince) {
     public static final int OVERSIZE_PUTS = 5;
     /** Continuous backups: the permission, the feed of the whole cluster and the replicated backup state. */
     public static final int BACKUPS = 5;
+    /** Secondary indexes: their definitions, entries and scans. */
+    public static final int INDEXES = 5;
 
     static final int MAX = 64;
     public static final int MAX_RELEASE_LENGTH = 64;

@@ -17,6 +17,7 @@ import io.gramme.node.replication.coordinator.service.Coordinators;
 import io.gramme.node.replication.coordinator.service.ShardCoordinator;
 import io.gramme.node.replication.feed.NodeFeeds;
 import io.gramme.node.replication.feed.NoticeService;
+import io.gramme.node.replication.find.Finds;
 import io.gramme.node.replication.handoff.Drain;
 import io.gramme.node.replication.handoff.HintTarget;
 import io.gramme.node.replication.handoff.HintTotals;
@@ -48,6 +49,7 @@ final class NodeShards {
     private final NodePorts ports;
     private final List<NodeShard> all;
     private final List<Coordinator> coordinators = new ArrayList<>();
+    private final List<Finds> finds = new ArrayList<>();
     private final NodeTrust trust;
     private final NodeRepair repair;
     private final HintTotals hints;
@@ -69,6 +71,7 @@ final class NodeShards {
                 all.stream().map(NodeShard::coordinator).toList();
         for (int shard = 0; shard < all.size(); shard++) {
             coordinators.add(new Coordinators(shard, node.publisher().views(shard), ports.loops(), shardCoordinators));
+            finds.add(new Finds(shard, ports.loops(), shardCoordinators, coordinators.get(shard)));
         }
         HomeRegionLists.listen(shardCoordinators.get(0).shard(), coordinators.get(0));
         new ClockSkewMonitor(
@@ -247,6 +250,11 @@ final class NodeShards {
 
     RejoinMonitor rejoins() {
         return rejoins;
+    }
+
+    /** Returns the entry point for finds, for use on the shard's event loop. */
+    Finds finds(int shard) {
+        return finds.get(shard);
     }
 
     NodeFeeds feeds() {

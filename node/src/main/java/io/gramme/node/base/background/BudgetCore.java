@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * <pre>
  *                                           idle   serving   overloaded
  * recovery: transfers, repair, hints        1      1/2       1/8
- * maintenance: compaction, purges, scrubs   1      1/8       1/8, for compaction only
+ * maintenance: compaction and other upkeep  1      1/8       1/8, for compaction only
  * a backup's copy                           1      1/32      0
  * </pre>
  *
@@ -101,7 +101,7 @@ final class BudgetCore {
         for (Task task : Task.values()) {
             Bucket share = switch (task) {
                 case TRANSFER, REPAIR, HINTS -> recovery;
-                case COMPACTION, PURGE, SCRUB -> maintenance;
+                case COMPACTION, PURGE, SCRUB, INDEX -> maintenance;
                 case FEED -> copy;
             };
             queues.put(task, new TaskQueue(task, share));
@@ -174,7 +174,7 @@ final class BudgetCore {
     }
 
     private long nanosUntilTurn(TaskQueue queue) {
-        boolean isOptional = queue.task == Task.PURGE || queue.task == Task.SCRUB || queue.task == Task.FEED;
+        boolean isOptional = queue.share != recovery && queue.task != Task.COMPACTION;
         return isOptional && level == Level.OVERLOADED
                 ? Long.MAX_VALUE
                 : Math.max(total.nanosUntilTokens(), queue.share.nanosUntilTokens());

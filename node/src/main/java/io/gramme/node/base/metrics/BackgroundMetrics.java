@@ -23,7 +23,8 @@ public interface BackgroundMetrics {
         COMPACTION("compaction"),
         PURGE("purge"),
         SCRUB("scrub"),
-        FEED("feed");
+        FEED("feed"),
+        INDEX("index");
 
         private final String text;
 

@@ -65,7 +65,8 @@ public interface CoordinatorMetrics {
         STRONG_WRITE("strong_write"),
         LOCK("lock"),
         PATCH("patch"),
-        FEED("feed");
+        FEED("feed"),
+        FIND("find");
 
         private final String text;
 

@@ -29,6 +29,7 @@ public sealed interface Message
                 TraceMessage,
                 StrongMessage,
                 FeedMessage,
+                FindMessage,
                 WatchMessage,
                 RoundMessage,
                 AntiEntropyMessage {}

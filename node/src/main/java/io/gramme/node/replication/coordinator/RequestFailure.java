@@ -30,7 +30,7 @@ public record RequestFailure(
         @Nullable String etag,
         int retryAfterMillis,
         Epoch epoch)
-        implements ReadResult, WriteResult, ListResult, SweepResult, StrongResult {
+        implements ReadResult, WriteResult, ListResult, SweepResult, StrongResult, FindResult {
     public RequestFailure {
         failed = List.copyOf(failed);
     }
@@ -94,6 +94,9 @@ public record RequestFailure(
         DOCUMENT_TOO_LARGE("document-too-large"),
         TOO_LATE("too-late"),
         CURSOR_TOO_OLD("cursor-too-old"),
+        INDEX_BUILDING("index-building"),
+        INDEX_OVERFLOW("index-overflow"),
+        TOO_LARGE_TO_INDEX("too-large-to-index"),
         REGION_NOT_SERVING("region-not-serving");
 
         private final String text;

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers ranges of a group's name index in which scans found only deleted or expired keys, so that later scans can
+ * Remembers ranges of a group's name index or secondary indexes in which scans found only deleted or expired keys, so that later scans can
  * jump over them. Without it, every poll of a queue would scan all items that were consumed since the last merge. The
  * ranges do not overlap, and the least recently used one is forgotten first. Not thread-safe.
  */

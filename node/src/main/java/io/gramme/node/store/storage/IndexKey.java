@@ -25,6 +25,8 @@ public final class IndexKey {
     private static final int HASH_OFFSET = 5;
     private static final int NAME_OFFSET = 3;
     private static final byte NAME_INDEX_CODE = 4;
+    private static final int TERM_OFFSET = 9;
+    private static final byte TERM_CODE = 5;
     private static final VarHandle BIG_ENDIAN_LONG =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
@@ -112,26 +114,42 @@ public final class IndexKey {
         return bytes;
     }
 
-    /** The inverse of {@link #ofName}. */
-    static byte[] name(byte[] indexKey) {
-        return Arrays.copyOfRange(indexKey, NAME_OFFSET, indexKey.length);
+    /** The index key of a {@link TermEntry}: another such code, the id of the secondary index, and the entry. */
+    static byte[] ofTerm(long indexId, byte[] entry) {
+        byte[] bytes = new byte[TERM_OFFSET + entry.length];
+        bytes[0] = TERM_CODE;
+        BIG_ENDIAN_LONG.set(bytes, 1, indexId);
+        System.arraycopy(entry, 0, bytes, TERM_OFFSET, entry.length);
+        return bytes;
     }
 
-    /** Whether the index key belongs to the {@link NameIndex}, and therefore has no leaf and no hash. */
+    /** The inverse of {@link #ofName} and {@link #ofTerm}. */
+    static byte[] name(byte[] indexKey) {
+        return Arrays.copyOfRange(indexKey, indexKey[0] == TERM_CODE ? TERM_OFFSET : NAME_OFFSET, indexKey.length);
+    }
+
+    /** Whether the index key belongs to the {@link NameIndex} or a {@link TermIndex}, and therefore has no leaf and no hash. */
     public static boolean isName(byte[] indexKey) {
-        return indexKey[0] == NAME_INDEX_CODE;
+        return indexKey[0] == NAME_INDEX_CODE || indexKey[0] == TERM_CODE;
     }
 
     /**
      * The length of a name's <em>section</em>: the prefix that it shares with the other plain keys, or the other items,
-     * of its bucket and partition. For a shorter key, its whole length.
+     * of its bucket and partition. The section of a term ends with its first scalar. For a shorter key, its whole length.
      */
     public static int sectionBytes(byte[] nameKey) {
         return nameKey.length <= NAME_OFFSET ? nameKey.length : Math.min(nameKey.length, sectionEnd(nameKey));
     }
 
     private static int sectionEnd(byte[] nameKey) {
-        return NAME_OFFSET + 2 + (nameKey[NAME_OFFSET] & 0xff);
+        if (nameKey[0] != TERM_CODE) {
+            return NAME_OFFSET + 2 + (nameKey[NAME_OFFSET] & 0xff);
+        }
+        int last = TERM_OFFSET;
+        while (last < nameKey.length && nameKey[last] != 0) {
+            last++;
+        }
+        return last + 1;
     }
 
     /** Whether all keys from {@code from} (inclusive) to {@code to} (exclusive) are names of one section. */

@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Scans a range of the name index. Each call does a bounded amount of work, so deleted names are reported as {@link
+ * Scans a range of the name index or of a secondary index. Each call does a bounded amount of work, so deleted names are reported as {@link
  * Step#SKIPPED}. The cursor jumps over known {@link DeadRanges} and records those that it scans. It must be closed
  * before the index changes.
  */
@@ -120,6 +120,11 @@ public final class NameCursor implements AutoCloseable {
 
     public byte[] name() {
         return IndexKey.name(Invariants.checkNotNull(current, "the cursor is not at a name"));
+    }
+
+    /** The header of the current name's own entry. */
+    public Header header() {
+        return entries.entry().header();
     }
 
     /** Reports that all values of the current name's key have expired, the last of them at the given time. */

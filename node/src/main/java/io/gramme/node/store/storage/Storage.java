@@ -38,6 +38,11 @@ public interface Storage {
         return ShardNameIndex.NONE;
     }
 
+    /** The secondary indexes of the live keys. */
+    default ShardTermIndexes terms() {
+        return ShardTermIndexes.NONE;
+    }
+
     /**
      * Reserves log space and queue capacity before an irreversible step, such as issuing a dot. The caller must use or
      * release the reservation.
@@ -202,7 +207,7 @@ public interface Storage {
     enum RefusalReason {
         /** Above the disk watermark, or the disk refused the allocation. */
         DISK_FULL,
-        /** Too many writes are waiting for the disk, or compaction is behind. */
+        /** Too many writes are waiting for the disk, or compaction or the flushes of an index are behind. */
         OVERLOADED,
         /** The payload exceeds the maximum record size. */
         TOO_LARGE,

@@ -92,6 +92,7 @@ public record Problem(
                     DRAINING,
                     STALE,
                     REGION_NOT_SERVING,
+                    INDEX_BUILDING,
                     NO_MAJORITY -> 503;
             case QUORUM_TIMEOUT -> 504;
             case DISK_FULL -> 507;
@@ -104,10 +105,11 @@ public record Problem(
                     WRONG_TYPE,
                     COUNTER_OVERFLOW,
                     TOO_LATE,
+                    INDEX_OVERFLOW,
                     DOCUMENT_TOO_LARGE -> 409;
             case INVALID_CONTEXT, INVALID_PARAMETER, INVALID_PATCH -> 400;
             case CURSOR_TOO_OLD -> 410;
-            case VALUE_TOO_LARGE -> 413;
+            case VALUE_TOO_LARGE, TOO_LARGE_TO_INDEX -> 413;
         };
     }
 

@@ -42,6 +42,7 @@ import io.gramme.node.cluster.transport.FeedMessage.NoticeRequest;
 import io.gramme.node.cluster.transport.FeedMessage.Notices;
 import io.gramme.node.cluster.transport.FeedMessage.VersionCheckReply;
 import io.gramme.node.cluster.transport.FeedMessage.VersionCheckRequest;
+import io.gramme.node.cluster.transport.FindMessage;
 import io.gramme.node.cluster.transport.ForwardMessage.Forward;
 import io.gramme.node.cluster.transport.ForwardMessage.ForwardReply;
 import io.gramme.node.cluster.transport.GossipMessage.PushPull;
@@ -211,6 +212,8 @@ public final class MessageRegistry {
                             (output, reply) -> BoundedInput.writeBytes(output, reply.body()),
                             input -> new BackupReply(BoundedInput.readBody(input)))
                     .fromLevel(BACKUPS),
+            new Entry<>(368, FindMessage.ScanTerms.class, FindWire::writeScan, FindWire::readScan)
+                    .fromLevel(FeatureLevel.INDEXES),
             new Entry<>(256, Traced.class, TraceWire::write, TraceWire::read).fromLevel(TRACING),
             new Entry<>(272, Prepare.class, StrongWire::writePrepare, StrongWire::readPrepare).fromLevel(STRONG_KEYS),
             new Entry<>(273, Promise.class, StrongWire::writePromise, StrongWire::readPromise).fromLevel(STRONG_KEYS),

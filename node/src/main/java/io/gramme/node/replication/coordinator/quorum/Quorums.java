@@ -102,14 +102,13 @@ public final class Quorums {
         return Math.max(1, explicit != null ? explicit : defaultCount);
     }
 
-    /** Like {@link #listQuorum}, for a scan of names. Only owners respond to it, so PR can only raise the number. */
-    public static int nameScanQuorum(
-            @Nullable Integer r, BucketSettings bucket, CoordinatorSettings settings, Route route) {
-        int setSize = route.preferences().current().size();
+    /** Like {@link #listQuorum}, for a scan of an index. Only owners respond, so PR can only raise the number. */
+    public static int scanQuorum(
+            @Nullable Integer r, BucketSettings bucket, CoordinatorSettings settings, Ring ring, int partition) {
+        int setSize = ring.current(partition).size();
         Integer pr = cap(bucket.pr(), setSize);
         return Math.max(
-                listQuorum(r, bucket, settings, route.ring(), route.partition()),
-                pr != null ? pr : Math.min(settings.pr(), setSize));
+                listQuorum(r, bucket, settings, ring, partition), pr != null ? pr : Math.min(settings.pr(), setSize));
     }
 
     /** The highest valid quorum: N, or the size of a replica set that has not shrunk to N yet. */

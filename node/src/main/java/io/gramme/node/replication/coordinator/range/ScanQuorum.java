@@ -32,7 +32,9 @@ public record ScanQuorum(ListRequest request, BucketSettings bucket, Coordinator
     /** The number of owners that must respond in the route's region. */
     public int ownersNeeded(Route route) {
         Integer r = request.quorumIn(route.preferences().current());
-        int readQuorum = r != null && request.needsMajority() ? r : Quorums.nameScanQuorum(r, bucket, settings, route);
+        int readQuorum = r != null && request.needsMajority()
+                ? r
+                : Quorums.scanQuorum(r, bucket, settings, route.ring(), route.partition());
         WriteRequest.Options deleteOptions = request.clearOptions();
         if (deleteOptions == null) {
             return readQuorum;

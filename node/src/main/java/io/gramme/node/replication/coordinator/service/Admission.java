@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Admits a shard's client requests and records their results in metrics. Confined to the shard's event loop. */
-final class Admission {
+public final class Admission {
     private static final int STARTING_RETRY_MILLIS = 500;
 
     private final Shard shard;
@@ -48,7 +48,8 @@ final class Admission {
         };
     }
 
-    static Result kindOf(Object result) {
+    /** The label under which a result is counted. */
+    public static Result kindOf(Object result) {
         if (result instanceof ReadResult.NotFound
                 || (result instanceof StrongResult.Read read && read.value() == null)) {
             return Result.NOT_FOUND;
@@ -87,7 +88,7 @@ final class Admission {
     }
 
     /** Returns the failure for a request that arrives before the ring is known. */
-    static RequestFailure startingFailure() {
+    public static RequestFailure startingFailure() {
         return failure(Reason.STARTING, "this node does not know the ring yet", STARTING_RETRY_MILLIS);
     }
 

@@ -154,6 +154,7 @@ public final class Engine {
                         group, log, context, recovered.manifest().groups().get(group.number)))
                 .toList();
         storage.names(new GroupedNameIndex(storage, shardMaintenance, context));
+        storage.terms(new GroupedTermIndexes(storage, shardMaintenance, context));
         ShardCompactor shardCompactor = new ShardCompactor(context, storage, ownedGroups, shardMaintenance);
         log.afterCommit(() -> {
             shardMaintenance.forEach(GroupMaintenance::flushIfDue);

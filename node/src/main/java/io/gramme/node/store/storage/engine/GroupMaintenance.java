@@ -51,7 +51,9 @@ final class GroupMaintenance {
         }
         boolean isOverdue = spilled || unflushedLogBytes() >= context.settings().maxUnflushedLogBytes();
         boolean hasDroppable = group.hasDroppableRemovalsBefore(oldestSegment);
-        if (hasDroppable || group.index().deltaBytes() >= context.settings().deltaBytes()) {
+        if (hasDroppable
+                || group.terms().awaitsFlush()
+                || group.index().deltaBytes() >= context.settings().deltaBytes()) {
             flush();
         } else if (isOverdue) {
             advanceTo(log.committedEnd());
@@ -206,6 +208,7 @@ final class GroupMaintenance {
 
     private void onFlushed() {
         flushing = false;
+        group.terms().onFlushed();
         mergeIfDue();
         flushIfDue();
         // Serve a request that arrived during this flush, because no later event may trigger it.

@@ -8,11 +8,14 @@ import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.NameIndex;
 import io.gramme.node.store.storage.RunBuild;
 import io.gramme.node.store.storage.Storage;
+import io.gramme.node.store.storage.TermIndexes;
 import io.gramme.node.store.storage.log.LogPosition;
+import io.gramme.node.store.terms.IndexSpec;
 import io.gramme.node.store.tree.PartitionTree;
 import io.gramme.ring.Partitions;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +34,7 @@ final class GroupStore {
     private final IndexGroup index;
     private final GroupTrees trees;
     private final NameIndex names;
+    private final TermIndexes terms;
     private final LiveBytes liveBytes;
     private final TreeMap<byte[], PendingWrite> pending = new TreeMap<>(IndexKey::compare);
     private final IndexEntryCache cache = new IndexEntryCache();
@@ -38,6 +42,10 @@ final class GroupStore {
     private RecentKeys recentKeys = new RecentKeys();
     private BiConsumer<byte[], IndexEntry> onReplaced = (indexKey, entry) -> {};
     private long sequence;
+    private int uncommittedWrites;
+    /** The uncommitted writes that began before the newest secondary index was defined. Commits are in order. */
+    private int writesBeforeDefinition;
+
     private int firstReleasedSegment = Integer.MAX_VALUE;
 
     GroupStore(GroupState state, IndexGroup index, GroupTrees trees, Partitions partitions) {
@@ -45,6 +53,7 @@ final class GroupStore {
         this.index = index;
         this.trees = trees;
         this.names = new NameIndex(index, partitions);
+        this.terms = new TermIndexes(index, partitions);
         this.counts = new KeyCounts(index, number, partitions);
         this.liveBytes = state.liveBytes().copy();
         this.sequence = state.sequence();
@@ -82,6 +91,21 @@ final class GroupStore {
         return names;
     }
 
+    TermIndexes terms() {
+        return terms;
+    }
+
+    void defineIndexes(Set<IndexSpec> wanted) {
+        if (terms.define(wanted)) {
+            writesBeforeDefinition = uncommittedWrites;
+        }
+    }
+
+    /** A fill must wait for this, because an earlier write would replace a record without updating its entries. */
+    boolean allWritesKnowTheIndexes() {
+        return writesBeforeDefinition == 0;
+    }
+
     LiveBytes liveBytes() {
         return liveBytes;
     }
@@ -114,6 +138,7 @@ final class GroupStore {
 
     void addPending(PendingWrite write) {
         pending.put(write.indexKey, write);
+        uncommittedWrites++;
     }
 
     void onCommitted(PendingWrite write, long position) {
@@ -124,6 +149,11 @@ final class GroupStore {
                 write.entry == null
                         ? IndexEntry.removal(segment, offset, write.frameBytes)
                         : IndexEntry.live(segment, offset, write.frameBytes, write.entry.header()));
+        if (write.termUpdate != null) {
+            write.termUpdate.run();
+        }
+        uncommittedWrites--;
+        writesBeforeDefinition = Math.max(0, writesBeforeDefinition - 1);
         if (write.entry != null && recentKeys.isEnabled()) {
             recentKeys.putRecord(write.indexKey, new Storage.Found(write.entry));
         }
@@ -183,6 +213,7 @@ final class GroupStore {
     /** Freezes the delta for a flush. */
     RunBuild freeze() {
         firstReleasedSegment = Integer.MAX_VALUE;
+        terms.onFrozen();
         return index.freeze();
     }
 

@@ -3,10 +3,15 @@ package io.gramme.node.store.storage.engine;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.store.storage.IndexEntry;
 import io.gramme.node.store.storage.IndexKey;
+import io.gramme.node.store.storage.IndexLookup;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RunBuild;
+import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.log.Frame;
 import io.gramme.node.store.storage.log.LogPosition;
+import io.gramme.node.store.storage.log.SegmentReader;
 import io.gramme.node.store.storage.log.ShardLog;
+import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
 import java.io.IOException;
 import java.util.List;
@@ -32,6 +37,7 @@ final class LogReplay {
     private final SegmentCatalog segments;
     private final long[] positions = new long[IndexGroups.COUNT];
     private final long startPosition;
+    private @Nullable SegmentReader reader;
     private @Nullable String spillFailure;
 
     /** @param rebuiltGroups the groups that are rebuilt from the log alone */
@@ -113,12 +119,37 @@ final class LogReplay {
         }
     }
 
-    private static void replay(GroupStore group, byte[] indexKey, Frame frame) {
+    private void replay(GroupStore group, byte[] indexKey, Frame frame) {
         if (frame.type().isMoved()) {
             group.move(indexKey, frame.originalPosition(), frame.position());
-        } else {
-            group.apply(indexKey, entry(frame));
+            return;
         }
+        if (frame.keySpace() == KeySpace.LIVE && group.terms().covers(frame.key())) {
+            Storage.ReadOutcome after = frame.header() == null
+                    ? Storage.Absent.ABSENT
+                    : new Storage.Found(new Storage.Entry(frame.recordHeader(), frame.recordBytes()));
+            group.terms()
+                    .prepare(frame.key(), readPrevious(group, indexKey, frame.key()), after)
+                    .run();
+        }
+        group.apply(indexKey, entry(frame));
+    }
+
+    /** Compaction keeps a frame until the manifest has passed the frame that replaces it. */
+    private Storage.ReadOutcome readPrevious(GroupStore group, byte[] indexKey, Key key) {
+        IndexLookup found = group.lookup(indexKey);
+        if (!(found instanceof IndexLookup.Hit hit)) {
+            return found instanceof IndexLookup.Damaged damaged
+                    ? new Storage.Unreadable(damaged.damage().reason())
+                    : Storage.Absent.ABSENT;
+        }
+        if (reader == null) {
+            reader = new SegmentReader();
+            for (SegmentCatalog.Segment segment : segments.all()) {
+                reader.add(segment.number, segment.file);
+            }
+        }
+        return reader.read(hit.entry(), KeySpace.LIVE, key, null);
     }
 
     private static IndexEntry entry(Frame frame) {

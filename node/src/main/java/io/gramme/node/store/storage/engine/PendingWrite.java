@@ -15,6 +15,10 @@ final class PendingWrite implements CommitCallback {
     final @Nullable Entry entry;
 
     final int frameBytes;
+    /** Updates the secondary indexes at the commit; {@code null} if the key has none. */
+    @Nullable
+    Runnable termUpdate;
+
     private final GroupStore group;
     private final OnDurable onDurable;
     private final List<OnDurable> others = new ArrayList<>(0);

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +67,7 @@ final class ShardPrefetcher implements Prefetcher, LoadedRanges {
     /** The read whose attempt or callback is running. */
     private @Nullable PendingRead current;
 
+    private Predicate<Key> isIndexed = key -> false;
     private boolean attempting;
 
     /** The waiting tasks, weighted by the bytes that they hold. */
@@ -89,6 +91,11 @@ final class ShardPrefetcher implements Prefetcher, LoadedRanges {
         this.keyReader = keyReader;
         this.ports = ports;
         recentKeys.setEnabled(ports.alwaysProbes());
+    }
+
+    /** Sets the keys with a secondary index. A write needs their previous record even if the writer does not. */
+    void loadRecordsOf(Predicate<Key> indexedKeys) {
+        isIndexed = indexedKeys;
     }
 
     RecentKeys recentKeys() {
@@ -164,7 +171,10 @@ final class ShardPrefetcher implements Prefetcher, LoadedRanges {
 
     private void readKeys(List<Key> keys, Part part) {
         PendingRead read = Invariants.checkNotNull(current, "an attempt is running");
-        read.readEach(keys, key -> read.readEach(SPACES, space -> keyReader.read(space, key, part)));
+        read.readEach(keys, key -> {
+            Part needed = isIndexed.test(key) ? Part.RECORD : part;
+            read.readEach(SPACES, space -> keyReader.read(space, key, needed));
+        });
     }
 
     @Override

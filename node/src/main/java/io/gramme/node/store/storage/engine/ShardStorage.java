@@ -14,6 +14,7 @@ import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.MerkleTrees;
 import io.gramme.node.store.storage.Prefetcher;
 import io.gramme.node.store.storage.ShardNameIndex;
+import io.gramme.node.store.storage.ShardTermIndexes;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.log.SegmentReader;
 import io.gramme.node.store.storage.log.ShardLog;
@@ -41,6 +42,7 @@ final class ShardStorage implements Storage, MerkleTrees {
     private final ShardPrefetcher prefetcher;
     private final WriteAllowance allowance;
     private ShardNameIndex names = ShardNameIndex.NONE;
+    private @Nullable GroupedTermIndexes terms;
     private boolean closed;
 
     /** Notified of unreadable index pages. */
@@ -86,6 +88,10 @@ final class ShardStorage implements Storage, MerkleTrees {
         ownedGroups.forEach(group -> groups[group.number] = group);
         ownedGroups.forEach(group -> group.readThrough(prefetcher));
         segmentReader.readThrough(prefetcher);
+        prefetcher.loadRecordsOf(key -> {
+            GroupStore group = groups[IndexGroups.ofPartition(partitions.of(key.hash()))];
+            return group != null && group.terms().covers(key);
+        });
     }
 
     ShardLog log() {
@@ -176,6 +182,16 @@ final class ShardStorage implements Storage, MerkleTrees {
     }
 
     @Override
+    public ShardTermIndexes terms() {
+        return terms == null ? ShardTermIndexes.NONE : terms;
+    }
+
+    /** Sets the secondary indexes. Call it once, before use. */
+    void terms(GroupedTermIndexes shardTerms) {
+        terms = shardTerms;
+    }
+
+    @Override
     public boolean isClosed() {
         return closed;
     }
@@ -231,6 +247,16 @@ final class ShardStorage implements Storage, MerkleTrees {
         if (pending != null) {
             return pending.entry == null ? Absent.ABSENT : new Found(pending.entry);
         }
+        return readCommitted(group, indexKey, space, key, into);
+    }
+
+    /** Reads a live record, and ignores any write of it that a crash could still lose. */
+    ReadOutcome readCommitted(Key key) {
+        return readCommitted(group(key), IndexKey.of(partitions, KeySpace.LIVE, key), KeySpace.LIVE, key, null);
+    }
+
+    private ReadOutcome readCommitted(
+            GroupStore group, byte[] indexKey, KeySpace space, Key key, byte @Nullable [] into) {
         long startNanos = clock.monotonicNanos();
         ReadOutcome outcome = readStored(group, indexKey, space, key, into);
         long nanos = clock.monotonicNanos() - startNanos;
@@ -294,6 +320,10 @@ final class ShardStorage implements Storage, MerkleTrees {
             countRefusal(refusal);
             return new Refused(refusal);
         }
+        if (kind == WriteKind.ORDINARY && terms != null && terms.isBehindWithFlushes()) {
+            countRefusal(RefusalReason.OVERLOADED);
+            return new Refused(RefusalReason.OVERLOADED);
+        }
         if (kind == WriteKind.ORDINARY && !allowance.tryAcquire(payloadBytes + TYPICAL_FRAME_OVERHEAD_BYTES)) {
             metrics.refused(StorageMetrics.RefusalReason.COMPACTION_BEHIND);
             return new Refused(RefusalReason.OVERLOADED);
@@ -341,8 +371,16 @@ final class ShardStorage implements Storage, MerkleTrees {
         GroupStore group = group(key);
         int frameBytes = ShardLog.putFrameBytes(key, payloadBytes);
         PendingWrite write = new PendingWrite(group, IndexKey.of(partitions, space, key), entry, frameBytes, onDurable);
-        group.addPending(write);
+        addPending(group, write, space, key);
         log.put(group.nextSequence(), space, key, entry, new ShardLog.AppendReservation(reservedBytes, write));
+    }
+
+    private void addPending(GroupStore group, PendingWrite write, KeySpace space, Key key) {
+        if (space == KeySpace.LIVE && group.terms().covers(key)) {
+            ReadOutcome after = write.entry == null ? Absent.ABSENT : new Found(write.entry);
+            write.termUpdate = group.terms().prepare(key, read(group, write.indexKey, space, key), after);
+        }
+        group.addPending(write);
     }
 
     @Override
@@ -371,7 +409,7 @@ final class ShardStorage implements Storage, MerkleTrees {
         GroupStore group = group(key);
         PendingWrite write = new PendingWrite(
                 group, IndexKey.of(partitions, space, key), null, ShardLog.removeFrameBytes(key), onDurable);
-        group.addPending(write);
+        addPending(group, write, space, key);
         log.remove(group.nextSequence(), space, key, new ShardLog.AppendReservation(reservedBytes, write));
     }
 

@@ -1,0 +1,129 @@
+package io.gramme.node.replication.find;
+
+import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
+import io.gramme.node.base.runtime.SerialExecutor;
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.replication.coordinator.Coordinator;
+import io.gramme.node.replication.coordinator.FindResult;
+import io.gramme.node.replication.coordinator.Outcome;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.RequestFailure.Reason;
+import io.gramme.node.replication.coordinator.ServingCheck;
+import io.gramme.node.replication.coordinator.service.Admission;
+import io.gramme.node.replication.coordinator.service.ShardCoordinator;
+import io.gramme.node.replication.coordinator.shard.Shard;
+import io.gramme.node.store.terms.IndexSpec;
+import io.gramme.ring.Epoch;
+import io.gramme.ring.FeatureLevel;
+import io.gramme.ring.Ring;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One shard's entry point for finds. Any node can coordinate them. Calls and callbacks run on the shard's event loop,
+ * and each callback runs exactly once.
+ */
+public final class Finds {
+    /** Each find keeps many reads in flight and up to 8 MiB of values, so further ones wait. */
+    static final int MAX_RUNNING = 16;
+
+    static final int MAX_WAITING = 256;
+
+    private final Shard shard;
+    private final TermScanner scanner;
+    private final Coordinator coordinator;
+    private final Deque<FindOperation> waiting = new ArrayDeque<>();
+    private int unfinished;
+    private boolean starting;
+
+    /**
+     * Starts serving peers. Call before anything runs.
+     *
+     * @param loops the event loops of all shards
+     * @param shards their coordinators, in the same order
+     * @param coordinator the coordinator for any key on this shard's loop
+     */
+    public Finds(int shardIndex, List<SerialExecutor> loops, List<ShardCoordinator> shards, Coordinator coordinator) {
+        this.shard = shards.get(shardIndex).shard();
+        this.scanner = new TermScanner(shardIndex, loops, shards);
+        this.coordinator = coordinator;
+        scanner.listen();
+    }
+
+    /** Finds one page. */
+    public void find(FindRequest request, Consumer<FindResult> onResult) {
+        long startNanos = shard.nowNanos();
+        Consumer<FindResult> onEnd = result -> {
+            shard.ports.metrics().finished(Operation.FIND, Admission.kindOf(result), shard.nowNanos() - startNanos);
+            onResult.accept(result);
+        };
+        RequestFailure refusal = refusal(request);
+        if (refusal != null) {
+            onEnd.accept(refusal);
+            return;
+        }
+        FindOperation operation = new FindOperation(shard, scanner, coordinator, request, result -> {
+            unfinished--;
+            waiting.removeIf(FindOperation::isFinished);
+            onEnd.accept(result);
+            startWaiting();
+        });
+        unfinished++;
+        waiting.add(operation);
+        shard.timer.add(operation);
+        startWaiting();
+    }
+
+    /** Safe to call reentrantly. */
+    private void startWaiting() {
+        if (!starting) {
+            starting = true;
+            while (!waiting.isEmpty() && unfinished - waiting.size() < MAX_RUNNING) {
+                waiting.remove().startRound();
+            }
+            starting = false;
+        }
+    }
+
+    private @Nullable RequestFailure refusal(FindRequest request) {
+        ClusterView view = shard.ports.views().current();
+        Ring ring = view.ring();
+        if (ring == null) {
+            return Admission.startingFailure();
+        } else if (!ring.level().allows(FeatureLevel.INDEXES)) {
+            return retryable(Reason.STALE, "this node has not seen feature level 5 yet; retry", shard);
+        } else if (request.r() != null && request.r() > ring.shape().replicas()) {
+            String detail = "r=" + request.r() + ", allowed 1.." + ring.shape().replicas();
+            return RequestFailure.of(Reason.INVALID_PARAMETER, Outcome.NONE, detail);
+        } else if (shard.ports.gate().isDraining()) {
+            return retryable(Reason.DRAINING, "this node is drained or stopping", shard);
+        }
+        return waiting.size() >= MAX_WAITING ? overloaded(shard) : ServingCheck.refusal(view, ring);
+    }
+
+    static RequestFailure overloaded(Shard shard) {
+        return retryable(Reason.OVERLOADED, "too many finds are in flight on this node", shard);
+    }
+
+    private static RequestFailure retryable(Reason reason, String detail, Shard shard) {
+        int retryMillis = shard.ports.gate().retryAfterMillis();
+        return new RequestFailure(reason, 0, 0, List.of(), Outcome.NONE, detail, null, null, retryMillis, Epoch.NONE);
+    }
+
+    /**
+     * Asks every owner in this region whether its part of an index is ready.
+     *
+     * @param onStatus receives {@code null} if this node does not know a ring at feature level 5 yet
+     */
+    public void status(IndexSpec index, int budgetMillis, Consumer<@Nullable IndexStatus> onStatus) {
+        Ring ring = shard.ports.views().current().ring();
+        if (ring == null || !ring.level().allows(FeatureLevel.INDEXES)) {
+            onStatus.accept(null);
+        } else {
+            new StatusPoll(shard, scanner, ring, index, budgetMillis).start(onStatus);
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package io.gramme.node.store.storage;
+
+import io.gramme.node.store.terms.IndexSpec;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One shard's secondary indexes. A key has the {@linkplain TermEntry entries} of its committed live record. Confined to
+ * the shard's event loop.
+ */
+public interface ShardTermIndexes {
+    /** For a store without secondary indexes. */
+    ShardTermIndexes NONE = new ShardTermIndexes() {};
+
+    /**
+     * Sets the indexes that the store is to have; {@link #work} builds and drops them. Until the first call, the store
+     * maintains those that it had at its last flush. Once it has an index, releases below feature level 5 cannot read
+     * the store.
+     */
+    default void define(Set<IndexSpec> wanted) {}
+
+    /**
+     * Does one step of a build or a drop, within {@link Prefetcher#read}.
+     *
+     * @param maxBytes the step's approximate size
+     */
+    default Step work(int maxBytes) {
+        return new Step(0, true);
+    }
+
+    /** Whether an index has the entries of all keys in a partition's group. */
+    default boolean isReady(int partition, long indexId) {
+        return false;
+    }
+
+    /**
+     * Scans an index for all partitions of a partition's group. The cursor's names are entries, and its {@linkplain
+     * NameCursor#header headers} hold the partition as the version hash, and the expiry. It must be closed within the
+     * same event loop task.
+     *
+     * @param nowMillis decides whether entries {@linkplain NameCursor#markExpired reported as expired} may be skipped
+     * @return {@code null} unless the index {@link #isReady}
+     */
+    default @Nullable NameCursor scan(int partition, long indexId, NameRange range, long nowMillis) {
+        return null;
+    }
+
+    /**
+     * The result of one step.
+     *
+     * @param bytes its cost; 0 if it has to wait for a commit, a flush, the name index or disk space
+     * @param finished whether there is no more work until the next {@link #define}
+     */
+    record Step(long bytes, boolean finished) {}
+}

@@ -1,0 +1,178 @@
+package io.gramme.node.store.storage;
+
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.MalformedRecordException;
+import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.storage.TermIndex.State;
+import io.gramme.node.store.terms.IndexSpec;
+import io.gramme.node.store.terms.Terms;
+import io.gramme.ring.Key;
+import io.gramme.ring.Partitions;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One group's secondary indexes (decision 74). Like names, their entries have no frames and change in the same event
+ * loop task as the live entries that they describe. A replay of the log recreates them under the definitions of the
+ * last flush; a rebuilt group has no definitions, and is filled again.
+ *
+ * <p>Confined to the opening thread during recovery, and to the group's event loop afterwards.
+ */
+public final class TermIndexes {
+    private final IndexGroup group;
+    private final Partitions partitions;
+    private final DeadRanges deadRanges = new DeadRanges();
+    private final Map<Long, TermIndex> byId = new LinkedHashMap<>();
+    private Map<ByteBuffer, List<TermIndex>> maintainedByBucket = Map.of();
+    private boolean awaitsFlush;
+    private @Nullable IndexDamage damage;
+
+    /** Reads the definitions. Call it before the log is replayed. */
+    public TermIndexes(IndexGroup group, Partitions partitions) {
+        this.group = group;
+        this.partitions = partitions;
+        byte[] from = IndexKey.ofTerm(TermIndex.DEFINITIONS, new byte[] {0});
+        try (IndexCursor cursor = group.scan(from, IndexKey.ofTerm(TermIndex.DEFINITIONS, new byte[] {1}))) {
+            IndexCursor.Step step = cursor.next();
+            for (; step == IndexCursor.Step.ENTRY; step = cursor.next()) {
+                IndexSpec spec = IndexSpec.decode(Arrays.copyOfRange(cursor.key(), from.length, cursor.key().length));
+                byId.put(
+                        spec.id(),
+                        TermIndex.open(spec, group, deadRanges, cursor.entry().header()));
+            }
+            damage = step == IndexCursor.Step.DAMAGED ? cursor.damage() : null;
+        } catch (MalformedRecordException e) {
+            damage = new IndexDamage("all", IndexDamage.WHOLE_RUN, String.valueOf(e.getMessage()));
+        }
+        onDefinitionsChanged();
+    }
+
+    /** The damage that stops fills and drops until the group is rebuilt, or {@code null}. */
+    public @Nullable IndexDamage damage() {
+        return damage;
+    }
+
+    public void onDamage(IndexDamage found) {
+        damage = found;
+    }
+
+    /**
+     * Begins to fill the missing indexes and to drop all others. An index that is being dropped is created by a later
+     * call, once its entries are gone.
+     *
+     * @return whether an index was created
+     */
+    public boolean define(Set<IndexSpec> wanted) {
+        int countBefore = byId.size();
+        for (TermIndex index : byId.values()) {
+            if (index.state() != State.DROPPING && !wanted.contains(index.spec())) {
+                index.beginDrop();
+            }
+        }
+        if (damage == null) {
+            wanted.forEach(spec -> byId.computeIfAbsent(spec.id(), id -> TermIndex.create(spec, group, deadRanges)));
+        }
+        onDefinitionsChanged();
+        return byId.size() > countBefore;
+    }
+
+    private void onDefinitionsChanged() {
+        maintainedByBucket = byId.values().stream()
+                .filter(index -> index.state() != State.DROPPING)
+                .collect(Collectors.groupingBy(
+                        index -> ByteBuffer.wrap(index.spec().bucket())));
+    }
+
+    public Collection<TermIndex> all() {
+        return byId.values();
+    }
+
+    public @Nullable TermIndex get(long id) {
+        return byId.get(id);
+    }
+
+    /** Whether a write of this live key has to call {@link #prepare}. */
+    public boolean covers(Key key) {
+        return !maintainedByBucket.isEmpty()
+                && !key.isStrong()
+                && maintainedByBucket.containsKey(ByteBuffer.wrap(key.bucket()));
+    }
+
+    /**
+     * Extracts the terms of a write, and returns the task that updates the entries at its commit. If the previous
+     * record is unreadable, its entries remain; they only cost reads.
+     *
+     * @param before the record that the write replaces, including an uncommitted one
+     */
+    public Runnable prepare(Key key, Storage.ReadOutcome before, Storage.ReadOutcome after) {
+        List<Runnable> updates = new ArrayList<>(1);
+        int partition = partitions.of(key.hash());
+        KeyRecord recordBefore = decode(before);
+        KeyRecord recordAfter = decode(after);
+        for (TermIndex index : maintainedByBucket.getOrDefault(ByteBuffer.wrap(key.bucket()), List.of())) {
+            Terms termsBefore = termsOf(index, before, recordBefore);
+            Terms termsAfter = termsOf(index, after, recordAfter);
+            updates.add(() -> index.replace(key, partition, termsBefore, termsAfter));
+        }
+        return () -> updates.forEach(Runnable::run);
+    }
+
+    /** Adds the entries of a committed record to an index that is being filled. */
+    public void fill(TermIndex index, Key key, Storage.ReadOutcome committed) {
+        index.replace(key, partitions.of(key.hash()), Terms.NONE, termsOf(index, committed, decode(committed)));
+    }
+
+    private static Terms termsOf(TermIndex index, Storage.ReadOutcome stored, @Nullable KeyRecord record) {
+        if (record == null) {
+            return stored instanceof Storage.Absent ? Terms.NONE : Terms.overflow(0);
+        }
+        return Terms.of(index.spec(), record);
+    }
+
+    private static @Nullable KeyRecord decode(Storage.ReadOutcome stored) {
+        try {
+            return stored instanceof Storage.Found found
+                    ? RecordCodec.decodeStored(found.entry().payload()).record()
+                    : null;
+        } catch (MalformedRecordException e) {
+            return null;
+        }
+    }
+
+    /** Removes some entries of a dropped index. Returns whether the index is gone. */
+    public boolean removeEntries(TermIndex index, int maxEntries) {
+        boolean ended = Boolean.TRUE.equals(index.removeEntries(maxEntries, this::onDamage));
+        if (ended) {
+            byId.remove(index.spec().id());
+        }
+        return ended;
+    }
+
+    /** Requests a flush, after which a filled index is ready and a dropped one needs no more heap. */
+    public void requestFlush() {
+        awaitsFlush = true;
+    }
+
+    public boolean awaitsFlush() {
+        return awaitsFlush;
+    }
+
+    /** Called when a flush freezes the delta. */
+    public void onFrozen() {
+        awaitsFlush = false;
+        byId.values().forEach(index -> index.advance(State.FILLED, State.FLUSHING));
+    }
+
+    /** Called when the manifest of that flush is durable. */
+    public void onFlushed() {
+        byId.values().forEach(index -> index.advance(State.FLUSHING, State.READY));
+    }
+}

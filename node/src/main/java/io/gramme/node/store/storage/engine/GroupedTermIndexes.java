@@ -1,0 +1,183 @@
+package io.gramme.node.store.storage.engine;
+
+import io.gramme.node.store.storage.IndexDamage;
+import io.gramme.node.store.storage.KeyNames;
+import io.gramme.node.store.storage.KeySpace;
+import io.gramme.node.store.storage.NameCursor;
+import io.gramme.node.store.storage.NameRange;
+import io.gramme.node.store.storage.Prefetcher;
+import io.gramme.node.store.storage.ShardTermIndexes;
+import io.gramme.node.store.storage.Storage;
+import io.gramme.node.store.storage.TermIndex;
+import io.gramme.node.store.storage.TermIndex.State;
+import io.gramme.node.store.terms.IndexSpec;
+import io.gramme.ring.Key;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** One shard's {@link ShardTermIndexes}. It works on its groups one after the other. Confined to the shard's loop. */
+final class GroupedTermIndexes implements ShardTermIndexes {
+    /** The least cost of filling in a key. Reading and parsing need CPU time however small the record is. */
+    private static final int MIN_KEY_BYTES = 1 << 10;
+    /** The cost of passing or removing an entry: about the bytes read and later flushed. */
+    private static final int ENTRY_BYTES = 128;
+
+    private final ShardStorage shard;
+    private final List<GroupMaintenance> maintenance;
+    private final EngineContext context;
+    private Set<IndexSpec> wanted = Set.of();
+
+    GroupedTermIndexes(ShardStorage shard, List<GroupMaintenance> maintenance, EngineContext context) {
+        this.shard = shard;
+        this.maintenance = maintenance;
+        this.context = context;
+        // Such a group does not update all its indexes, so it must be marked for a rebuild before its next flush.
+        shard.ownedGroups().forEach(this::reportDamage);
+    }
+
+    private void reportDamage(GroupStore group) {
+        IndexDamage damage = group.terms().damage();
+        if (damage != null) {
+            context.onIndexDamage(group.number, damage);
+        }
+    }
+
+    @Override
+    public void define(Set<IndexSpec> specs) {
+        wanted = specs;
+        if (!shard.isClosed()) {
+            shard.ownedGroups().forEach(group -> group.defineIndexes(specs));
+        }
+    }
+
+    @Override
+    public boolean isReady(int partition, long indexId) {
+        return readyIndex(partition, indexId) != null;
+    }
+
+    private @Nullable TermIndex readyIndex(int partition, long indexId) {
+        TermIndex index =
+                shard.isClosed() ? null : shard.group(partition).terms().get(indexId);
+        return index != null && index.state() == State.READY ? index : null;
+    }
+
+    @Override
+    public @Nullable NameCursor scan(int partition, long indexId, NameRange range, long nowMillis) {
+        TermIndex index = readyIndex(partition, indexId);
+        return index == null
+                ? null
+                : index.scan(range, nowMillis, damage -> shard.reportUnreadable(shard.group(partition), damage));
+    }
+
+    /**
+     * Whether new data must wait for a flush. Entries are not logged, so the log's backpressure does not bound the heap
+     * that they take.
+     */
+    boolean isBehindWithFlushes() {
+        List<GroupStore> groups = shard.ownedGroups();
+        for (int i = 0; i < groups.size(); i++) {
+            if (!groups.get(i).terms().all().isEmpty() && hasFullDeltas(groups.get(i), 3)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean hasFullDeltas(GroupStore group, int count) {
+        return group.index().isFlushing()
+                && group.index().deltaBytes() / count >= context.settings().deltaBytes();
+    }
+
+    @Override
+    public Step work(int maxBytes) {
+        boolean finished = true;
+        for (GroupStore group : shard.isClosed() ? List.<GroupStore>of() : shard.ownedGroups()) {
+            for (TermIndex index : group.terms().all()) {
+                if (group.terms().damage() != null
+                        || (index.state() != State.FILLING && index.state() != State.DROPPING)) {
+                    continue;
+                }
+                finished = false;
+                if (!hasFullDeltas(group, 2) && (index.state() == State.DROPPING || mayFill(group))) {
+                    return new Step(workOn(group, index, maxBytes), false);
+                }
+            }
+        }
+        return new Step(0, finished);
+    }
+
+    /** The fill must not take the space that clients' writes need. */
+    private boolean mayFill(GroupStore group) {
+        return group.names().isComplete()
+                && group.allWritesKnowTheIndexes()
+                && !shard.log().diskSpace().isNearlyFull();
+    }
+
+    private long workOn(GroupStore group, TermIndex index, int maxBytes) {
+        // An abandoned attempt has added entries too, so the flush cannot depend on the result.
+        try {
+            if (index.state() == State.DROPPING) {
+                if (group.terms().removeEntries(index, Math.max(1, maxBytes / ENTRY_BYTES))) {
+                    group.terms().requestFlush();
+                    group.defineIndexes(wanted);
+                }
+                return maxBytes;
+            }
+            long bytes = 0;
+            while (bytes < maxBytes
+                    && index.state() == State.FILLING
+                    && group.terms().damage() == null) {
+                bytes += fillPartition(group, index, maxBytes - bytes);
+            }
+            return bytes;
+        } finally {
+            reportDamage(group);
+            maintenance.forEach(GroupMaintenance::flushIfDue);
+        }
+    }
+
+    /** Reads a key and adds its entries in one task, so that no commit can come between them. Returns the cost. */
+    private long fillPartition(GroupStore group, TermIndex index, long maxBytes) {
+        int partition = Math.max(index.fillPartition(), group.number);
+        NameRange range = index.unfilledNames();
+        List<Key> keys = new ArrayList<>();
+        NameCursor.Step step = NameCursor.Step.SKIPPED;
+        byte[] scanned;
+        try (NameCursor names = group.names().scanAll(partition, range, group.terms()::onDamage)) {
+            for (long i = 0; i <= maxBytes / MIN_KEY_BYTES && step != NameCursor.Step.END; i++) {
+                step = names.next();
+                if (step == NameCursor.Step.DAMAGED) {
+                    return 0;
+                } else if (step == NameCursor.Step.NAME) {
+                    keys.add(KeyNames.key(names.name()));
+                }
+            }
+            scanned = names.position();
+        }
+        shard.prefetcher().readAhead(KeySpace.LIVE, Prefetcher.Part.RECORD, () -> keys);
+        long bytes = 0;
+        for (Key key : keys) {
+            if (bytes >= maxBytes) {
+                return bytes;
+            }
+            Storage.ReadOutcome committed = shard.readCommitted(key);
+            group.terms().fill(index, key, committed);
+            index.onFilledUpTo(range.after(KeyNames.of(key)));
+            bytes += Math.max(
+                    MIN_KEY_BYTES,
+                    committed instanceof Storage.Found found ? found.entry().payload().length : 0);
+        }
+        if (step != NameCursor.Step.END) {
+            index.onFilledUpTo(scanned);
+            return Math.max(bytes, maxBytes);
+        }
+        int next = partition + IndexGroups.COUNT;
+        index.onPartitionFilled(next, next >= shard.partitions().count());
+        if (index.state() == State.FILLED) {
+            group.terms().requestFlush();
+        }
+        return bytes + ENTRY_BYTES;
+    }
+}

@@ -1,0 +1,142 @@
+package io.gramme.node.store.terms;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import io.gramme.node.store.causality.ValueBytes;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Reads scalars from JSON. The result depends only on the text, because every replica must derive the same terms. */
+public final class JsonFields {
+    /** Deeper JSON counts as invalid, because the parser needs heap for each level. */
+    public static final int MAX_DEPTH = 1_000;
+
+    private static final JsonFactory FACTORY = JsonFactory.builder()
+            .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+            .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxNestingDepth(MAX_DEPTH)
+                    .maxNumberLength(Integer.MAX_VALUE)
+                    .maxNameLength(Integer.MAX_VALUE)
+                    .build())
+            .build();
+
+    private JsonFields() {}
+
+    /** Parses a JSON scalar; {@code null} if the text is anything else. */
+    public static @Nullable Scalar parseScalar(String json) {
+        try (JsonParser in = FACTORY.createParser(json)) {
+            JsonToken token = in.nextToken();
+            Scalar scalar = token != null && token.isScalarValue() ? scalarAt(in) : null;
+            return in.nextToken() == null ? scalar : null;
+        } catch (IOException e) {
+            return null;
+        }
+    }
+
+    /** Parses a JSON array that holds only scalars; {@code null} if the text is anything else. */
+    public static @Nullable List<Scalar> parseScalars(String json) {
+        try (JsonParser in = FACTORY.createParser(json)) {
+            List<Scalar> scalars = new ArrayList<>();
+            boolean valid = in.nextToken() == JsonToken.START_ARRAY && readElements(in, scalars);
+            return valid && in.nextToken() == null ? scalars : null;
+        } catch (IOException e) {
+            return null;
+        }
+    }
+
+    /** Adds a scalar, or the scalar elements of an array, from the JSON of a document's entry. */
+    static void addScalars(String json, List<Scalar> into) {
+        try (JsonParser in = FACTORY.createParser(json)) {
+            JsonToken token = in.nextToken();
+            if (token == JsonToken.START_ARRAY) {
+                readElements(in, into);
+            } else if (token != null && token.isScalarValue()) {
+                into.add(scalarAt(in));
+            }
+        } catch (IOException e) {
+            // A read cannot render such an entry either.
+        }
+    }
+
+    /** Returns the scalars at each path of a value. All lists are empty if the value is no valid JSON object. */
+    static List<List<Scalar>> read(ValueBytes value, List<List<String>> paths) {
+        List<List<Scalar>> fields = emptyFields(paths.size());
+        try (JsonParser in = FACTORY.createParser(value.array(), value.offset(), value.length())) {
+            if (in.nextToken() != JsonToken.START_OBJECT) {
+                return fields;
+            }
+            readObject(in, paths, (1 << paths.size()) - 1, 0, fields);
+            return in.nextToken() == null ? fields : emptyFields(paths.size());
+        } catch (IOException e) {
+            return emptyFields(paths.size());
+        }
+    }
+
+    static List<List<Scalar>> emptyFields(int count) {
+        List<List<Scalar>> fields = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            fields.add(new ArrayList<>(1));
+        }
+        return fields;
+    }
+
+    /** @param active a bit for each path that leads into this object */
+    private static void readObject(
+            JsonParser in, List<List<String>> paths, int active, int depth, List<List<Scalar>> fields)
+            throws IOException {
+        for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
+            JsonToken token = in.nextToken();
+            List<Scalar> ending = null;
+            int deeper = 0;
+            for (int i = 0; i < paths.size(); i++) {
+                if ((active & (1 << i)) != 0 && paths.get(i).get(depth).equals(name)) {
+                    // Of duplicate members, the last counts.
+                    fields.get(i).clear();
+                    if (paths.get(i).size() == depth + 1) {
+                        ending = fields.get(i);
+                    } else {
+                        deeper |= 1 << i;
+                    }
+                }
+            }
+            if (token == JsonToken.START_OBJECT && deeper != 0) {
+                readObject(in, paths, deeper, depth + 1, fields);
+            } else if (token == JsonToken.START_ARRAY && ending != null) {
+                readElements(in, ending);
+            } else if (token.isScalarValue() && ending != null) {
+                ending.add(scalarAt(in));
+            } else {
+                in.skipChildren();
+            }
+        }
+    }
+
+    /** Adds an array's scalar elements, and returns whether it has no others. */
+    private static boolean readElements(JsonParser in, List<Scalar> into) throws IOException {
+        boolean onlyScalars = true;
+        for (JsonToken token = in.nextToken(); token != JsonToken.END_ARRAY; token = in.nextToken()) {
+            if (token.isScalarValue()) {
+                into.add(scalarAt(in));
+            } else {
+                onlyScalars = false;
+                in.skipChildren();
+            }
+        }
+        return onlyScalars;
+    }
+
+    private static Scalar scalarAt(JsonParser in) throws IOException {
+        Scalar.Type type = switch (in.currentToken()) {
+            case VALUE_STRING -> Scalar.Type.STRING;
+            case VALUE_TRUE, VALUE_FALSE -> Scalar.Type.BOOLEAN;
+            case VALUE_NULL -> Scalar.Type.NULL;
+            default -> Scalar.Type.NUMBER;
+        };
+        return new Scalar(type, in.getText());
+    }
+}
