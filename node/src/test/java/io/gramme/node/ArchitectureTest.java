@@ -57,6 +57,7 @@ class ArchitectureTest {
             buckets: metadata ring transport membership runtime
             access: config ring metadata transport runtime
             backup: gossip ring metadata transport membership runtime
+            indexes: gossip ring terms metadata transport membership runtime
             topology: ring register transport membership runtime metrics
             coordinator: causality document terms ring storage transport membership buckets admission requests runtime metrics traces
             find: causality terms ring storage transport membership buckets coordinator admission background runtime metrics

@@ -11,6 +11,7 @@ import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.cluster.access.AccessTokenTable;
 import io.gramme.node.cluster.buckets.BucketEditor;
 import io.gramme.node.cluster.buckets.BucketViews;
+import io.gramme.node.cluster.indexes.ShardIndexes;
 import io.gramme.node.cluster.membership.ClusterEvents;
 import io.gramme.node.cluster.membership.ClusterViewPublisher;
 import io.gramme.node.cluster.membership.ClusterViews;
@@ -33,6 +34,7 @@ import io.gramme.node.cluster.transport.NodeTransport;
 import io.gramme.node.cluster.transport.Transport;
 import io.gramme.node.replication.coordinator.Coordinator;
 import io.gramme.node.replication.feed.Feeds;
+import io.gramme.node.replication.find.Finds;
 import io.gramme.node.replication.handoff.HintTarget;
 import io.gramme.node.replication.rebalance.Rebalancer;
 import io.gramme.node.replication.region.NodeRegions;
@@ -48,7 +50,6 @@ import io.gramme.ring.Epoch;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.NodeId;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -110,7 +111,7 @@ public final class Node {
         this.membership = new Membership(
                 new Membership.Ports(
                         viewPorts,
-                        monitoredLoops(),
+                        ports.monitoredLoops(),
                         transport,
                         ports.randomness().fork("membership"),
                         activation::logEndAtOpen,
@@ -164,6 +165,7 @@ public final class Node {
                 transport,
                 publisher,
                 metadataMaps.buckets(),
+                metadataMaps.indexes(),
                 counterRange,
                 hooks.budget(),
                 disk.stores(config, ports),
@@ -309,22 +311,13 @@ public final class Node {
                 Engine engine = engine();
                 ports.cellExecutor().execute(() -> {
                     if (engine == null) {
-                        ports.background().execute(() -> releaseLock(onStopped));
+                        ports.background().execute(() -> disk.release(ports, onStopped));
                     } else {
-                        engine.close(() -> releaseLock(onStopped));
+                        engine.close(() -> disk.release(ports, onStopped));
                     }
                 });
             });
         });
-    }
-
-    private void releaseLock(Runnable onStopped) {
-        try {
-            disk.lock().close();
-        } catch (Exception fault) {
-            ports.fatal().onFatal("the lock of the data directory could not be released", fault);
-        }
-        onStopped.run();
     }
 
     /** Returns the control loop, which is the event loop of shard 0. */
@@ -349,6 +342,16 @@ public final class Node {
     /** Returns a shard's change feeds, for use on its event loop. */
     public Feeds feeds(int shard) {
         return shards.feeds().of(shard);
+    }
+
+    /** Returns the index definitions, for use on the shard's event loop. */
+    public ShardIndexes indexes(int shard) {
+        return metadataMaps.indexes().shard(shard);
+    }
+
+    /** Returns the entry point for finds, for use on the shard's event loop. */
+    public Finds finds(int shard) {
+        return shards.finds(shard);
     }
 
     /** Returns the editor of bucket settings, for use on the shard's event loop. */
@@ -482,12 +485,6 @@ public final class Node {
     /** Returns this process's identity. Control loop only. */
     public LocalIdentity identity() {
         return identity;
-    }
-
-    private List<SerialExecutor> monitoredLoops() {
-        List<SerialExecutor> loops = new ArrayList<>(ports.loops());
-        loops.add(ports.writer().loop());
-        return loops;
     }
 
     private void announceHello() {

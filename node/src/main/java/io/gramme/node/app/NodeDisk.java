@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * meta/buckets     bucket settings
  * meta/tokens      access tokens created at run time
  * meta/backup      the state of continuous backups, once they have been enabled
+ * meta/indexes     the definitions of secondary indexes, once one has been created
  * meta/tenures     this node's role for each partition, and the progress of transfers
  * meta/doubts      untrusted partitions: lost or restored, and not repaired yet
  * meta/keys        hash keys fixed at bootstrap
@@ -59,6 +60,7 @@ record NodeDisk(
         Optional<byte[]> buckets,
         Optional<byte[]> tokens,
         Optional<byte[]> backup,
+        Optional<byte[]> indexes,
         Optional<byte[]> horizons,
         Optional<byte[]> untrustedPartitions,
         SavedOwnerships savedRoles,
@@ -80,6 +82,7 @@ record NodeDisk(
         BUCKETS("buckets", "the bucket settings"),
         TOKENS("tokens", "the access tokens"),
         BACKUP("backup", "the state of the backup"),
+        INDEXES("indexes", "the index definitions"),
         PURGE_HORIZONS("fences", "the purge horizons"),
         PARTITION_OWNERSHIP("tenures", "this node's partition roles"),
         UNTRUSTED_PARTITIONS("doubts", "the list of untrusted partitions"),
@@ -185,6 +188,7 @@ record NodeDisk(
                 Cell.BUCKETS.in(files).read(),
                 Cell.TOKENS.in(files).read(),
                 Cell.BACKUP.in(files).read(),
+                Cell.INDEXES.in(files).read(),
                 Cell.PURGE_HORIZONS.in(files).read(),
                 Cell.UNTRUSTED_PARTITIONS.in(files).read(),
                 SavedOwnerships.read(Cell.PARTITION_OWNERSHIP.in(files)),
@@ -202,6 +206,16 @@ record NodeDisk(
                 new PurgeHorizonStore(
                         config.replication().partitions(), horizons, Cell.PURGE_HORIZONS.writer(ports), control),
                 new PromiseStore(promises, Cell.PROMISES.writer(ports), control));
+    }
+
+    /** Releases the directory's lock, then runs a task. Blocks. */
+    void release(NodePorts ports, Runnable onReleased) {
+        try {
+            lock.close();
+        } catch (Exception fault) {
+            ports.fatal().onFatal("the lock of the data directory could not be released", fault);
+        }
+        onReleased.run();
     }
 
     private static void closeQuietly(AutoCloseable lock, Exception fault) {

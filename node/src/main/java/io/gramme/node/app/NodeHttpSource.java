@@ -101,6 +101,8 @@ final class NodeHttpSource implements HttpAssembly.ComponentSource {
                 node.contextKeys(ring.shape().cluster()),
                 node.bucketViews(shard),
                 node.bucketEditor(shard),
+                node.indexes(shard),
+                node.finds(shard),
                 node.tokens(shard),
                 node.recentRequests(shard),
                 node.shards.get(shard).tracer());

@@ -5,6 +5,7 @@ import io.gramme.node.base.config.GrammeConfig;
 import io.gramme.node.cluster.access.AccessTokenRegistry;
 import io.gramme.node.cluster.backup.BackupRegistry;
 import io.gramme.node.cluster.buckets.BucketRegistry;
+import io.gramme.node.cluster.indexes.IndexRegistry;
 import io.gramme.node.cluster.membership.ClusterEvents;
 import io.gramme.node.cluster.membership.ClusterViewPublisher;
 import io.gramme.node.cluster.membership.Membership;
@@ -15,11 +16,12 @@ import io.gramme.ring.NodeId;
 import io.gramme.ring.Ring;
 import java.util.List;
 
-/** The small maps on every node: bucket settings, access tokens and backup state. Confined to the control loop. */
+/** The small maps on every node: bucket settings, tokens, backup state and indexes. Confined to the control loop. */
 final class NodeMetadataMaps {
     private final BucketRegistry buckets;
     private final AccessTokenRegistry tokens;
     private final BackupRegistry backup;
+    private final IndexRegistry indexes;
     private final List<MetadataReplicator> replicators;
 
     /** The maps' dependencies. */
@@ -38,6 +40,11 @@ final class NodeMetadataMaps {
                 replicatorPorts(ports, shared, "backup"),
                 shared.membership(),
                 disk.backup());
+        indexes = new IndexRegistry(
+                map(ports, shared, NodeDisk.Cell.INDEXES),
+                replicatorPorts(ports, shared, "indexes"),
+                shared.membership(),
+                disk.indexes());
         replicators = List.of(
                 new MetadataReplicator(
                         buckets.map(),
@@ -86,19 +93,26 @@ final class NodeMetadataMaps {
         return backup;
     }
 
+    IndexRegistry indexes() {
+        return indexes;
+    }
+
     /** Starts replication. Call once a ring is known and this node is a member or is joining. */
     void start() {
         replicators.forEach(MetadataReplicator::start);
         backup.start();
+        indexes.start();
     }
 
     void stop() {
         replicators.forEach(MetadataReplicator::stop);
         backup.stop();
+        indexes.stop();
     }
 
     void onAnnouncement(Announcement announcement, NodeId from) {
         replicators.forEach(replicator -> replicator.onAnnouncement(announcement, from));
         backup.onAnnouncement(announcement, from);
+        indexes.onAnnouncement(announcement, from);
     }
 }

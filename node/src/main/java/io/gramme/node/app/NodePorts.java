@@ -11,6 +11,7 @@ import io.gramme.node.cluster.clocks.AgreedClock;
 import io.gramme.node.store.storage.RunStore;
 import io.gramme.node.store.storage.engine.EngineSettings;
 import io.gramme.ring.FeatureLevel;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -71,5 +72,12 @@ public record NodePorts(
 
     List<SerialExecutor> loops() {
         return shards.stream().map(LoopPorts::loop).toList();
+    }
+
+    /** Returns the loops whose stall makes the node unhealthy. */
+    List<SerialExecutor> monitoredLoops() {
+        List<SerialExecutor> loops = new ArrayList<>(loops());
+        loops.add(writer().loop());
+        return loops;
     }
 }

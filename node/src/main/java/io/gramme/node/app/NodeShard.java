@@ -13,6 +13,7 @@ import io.gramme.node.base.traces.Tracer;
 import io.gramme.node.cluster.buckets.BucketRegistry;
 import io.gramme.node.cluster.buckets.BucketViews;
 import io.gramme.node.cluster.clocks.PeerClocks;
+import io.gramme.node.cluster.indexes.IndexRegistry;
 import io.gramme.node.cluster.membership.ClusterEvents;
 import io.gramme.node.cluster.membership.ClusterViewPublisher;
 import io.gramme.node.cluster.membership.ClusterViews;
@@ -30,7 +31,6 @@ import io.gramme.node.replication.handoff.HandoffSettings;
 import io.gramme.node.replication.handoff.HintDelivery;
 import io.gramme.node.replication.handoff.Hints;
 import io.gramme.node.replication.handoff.ShardHandoff;
-import io.gramme.node.replication.names.NameIndexBackfill;
 import io.gramme.node.replication.purge.PurgeHorizon;
 import io.gramme.node.replication.purge.PurgeHorizonStore;
 import io.gramme.node.replication.purge.PurgeSettings;
@@ -110,6 +110,7 @@ final class NodeShard {
             NodeTransport transport,
             ClusterViewPublisher publisher,
             BucketRegistry buckets,
+            IndexRegistry indexes,
             CounterRangeReserver counterRange,
             BackgroundBudget budget,
             SharedStores stores,
@@ -308,7 +309,8 @@ final class NodeShard {
                 new ShardService(store -> openPurge(store, rebalancer), NO_VIEW_LISTENER, purge::stop),
                 expiry(),
                 expiryEvents(),
-                nameIndexBackfill(),
+                IndexWiring.nameBackfill(views, budget(), loop),
+                IndexWiring.builder(node.indexes().shard(shardIndex), budget(), loop),
                 new ShardService(store -> openRebalancer(store, rebalancer), rebalancer::onView, rebalancer::stop),
                 // The coordinator follows the views itself, and serves as a replica until the process ends.
                 new ShardService(store -> openCoordinator(store, rebalancer), NO_VIEW_LISTENER, () -> {}),
@@ -358,14 +360,6 @@ final class NodeShard {
         ExpiryEvents events = new ExpiryEvents(
                 expiryPorts(), node.buckets().editor(shardIndex)::bucketsWithExpiryEvents, shardPartitions);
         return new ShardService(store -> events.open(store.records()), NO_VIEW_LISTENER, events::stop);
-    }
-
-    private ShardService nameIndexBackfill() {
-        NameIndexBackfill backfill = new NameIndexBackfill(views, budget(), loop.timers());
-        return new ShardService(
-                store -> backfill.open(store.records().storage()),
-                (before, after) -> backfill.onView(),
-                backfill::stop);
     }
 
     private void openRebalancer(OpenStore store, ShardRebalancer rebalancer) {

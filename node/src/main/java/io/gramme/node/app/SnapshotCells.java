@@ -25,6 +25,7 @@ final class SnapshotCells {
             cell(NodeDisk.Cell.PURGE_HORIZONS, AFTER),
             cell(NodeDisk.Cell.UNTRUSTED_PARTITIONS, AFTER),
             cell(NodeDisk.Cell.BUCKETS, AFTER),
+            cell(NodeDisk.Cell.INDEXES, AFTER),
             // A restored cluster must still require authentication.
             cell(NodeDisk.Cell.TOKENS, AFTER),
             // A restored cluster must still report that its backup has stalled.

@@ -36,10 +36,12 @@ import io.gramme.node.cluster.access.AccessTokenTable;
 import io.gramme.node.cluster.backup.BackupStatus;
 import io.gramme.node.cluster.buckets.BucketEditor;
 import io.gramme.node.cluster.buckets.BucketViews;
+import io.gramme.node.cluster.indexes.ShardIndexes;
 import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.cluster.transport.Transport;
 import io.gramme.node.replication.coordinator.Coordinator;
 import io.gramme.node.replication.feed.Feeds;
+import io.gramme.node.replication.find.Finds;
 import io.gramme.node.replication.handoff.HintTarget;
 import io.gramme.node.store.causality.EncodedContexts;
 import io.gramme.ring.plan.JoiningNode;
@@ -73,6 +75,8 @@ public final class HttpAssembly {
             List<byte[]> contextKeys,
             BucketViews buckets,
             BucketEditor bucketEditor,
+            ShardIndexes indexes,
+            Finds finds,
             Supplier<AccessTokenTable> tokens,
             RecentRequests recentRequests,
             Tracer tracer) {}

@@ -3,7 +3,7 @@ package io.gramme.node.cluster.transport;
 import io.gramme.ring.Partitions;
 import java.util.BitSet;
 
-/** The messages between the coordinator of a find and the owners. */
+/** The messages of secondary indexes: scans of the owners, and the replication of the definitions. */
 public sealed interface FindMessage extends Message {
     /**
      * Requests the next entries of a secondary index in several partitions. The reply is {@link AdminMessage.ScanReply}.
@@ -39,5 +39,19 @@ public sealed interface FindMessage extends Message {
     @SuppressWarnings("ArrayRecordComponent") // messages are never compared
     record Bounds(byte[] from, byte[] to, boolean reverse) {
         public static final int MAX_BYTES = 2_048;
+    }
+
+    /** The sender's definitions, which are opaque to the transport. The reply is {@link IndexesReply}. */
+    record IndexesPush(byte[] body) implements FindMessage, MapMessage.Push {
+        public IndexesPush {
+            WireLimits.checkBody(body);
+        }
+    }
+
+    /** The receiver's definitions, merged with the sender's. */
+    record IndexesReply(byte[] body) implements FindMessage, MapMessage.PushReply {
+        public IndexesReply {
+            WireLimits.checkBody(body);
+        }
     }
 }

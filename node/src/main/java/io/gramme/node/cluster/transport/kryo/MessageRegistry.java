@@ -214,6 +214,18 @@ public final class MessageRegistry {
                     .fromLevel(BACKUPS),
             new Entry<>(368, FindMessage.ScanTerms.class, FindWire::writeScan, FindWire::readScan)
                     .fromLevel(FeatureLevel.INDEXES),
+            new Entry<>(
+                            369,
+                            FindMessage.IndexesPush.class,
+                            (output, push) -> BoundedInput.writeBytes(output, push.body()),
+                            input -> new FindMessage.IndexesPush(BoundedInput.readBody(input)))
+                    .fromLevel(FeatureLevel.INDEXES),
+            new Entry<>(
+                            370,
+                            FindMessage.IndexesReply.class,
+                            (output, reply) -> BoundedInput.writeBytes(output, reply.body()),
+                            input -> new FindMessage.IndexesReply(BoundedInput.readBody(input)))
+                    .fromLevel(FeatureLevel.INDEXES),
             new Entry<>(256, Traced.class, TraceWire::write, TraceWire::read).fromLevel(TRACING),
             new Entry<>(272, Prepare.class, StrongWire::writePrepare, StrongWire::readPrepare).fromLevel(STRONG_KEYS),
             new Entry<>(273, Promise.class, StrongWire::writePromise, StrongWire::readPromise).fromLevel(STRONG_KEYS),

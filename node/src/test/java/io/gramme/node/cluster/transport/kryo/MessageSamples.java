@@ -22,6 +22,7 @@ import io.gramme.node.cluster.transport.ClusterMessage.ClusterNameRequest;
 import io.gramme.node.cluster.transport.ClusterMessage.HashKeysReply;
 import io.gramme.node.cluster.transport.ClusterMessage.HashKeysRequest;
 import io.gramme.node.cluster.transport.FeedMessage;
+import io.gramme.node.cluster.transport.FindMessage;
 import io.gramme.node.cluster.transport.ForwardMessage.Forward;
 import io.gramme.node.cluster.transport.ForwardMessage.ForwardReply;
 import io.gramme.node.cluster.transport.GossipMessage.PushPull;
@@ -244,6 +245,16 @@ final class MessageSamples {
             new AccessTokensReply(bytes("more")),
             new BackupPush(bytes("backup")),
             new BackupReply(bytes("backup")),
+            new FindMessage.ScanTerms(
+                    7,
+                    BitSet.valueOf(new long[] {0x180}),
+                    new ReplicaSetVersion(new Epoch(1, 9), new Epoch(1, 2)),
+                    0x0123456789abcdefL,
+                    new FindMessage.Bounds(bytes("a"), bytes("z"), true),
+                    50,
+                    1_000),
+            new FindMessage.IndexesPush(bytes("indexes")),
+            new FindMessage.IndexesReply(bytes("more")),
             new Traced(
                     new TraceContext(0x4bf92f3577b34da6L, 0xa3ce929d0e0e4736L, 0xf067aa0ba902b7L, true),
                     new Forward(7, bytes("operation"))));

@@ -1,0 +1,183 @@
+package io.gramme.node.cluster.indexes;
+
+import io.gramme.gossip.Announcement;
+import io.gramme.node.base.runtime.SerialExecutor;
+import io.gramme.node.cluster.indexes.ShardIndexes.DiskFull;
+import io.gramme.node.cluster.indexes.ShardIndexes.EditResult;
+import io.gramme.node.cluster.indexes.ShardIndexes.NeedsUpgrade;
+import io.gramme.node.cluster.indexes.ShardIndexes.NoSuchIndex;
+import io.gramme.node.cluster.indexes.ShardIndexes.Refused;
+import io.gramme.node.cluster.indexes.ShardIndexes.Saved;
+import io.gramme.node.cluster.membership.Membership;
+import io.gramme.node.cluster.metadata.MetadataMap;
+import io.gramme.node.cluster.metadata.MetadataReplicator;
+import io.gramme.node.cluster.transport.FindMessage.IndexesPush;
+import io.gramme.node.cluster.transport.FindMessage.IndexesReply;
+import io.gramme.node.store.terms.IndexSpec;
+import io.gramme.ring.FeatureLevel;
+import io.gramme.ring.NodeId;
+import io.gramme.ring.Ring;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the index definitions in a {@link MetadataMap}, and publishes them to the shards. It sends and stores nothing
+ * until an edit at the feature level of indexes, so older members never see it. The limits apply to edits only: a merge
+ * accepts every definition. Confined to the control loop.
+ */
+public final class IndexRegistry {
+    static final int MAX_PER_BUCKET = 8;
+    static final int MAX_INDEXES = 256;
+
+    /** The gossip announcement kind. Must never change. */
+    private static final int ANNOUNCEMENT_KIND = 3;
+
+    private final List<SerialExecutor> loops;
+    private final Membership membership;
+    private final List<ShardIndexes> shards;
+    private final IndexRules rules = new IndexRules(this::publish);
+    private final MetadataMap<IndexName, IndexEntry> map;
+    private final MetadataReplicator replicator;
+    private boolean replicating;
+    private boolean stopped;
+
+    /** @param stored the cell's contents at startup */
+    public IndexRegistry(
+            MetadataMap.Ports ports,
+            MetadataReplicator.Ports replicatorPorts,
+            Membership membership,
+            Optional<byte[]> stored) {
+        this.loops = ports.loops();
+        this.membership = membership;
+        this.map = new MetadataMap<>(ports, rules, stored.or(() -> Optional.of(rules.encode(new TreeMap<>()))));
+        this.shards = loops.stream().map(loop -> new ShardIndexes(this, loop)).toList();
+        shards.forEach(shard -> shard.update(map.entries()));
+        var kind = new MetadataReplicator.Kind<>(
+                ANNOUNCEMENT_KIND, IndexesPush.class, IndexesPush::new, IndexesReply::new, stale -> {});
+        this.replicator = new MetadataReplicator(map, kind, membership, replicatorPorts);
+    }
+
+    /** Returns a shard's copy, for use on its event loop. */
+    public ShardIndexes shard(int shard) {
+        return shards.get(shard);
+    }
+
+    SerialExecutor control() {
+        return loops.get(0);
+    }
+
+    /** Call once a ring is known. */
+    public void start() {
+        if (!map.entries().isEmpty() || !map.isInitialized()) {
+            startReplicating();
+        }
+    }
+
+    public void stop() {
+        stopped = true;
+        replicator.stop();
+    }
+
+    /** Handles a gossip announcement, ignoring those of other maps. */
+    public void onAnnouncement(Announcement announcement, NodeId from) {
+        if (announcement.kind() == ANNOUNCEMENT_KIND) {
+            startReplicating();
+            replicator.onAnnouncement(announcement, from);
+        }
+    }
+
+    private void startReplicating() {
+        if (!replicating && !stopped && membership.ring() != null) {
+            replicating = true;
+            replicator.start();
+        }
+    }
+
+    private void publish(SortedMap<IndexName, IndexEntry> entries) {
+        for (int i = 0; i < shards.size(); i++) {
+            ShardIndexes shard = shards.get(i);
+            loops.get(i).execute(() -> shard.update(entries));
+        }
+        startReplicating();
+    }
+
+    /**
+     * Defines an index, or drops it if {@code spec} is {@code null}. The peers' copies are merged first, so that the
+     * checks see their definitions, and the timestamp exceeds theirs even after a clock was ahead.
+     */
+    void edit(IndexName name, @Nullable IndexSpec spec, Consumer<EditResult> onEdited) {
+        Ring ring = membership.ring();
+        FeatureLevel level = ring == null ? FeatureLevel.FIRST : ring.level();
+        if (!level.allows(FeatureLevel.INDEXES)) {
+            onEdited.accept(new NeedsUpgrade("indexes need feature level " + FeatureLevel.INDEXES
+                    + ", but the cluster is at level " + level.number()
+                    + "; upgrade all nodes, then run gramme cluster upgrade"));
+            return;
+        }
+        map.edit(map.entries(), exchange -> {
+            EditResult refusal = exchange.diskFull() ? new DiskFull() : refusal(name, spec, exchange.pending());
+            if (refusal == null) {
+                save(name, spec, onEdited);
+            } else {
+                onEdited.accept(refusal);
+            }
+        });
+    }
+
+    private @Nullable EditResult refusal(IndexName name, @Nullable IndexSpec spec, List<String> pending) {
+        boolean isNewName = !map.entries().containsKey(name);
+        if (spec == null) {
+            return isNewName ? new NoSuchIndex() : null;
+        }
+        IndexSpec current = specOf(name);
+        if (current != null) {
+            return current.equals(spec)
+                    ? null
+                    : new Refused(name + " already exists with the fields " + String.join(" ", current.fields())
+                            + "; drop it first, or choose another name");
+        }
+        List<IndexName> defined = map.entries().keySet().stream()
+                .filter(key -> specOf(key) != null)
+                .toList();
+        if (defined.stream()
+                        .filter(key -> Arrays.equals(key.bucket(), name.bucket()))
+                        .count()
+                >= MAX_PER_BUCKET) {
+            return new Refused("a bucket can have at most " + MAX_PER_BUCKET + " indexes; drop one first");
+        } else if (defined.size() >= MAX_INDEXES) {
+            return new Refused("a cluster can have at most " + MAX_INDEXES + " indexes; drop one first");
+        } else if (isNewName && map.entries().size() >= IndexRules.MAX_ENTRIES && !pending.isEmpty()) {
+            // The new name displaces a drop marker, without which an absent node would bring its index back.
+            return new Refused(IndexRules.MAX_ENTRIES + " index names have been used, so a new one needs all nodes; "
+                    + String.join(", ", pending) + " did not respond. Retry later, or reuse a dropped index's name");
+        }
+        return null;
+    }
+
+    /** A repeated edit gets a new timestamp too, so that it supersedes earlier edits beyond a network partition. */
+    private void save(IndexName name, @Nullable IndexSpec spec, Consumer<EditResult> onEdited) {
+        boolean changed = !Objects.equals(specOf(name), spec);
+        var edit = new TreeMap<>(Map.of(name, new IndexEntry(map.nextTimestamp(), spec)));
+        map.edit(rules.merge(map.entries(), edit), replication -> {
+            if (replication.diskFull()) {
+                onEdited.accept(new DiskFull());
+            } else if (Objects.equals(specOf(name), spec)) {
+                onEdited.accept(new Saved(changed, replication.pending()));
+            } else {
+                onEdited.accept(new Refused("a concurrent change of " + name + " replaced this one; check and retry"));
+            }
+        });
+    }
+
+    private @Nullable IndexSpec specOf(IndexName name) {
+        IndexEntry entry = map.entries().get(name);
+        return entry == null ? null : entry.spec();
+    }
+}
