@@ -192,8 +192,16 @@ final class EngineFixture {
     }
 
     private void putWithFlags(Key key, int flags) {
-        Storage.Entry entry = new Storage.Entry(new Header(++lastVersion, flags, lastVersion, 0), new byte[] {1});
-        storage(key).write(awaitReservation(storage(key), 1), KeySpace.LIVE, key, entry, durability -> {});
+        put(KeySpace.LIVE, key, new Storage.Entry(new Header(++lastVersion, flags, lastVersion, 0), new byte[] {1}));
+    }
+
+    void put(KeySpace space, Key key, Storage.Entry entry) {
+        storage(key).write(awaitReservation(storage(key), entry.payload().length), space, key, entry, durability -> {});
+    }
+
+    /** Stalls or resumes the background executor, and with it all flushes. */
+    void setBackgroundPaused(boolean paused) {
+        loops.setLastPaused(paused);
     }
 
     /** Completes the name index of every shard, and returns the number of entries examined. */

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class VirtualLoops {
     private final Randomness randomness;
     private final List<ArrayDeque<Runnable>> queues = new ArrayList<>();
+    private final ArrayDeque<ArrayDeque<Runnable>> pausedQueues = new ArrayDeque<>();
     private final PriorityQueue<ScheduledTask> timers = new PriorityQueue<>();
     private long nowMillis;
     private long nextOrder;
@@ -35,6 +36,15 @@ final class VirtualLoops {
         ArrayDeque<Runnable> queue = new ArrayDeque<>();
         queues.add(queue);
         return queue::add;
+    }
+
+    /** Keeps the tasks of the executor that was created last from running, or lets them run again. */
+    void setLastPaused(boolean paused) {
+        if (paused) {
+            pausedQueues.push(queues.remove(queues.size() - 1));
+        } else {
+            queues.add(pausedQueues.pop());
+        }
     }
 
     Timers timers(SerialExecutor executor) {
