@@ -41,10 +41,10 @@ class FrozenCodesTest {
             error, warn, info, debug, trace
             flapping, unconnected, no-datagrams, lossy, unheard, deaf
             free 0, incoming 1, owner 2, leaving 3, unpushed 4, pushed 5, dropping 6, returning 7
-            get, put, delete, range, strong_get, strong_write, lock, patch, feed
+            get, put, delete, range, strong_get, strong_write, lock, patch, feed, find
             value, deleted, expired, purged
             group, interval
-            hints, repair, transfer, compaction, purge, scrub, feed
+            hints, repair, transfer, compaction, purge, scrub, feed, index
             inflight, queue_delay, deadline, draining, cross_region
             keep, lww
             keep, lww, merge
@@ -61,7 +61,8 @@ class FrozenCodesTest {
             not-enough-replicas, quorum-failed, quorum-timeout, primaries-unavailable, overloaded, starting, \
             draining, disk-full, precondition-failed, context-required, conflict, too-many-siblings, stale, \
             invalid-context, invalid-parameter, value-too-large, older-members, strong-disabled, no-majority, \
-            invalid-patch, wrong-type, counter-overflow, document-too-large, too-late, cursor-too-old, region-not-serving
+            invalid-patch, wrong-type, counter-overflow, document-too-large, too-late, cursor-too-old, \
+            index-building, index-overflow, too-large-to-index, region-not-serving
             not_enough_replicas, quorum_failed, timeout, primaries_unavailable, stale
             ok, not_found, conflict, quorum_failed, timed_out, overloaded, refused
             outbid 0, no majority 1, not ready 2, disk full 3, overloaded 4, timed out 5

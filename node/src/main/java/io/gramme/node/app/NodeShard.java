@@ -286,6 +286,7 @@ final class NodeShard {
     void assemble(ShardRebalancer rebalancer) {
         trust.setUnsettledTest(rebalancer::hasUnpushedData);
         coordinator.setTrust(trust);
+        coordinator.shard().setIndexes(node.indexes().shard(shardIndex)::of);
         coordinator.setPurgeQueries(purge.peers()::queryLocally);
         acceptsRecord = key -> rebalancer.acceptsRecords(partitions.of(key.hash()));
         strong = new ShardStrongKeys(

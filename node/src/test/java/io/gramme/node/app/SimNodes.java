@@ -213,6 +213,13 @@ public final class SimNodes {
         cluster.net.addLatency(specs.get(node).address.host(), oneWayDelay);
     }
 
+    /** Cuts a node off from all others, until {@link #heal}. */
+    public void isolate(int node) {
+        List<String> others =
+                new ArrayList<>(specs.stream().map(spec -> spec.address.host()).toList());
+        cluster.net.partition(List.of(others.remove(node)), others);
+    }
+
     /** Ends all network faults. */
     public void heal() {
         cluster.net.heal();

@@ -16,6 +16,7 @@ import io.gramme.node.api.http.data.BucketRoutes;
 import io.gramme.node.api.http.data.ChangeRoutes;
 import io.gramme.node.api.http.data.DataApi;
 import io.gramme.node.api.http.data.DataServices;
+import io.gramme.node.api.http.data.IndexRoutes;
 import io.gramme.node.api.http.data.ValueResponses;
 import io.gramme.node.api.http.exchange.AccessControl;
 import io.gramme.node.api.http.exchange.HttpCall;
@@ -222,6 +223,7 @@ public final class HttpAssembly {
                 new AccessControl(components.tokens(), staticServices.settings(), staticServices.clock()),
                 newAuditTrail());
         api.setLagSource(region -> source.lag().status().localLag(region));
+        api.setIndexRoutes(new IndexRoutes(services, components.indexes(), components.finds()));
         api.setChangeRoutes(new ChangeRoutes(services, components.feeds()));
         return api;
     }

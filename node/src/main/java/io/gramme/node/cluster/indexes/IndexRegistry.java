@@ -132,17 +132,16 @@ public final class IndexRegistry {
     }
 
     private @Nullable EditResult refusal(IndexName name, @Nullable IndexSpec spec, List<String> pending) {
-        boolean isNewName = !map.entries().containsKey(name);
-        if (spec == null) {
-            return isNewName ? new NoSuchIndex() : null;
-        }
         IndexSpec current = specOf(name);
-        if (current != null) {
+        if (spec == null) {
+            return current == null ? new NoSuchIndex() : null;
+        } else if (current != null) {
             return current.equals(spec)
                     ? null
                     : new Refused(name + " already exists with the fields " + String.join(" ", current.fields())
                             + "; drop it first, or choose another name");
         }
+        boolean isNewName = !map.entries().containsKey(name);
         List<IndexName> defined = map.entries().keySet().stream()
                 .filter(key -> specOf(key) != null)
                 .toList();
@@ -161,7 +160,7 @@ public final class IndexRegistry {
         return null;
     }
 
-    /** A repeated edit gets a new timestamp too, so that it supersedes earlier edits beyond a network partition. */
+    /** A repeated creation gets a new timestamp too, so that it supersedes an earlier drop beyond a network partition. */
     private void save(IndexName name, @Nullable IndexSpec spec, Consumer<EditResult> onEdited) {
         boolean changed = !Objects.equals(specOf(name), spec);
         var edit = new TreeMap<>(Map.of(name, new IndexEntry(map.nextTimestamp(), spec)));

@@ -31,7 +31,7 @@ public final class ShardIndexes {
     /**
      * The edit is in effect on all nodes except the pending ones.
      *
-     * @param changed false if the index already had this definition, or was already dropped
+     * @param changed false if the index already had this definition
      * @param pending names of the nodes that have not acknowledged the edit: dead, unreachable or slow
      */
     public record Saved(boolean changed, List<String> pending) implements EditResult {}
@@ -42,7 +42,7 @@ public final class ShardIndexes {
     /** The cluster has not reached the feature level of indexes. */
     public record NeedsUpgrade(String reason) implements EditResult {}
 
-    /** No node that responded knows the index to drop. */
+    /** No node that responded has the index to drop. */
     public record NoSuchIndex() implements EditResult {}
 
     /** This node's disk is full. The edit may take effect once space is available. */

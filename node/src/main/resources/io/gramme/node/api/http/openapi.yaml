@@ -67,6 +67,7 @@ tags:
   - {name: strong, description: "Linearizable keys, with compare-and-set and atomic add."}
   - {name: locks, description: Leases with fencing tokens.}
   - {name: buckets, description: Bucket settings.}
+  - {name: indexes, description: Secondary indexes on JSON fields.}
   - {name: ring, description: The placement of keys on nodes.}
   - {name: health, description: Endpoints for supervisors and monitoring.}
   - {name: operations, description: Cluster administration and diagnostics.}
@@ -1532,6 +1533,114 @@ paths:
         - {path: /v1/buckets/presence, status: 204}
         - {path: "/v1/buckets/%", status: 400, problem: invalid-parameter}
 
+  /v1/indexes/{bucket}/{name}:
+    parameters:
+      - $ref: "#/components/parameters/bucket"
+      - $ref: "#/components/parameters/indexName"
+    put:
+      tags: [indexes]
+      operationId: createIndex
+      summary: Creates an index, which the nodes then build in the background.
+      description: |
+        Returns 200 if the index already has these fields, and 409 `conflict` if it has others or a limit is reached. The
+        response is sent once every node that responds has the definition. Below feature level 5, the request fails with
+        409 `older-members`.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [fields]
+              properties:
+                fields: {type: array, minItems: 1, maxItems: 3, items: {type: string}, description: "JSON Pointers through objects, such as `/address/city`."}
+      responses:
+        "200": {$ref: "#/components/responses/IndexStatus"}
+        "201": {$ref: "#/components/responses/IndexStatus"}
+        "400": {$ref: "#/components/responses/Problem"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "403": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
+        "413": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "507": {$ref: "#/components/responses/Problem"}
+      x-examples:
+        - {path: /v1/indexes/users/by-city, body: '{"fields":["/city"]}', status: 201, type: application/json}
+        - {path: /v1/indexes/users/by-city, body: '{"fields":["/city"]}', status: 200}
+        - {path: /v1/indexes/users/by-age, body: '{"fields":["/age"]}', status: 201}
+        - {path: /v1/indexes/users/by-city, body: '{"fields":["/town"]}', status: 409, problem: conflict}
+        - {path: /v1/indexes/users/by-name, body: '{"fields":["name"]}', status: 400, problem: invalid-parameter}
+        - {path: /v1/indexes/users/by-name, repeat: 20000, status: 413, problem: value-too-large}
+    get:
+      tags: [indexes]
+      operationId: index
+      summary: Returns an index's definition and the progress of its build in this node's region.
+      responses:
+        "200": {$ref: "#/components/responses/IndexStatus"}
+        "400": {$ref: "#/components/responses/Problem"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "403": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+      x-examples:
+        - {path: /v1/indexes/users/by-city, waits: ready, status: 200, contains: '"state":"ready"'}
+        - {path: /v1/indexes/users/by-name, status: 404, problem: no-such-index}
+        - {path: /v1/indexes/users/-city, status: 400, problem: invalid-parameter}
+    head:
+      tags: [indexes]
+      operationId: indexHead
+      summary: Same as GET, without the body.
+      responses: {"200": {description: Same as GET.}}
+      x-examples:
+        - {path: /v1/indexes/users/by-city, status: 200}
+    delete:
+      tags: [indexes]
+      operationId: dropIndex
+      summary: Drops an index. Keys are not affected.
+      responses:
+        "200":
+          description: The index is dropped. The nodes in `pendingNodes` drop it when they are reachable again.
+          content: {application/json: {schema: {type: object, required: [pendingNodes], properties: {pendingNodes: {type: array, items: {type: string}}}}}}
+        "400": {$ref: "#/components/responses/Problem"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "403": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "507": {$ref: "#/components/responses/Problem"}
+      x-elsewhere: {statuses: ["409"], test: IndexRouteTest}
+      x-examples:
+        - {path: /v1/indexes/users/by-age, status: 200, contains: '"pendingNodes":[]'}
+        - {path: /v1/indexes/users/by-age, status: 404, problem: no-such-index}
+        - {path: /v1/indexes/users/-age, status: 400, problem: invalid-parameter}
+  /v1/indexes/{bucket}:
+    parameters:
+      - $ref: "#/components/parameters/bucket"
+    get:
+      tags: [indexes]
+      operationId: indexes
+      summary: Lists a bucket's indexes, ordered by name.
+      responses:
+        "200": {description: The indexes., content: {application/json: {schema: {type: object, required: [indexes], properties: {indexes: {type: array, items: {$ref: "#/components/schemas/IndexStatus"}}}}}}}
+        "400": {$ref: "#/components/responses/Problem"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "403": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+      x-examples:
+        - {path: /v1/indexes/users, status: 200, contains: '"name":"by-city"'}
+        - {path: "/v1/indexes/%", status: 400, problem: invalid-parameter}
+    head:
+      tags: [indexes]
+      operationId: indexesHead
+      summary: Same as GET, without the body.
+      responses: {"200": {description: Same as GET.}}
+      x-examples:
+        - {path: /v1/indexes/users, status: 200}
+
   /v1/locate/{bucket}/{key}:
     parameters:
       - $ref: "#/components/parameters/bucket"
@@ -2375,6 +2484,7 @@ components:
       in: query
       schema: {type: string}
       description: The name or id of the target node; defaults to the node that receives the request. Forwarding to the target can fail with 404 `no-such-member`, 501 `older-release`, 503 `node-unreachable` or 504 `node-timeout`.
+    indexName: {name: name, in: path, required: true, schema: {type: string}, description: "1 to 64 ASCII letters, digits, `-`, `_` and `.`, beginning with a letter or digit."}
     bucket: {name: bucket, in: path, required: true, schema: {type: string}, description: 1 to 128 bytes.}
     key: {name: key, in: path, required: true, schema: {type: string}, description: 1 to 1024 bytes.}
     r: {name: r, in: query, schema: {type: integer, minimum: 1}, description: The number of replica responses required.}
@@ -2483,6 +2593,9 @@ components:
       description: The settings. After a change, `pendingNodes` lists the nodes that still use the old settings.
       headers: {Gramme-Pending-Nodes: {$ref: "#/components/headers/PendingNodes"}}
       content: {application/json: {schema: {$ref: "#/components/schemas/Bucket"}}}
+    IndexStatus:
+      description: The index.
+      content: {application/json: {schema: {$ref: "#/components/schemas/IndexStatus"}}}
     Accepted:
       description: A task; `Location` is its URL.
       headers: {Location: {schema: {type: string}}}
@@ -2690,6 +2803,19 @@ components:
         expiryEvents: {type: [boolean, "null"], description: "Whether change feeds report an expired value within two minutes, instead of when its key is purged."}
         readRegions: {type: [string, "null"], enum: [local, majority, each, null], description: "The default of the parameter `regions` for reads. Unset means `local`."}
         writeRegions: {type: [string, "null"], enum: [local, majority, each, null], description: "The default of the parameter `regions` for writes. Unset means `local`."}
+    IndexStatus:
+      type: object
+      required: [name, fields, state, readyPartitions, partitions, pendingNodes]
+      properties:
+        bucket: {type: string}
+        bucketBase64: {type: string}
+        name: {type: string}
+        fields: {type: array, items: {type: string}}
+        state: {type: string, enum: [building, ready], description: "`ready` while every partition has R owners that respond and have built the index."}
+        readyPartitions: {type: integer}
+        partitions: {type: integer}
+        pendingNodes: {type: array, items: {type: string}, description: The nodes that are still building or did not respond.}
+        warnings: {type: array, items: {type: string}, description: "After a PUT, the cases in which a find in this bucket can miss a row."}
     Task:
       type: object
       required: [id, kind, state, startedAt]

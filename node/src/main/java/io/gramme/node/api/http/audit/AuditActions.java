@@ -70,6 +70,10 @@ final class AuditActions {
                 "PATCH /v1/buckets/",
                 request -> "bucket set " + request.decodedSuffix() + request.formatFields(request.fieldNames()));
         put("DELETE /v1/buckets/", request -> "bucket delete " + request.decodedSuffix());
+        put(
+                "PUT /v1/indexes/",
+                request -> "index create " + request.decodedSuffix() + request.optionalArgument("fields"));
+        put("DELETE /v1/indexes/", request -> "index drop " + request.decodedSuffix());
     }
 
     private AuditActions() {}

@@ -52,6 +52,7 @@ public final class DataApi {
     private final AuditTrail auditTrail;
     private RingRoutes.LagSource lagSource = region -> null;
     private Consumer<HttpExchange> streamHandler = DataApi::noSuchRoute;
+    private Consumer<HttpExchange> indexHandler = DataApi::noSuchRoute;
     private Consumer<HttpExchange> changeHandler = DataApi::noSuchRoute;
 
     /** @param auditTrail records requests that change settings */
@@ -87,6 +88,11 @@ public final class DataApi {
         lagSource = source;
     }
 
+    /** Sets the handler of index definitions. */
+    public void setIndexRoutes(IndexRoutes routes) {
+        indexHandler = routes::handle;
+    }
+
     /** Sets the handler of change feeds. */
     public void setChangeRoutes(ChangeRoutes routes) {
         changeHandler = routes::handle;
@@ -115,6 +121,8 @@ public final class DataApi {
         String path = exchange.path();
         if (path.startsWith(BucketRoutes.PATH + "/")) {
             auditTrail.observe(exchange, BucketRoutes.PATH + "/");
+        } else if (path.startsWith(IndexRoutes.PATH)) {
+            auditTrail.observe(exchange, IndexRoutes.PATH);
         }
         if (!access.authenticate(exchange) || rejectIfNotServing(exchange, path)) {
             return;
@@ -141,6 +149,8 @@ public final class DataApi {
             ring.locate(exchange);
         } else if (path.equals(BucketRoutes.PATH) || path.startsWith(BucketRoutes.PATH + "/")) {
             buckets.handle(exchange);
+        } else if (path.startsWith(IndexRoutes.PATH)) {
+            indexHandler.accept(exchange);
         } else if (path.equals(Frame.PATH)) {
             streamHandler.accept(exchange);
         } else {

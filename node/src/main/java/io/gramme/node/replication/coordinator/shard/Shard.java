@@ -27,6 +27,7 @@ import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.document.DocumentRenderer;
 import io.gramme.node.store.storage.Prefetcher;
 import io.gramme.node.store.storage.ReplicaTrust;
+import io.gramme.node.store.terms.IndexSpec;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
 import io.gramme.ring.Member;
@@ -37,7 +38,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The state that all operations of one shard share. Confined to the shard's event loop. */
@@ -62,6 +65,7 @@ public final class Shard {
     private Prefetcher prefetcher = Prefetcher.NONE;
     private PurgeQueries purgeQueries = PurgeQueries.NONE;
     private ReplicaTrust trust = ReplicaTrust.FULL;
+    private Function<byte[], Map<String, IndexSpec>> indexes = bucket -> Map.of();
 
     public Shard(CoordinatorPorts ports, CoordinatorSettings settings) {
         this.ports = ports;
@@ -101,6 +105,16 @@ public final class Shard {
     public void open(ShardStore openedStore) {
         store = openedStore;
         prefetcher = openedStore.records().storage().prefetcher();
+    }
+
+    /** Sets the source of each bucket's secondary indexes, whose limits writes must respect. Call before serving. */
+    public void setIndexes(Function<byte[], Map<String, IndexSpec>> source) {
+        indexes = source;
+    }
+
+    /** Returns the secondary indexes of a key's bucket, by name. */
+    public Map<String, IndexSpec> indexesOf(Key key) {
+        return indexes.apply(key.bucket());
     }
 
     /** Every request for a key waits here first, before it checks the ring or any other state. */

@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 final class PatchCommit {
     private static final int RETRY_AFTER_MILLIS = 100;
     private static final int MARKER_BYTES = 20;
+    private static final int CHECK_RESULT_ONLY = Integer.MAX_VALUE;
     private static final String RECORD_TOO_LARGE = "with its removed elements and concurrent values, the document's"
             + " record would exceed 16 MiB; read the document and put it again, or split it";
 
@@ -239,8 +240,16 @@ final class PatchCommit {
         if (fullReadMillis == 0 && !recovered) {
             fullReadMillis = fullReads.takeReadStartMillis(store, route, leadPatch.write.key(), base.record());
         }
+        apply(base, store.coordination().markerFor(base, CausalContext.EMPTY), CHECK_RESULT_ONLY);
+    }
+
+    /**
+     * An edit cannot be undone, so if the result exceeds an index's limits, the patches are applied to the base again.
+     *
+     * @param checkFrom the limits are checked after each patch from this position on, to refuse only the culprits
+     */
+    private void apply(StoredRecord base, ActorMarker marker, int checkFrom) {
         long wallMillis = shard.ports.clock().wallMillis();
-        ActorMarker marker = store.coordination().markerFor(base, CausalContext.EMPTY);
         DocumentEditor editor = new DocumentEditor(
                 base.record(), marker.actor(), wallMillis, route.ring().level().allows(FeatureLevel.PATCH_CONTEXTS));
         WriteCore core = new WriteCore(leadPatch.level, route.preferences());
@@ -252,13 +261,25 @@ final class PatchCommit {
             return;
         }
         List<PendingPatch> included = new ArrayList<>(patches.size());
-        for (PendingPatch patch : patches) {
+        for (int i = 0; i < patches.size(); i++) {
+            PendingPatch patch = patches.get(i);
+            KeyRecord before = i >= checkFrom && IndexLimits.applyTo(patch.request()) ? editor.buildRecord() : null;
             if (!patch.hasResponded() && edit(editor, patch, wallMillis)) {
+                RequestFailure excess = before == null ? null : checkIndexLimits(before, editor);
+                if (excess != null) {
+                    patch.respond(excess);
+                    apply(base, marker, i + 1);
+                    return;
+                }
                 included.add(patch);
             }
         }
         if (included.isEmpty()) {
             end();
+            return;
+        }
+        if (checkFrom == CHECK_RESULT_ONLY && checkIndexLimits(base.record(), editor) != null) {
+            apply(base, marker, 0);
             return;
         }
         if (fullReadMillis != 0) {
@@ -267,8 +288,14 @@ final class PatchCommit {
         replicate(editor, marker, included, new Replication.Round(route, copy, core));
     }
 
+    private @Nullable RequestFailure checkIndexLimits(KeyRecord before, DocumentEditor editor) {
+        var indexes = shard.indexesOf(leadPatch.write.key());
+        return indexes.isEmpty() ? null : IndexLimits.checkDocument(indexes, before, editor.buildRecord(), route);
+    }
+
     /** Returns whether the record now contains the patch. Otherwise its client has a response. */
     private boolean edit(DocumentEditor editor, PendingPatch patch, long wallMillis) {
+        patch.dot = null;
         RequestFailure refusal =
                 editor.containsPatch(patch.tag, patch.patch) ? null : checkConditions(editor, patch, wallMillis);
         if (refusal != null) {

@@ -102,6 +102,9 @@ final class VersionAssigner {
         if (refusal == null && overwrites && request.requiresContext(bucket)) {
             refusal = refused(Reason.CONTEXT_REQUIRED, WriteConditions.CONTEXT_TO_OVERWRITE, 0);
         }
+        if (refusal == null) {
+            refusal = IndexLimits.checkValue(shard.indexesOf(request.key()), request, route);
+        }
         if (refusal != null) {
             boolean forgotten = WriteConditions.mayHaveForgottenId(local, clientContext, wallMillis);
             return new Refused(WriteConditions.allowForCopy(request, refusal, forgotten));
