@@ -6,6 +6,9 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.gramme.node.store.causality.ValueBytes;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,9 +18,11 @@ public final class JsonFields {
     /** Deeper JSON counts as invalid, because the parser needs heap for each level. */
     public static final int MAX_DEPTH = 1_000;
 
+    private static final char BYTE_ORDER_MARK = 0xFEFF;
+
+    /** It caches no names, because the cache would keep users' text on the heap. */
     private static final JsonFactory FACTORY = JsonFactory.builder()
-            .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-            .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxNestingDepth(MAX_DEPTH)
                     .maxNumberLength(Integer.MAX_VALUE)
@@ -66,7 +71,7 @@ public final class JsonFields {
     /** Returns the scalars at each path of a value. All lists are empty if the value is no valid JSON object. */
     static List<List<Scalar>> read(ValueBytes value, List<List<String>> paths) {
         List<List<Scalar>> fields = emptyFields(paths.size());
-        try (JsonParser in = FACTORY.createParser(value.array(), value.offset(), value.length())) {
+        try (JsonParser in = createParser(value)) {
             if (in.nextToken() != JsonToken.START_OBJECT) {
                 return fields;
             }
@@ -75,6 +80,18 @@ public final class JsonFields {
         } catch (IOException e) {
             return emptyFields(paths.size());
         }
+    }
+
+    /** Accepts the same encodings as a document: valid UTF-8, or UTF-16 with a byte order mark. */
+    private static JsonParser createParser(ValueBytes value) throws IOException {
+        ByteBuffer bytes = ByteBuffer.wrap(value.array(), value.offset(), value.length());
+        char first = value.length() < 2 ? 0 : bytes.getChar(value.offset());
+        boolean utf16 = first == BYTE_ORDER_MARK || Character.reverseBytes(first) == BYTE_ORDER_MARK;
+        CharBuffer text = (utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
+                .newDecoder()
+                .decode(bytes);
+        int from = text.length() > 0 && text.get(0) == BYTE_ORDER_MARK ? 1 : 0;
+        return FACTORY.createParser(text.array(), from, text.length() - from);
     }
 
     static List<List<Scalar>> emptyFields(int count) {
