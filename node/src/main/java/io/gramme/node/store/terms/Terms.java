@@ -98,7 +98,7 @@ public record Terms(NavigableSet<byte[]> encoded, long expiryMillis) {
 
     private static void addToUnion(List<List<Scalar>> fields, List<List<Scalar>> union) {
         for (int i = 0; i < fields.size(); i++) {
-            union.get(i).addAll(i == 0 || fields.get(0).isEmpty() ? fields.get(i) : orNull(fields.get(i)));
+            union.get(i).addAll(i == 0 ? fields.get(i) : orNull(fields.get(i)));
         }
     }
 
