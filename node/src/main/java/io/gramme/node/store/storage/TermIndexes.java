@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the opening thread during recovery, and to the group's event loop afterwards.
  */
 public final class TermIndexes {
+    /** Differs from every expiry, so that the successor of an unreadable record writes all of its entries. */
+    private static final long UNKNOWN_EXPIRY = -1;
+
     private final IndexGroup group;
     private final Partitions partitions;
     private final DeadRanges deadRanges = new DeadRanges();
@@ -118,21 +121,24 @@ public final class TermIndexes {
         KeyRecord recordBefore = decode(before);
         KeyRecord recordAfter = decode(after);
         for (TermIndex index : maintainedByBucket.getOrDefault(ByteBuffer.wrap(key.bucket()), List.of())) {
-            Terms termsBefore = termsOf(index, before, recordBefore);
-            Terms termsAfter = termsOf(index, after, recordAfter);
+            Terms termsBefore = termsOf(index, before, recordBefore, UNKNOWN_EXPIRY);
+            Terms termsAfter = termsOf(index, after, recordAfter, 0);
             updates.add(() -> index.replace(key, partition, termsBefore, termsAfter));
         }
         return () -> updates.forEach(Runnable::run);
     }
 
-    /** Adds the entries of a committed record to an index that is being filled. */
-    public void fill(TermIndex index, Key key, Storage.ReadOutcome committed) {
-        index.replace(key, partitions.of(key.hash()), Terms.NONE, termsOf(index, committed, decode(committed)));
+    /** Adds the entries of a committed record to an index that is being filled, and returns their number. */
+    public int fill(TermIndex index, Key key, Storage.ReadOutcome committed) {
+        Terms terms = termsOf(index, committed, decode(committed), 0);
+        index.replace(key, partitions.of(key.hash()), Terms.NONE, terms);
+        return terms.encoded().size();
     }
 
-    private static Terms termsOf(TermIndex index, Storage.ReadOutcome stored, @Nullable KeyRecord record) {
+    private static Terms termsOf(
+            TermIndex index, Storage.ReadOutcome stored, @Nullable KeyRecord record, long expiryIfUnreadable) {
         if (record == null) {
-            return stored instanceof Storage.Absent ? Terms.NONE : Terms.overflow(0);
+            return stored instanceof Storage.Absent ? Terms.NONE : Terms.overflow(expiryIfUnreadable);
         }
         return Terms.of(index.spec(), record);
     }

@@ -60,6 +60,11 @@ final class GroupMaintenance {
         }
     }
 
+    /** Whether a flush has begun and its manifest is not durable yet. Until then, no other flush can start. */
+    boolean isFlushing() {
+        return flushing;
+    }
+
     /** Called after each check that finds the disk full, which is once a second. */
     void onDiskFull() {
         diskFullChecks++;

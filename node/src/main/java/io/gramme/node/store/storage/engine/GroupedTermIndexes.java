@@ -86,8 +86,8 @@ final class GroupedTermIndexes implements ShardTermIndexes {
     }
 
     private boolean hasFullDeltas(GroupStore group, int count) {
-        return group.index().isFlushing()
-                && group.index().deltaBytes() / count >= context.settings().deltaBytes();
+        return group.index().deltaBytes() / count >= context.settings().deltaBytes()
+                && maintenance.get(shard.ownedGroups().indexOf(group)).isFlushing();
     }
 
     @Override
@@ -156,17 +156,18 @@ final class GroupedTermIndexes implements ShardTermIndexes {
             }
             scanned = names.position();
         }
-        shard.prefetcher().readAhead(KeySpace.LIVE, Prefetcher.Part.RECORD, () -> keys);
+        shard.prefetcher().readAhead(KeySpace.LIVE, Prefetcher.Part.HEADER, () -> keys);
+        shard.prefetcher().readAhead(KeySpace.LIVE, Prefetcher.Part.RECORD, () -> firstKeysWithin(keys, maxBytes));
         long bytes = 0;
         for (Key key : keys) {
             if (bytes >= maxBytes) {
                 return bytes;
             }
             Storage.ReadOutcome committed = shard.readCommitted(key);
-            group.terms().fill(index, key, committed);
+            long entryBytes = (long) ENTRY_BYTES * group.terms().fill(index, key, committed);
             index.onFilledUpTo(range.after(KeyNames.of(key)));
             bytes += Math.max(
-                    MIN_KEY_BYTES,
+                    Math.max(MIN_KEY_BYTES, entryBytes),
                     committed instanceof Storage.Found found ? found.entry().payload().length : 0);
         }
         if (step != NameCursor.Step.END) {
@@ -179,5 +180,15 @@ final class GroupedTermIndexes implements ShardTermIndexes {
             group.terms().requestFlush();
         }
         return bytes + ENTRY_BYTES;
+    }
+
+    /** The keys that a step can reach. It would otherwise read hundreds of large records to index one. */
+    private List<Key> firstKeysWithin(List<Key> keys, long maxBytes) {
+        int count = 0;
+        for (long bytes = 0; count < keys.size() && bytes < maxBytes; count++) {
+            Storage.HeaderOutcome header = shard.header(KeySpace.LIVE, keys.get(count));
+            bytes += header instanceof Storage.HeaderFound found ? found.payloadBytes() : 0;
+        }
+        return keys.subList(0, count);
     }
 }
