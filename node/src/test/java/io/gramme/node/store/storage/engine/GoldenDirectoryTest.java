@@ -11,6 +11,7 @@ import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.store.causality.DocumentEntry;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Storage;
+import io.gramme.node.store.storage.TermIndex;
 import io.gramme.ring.Key;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,12 +31,14 @@ import org.junit.jupiter.api.Test;
 /**
  * A data directory of each format version that was ever released opens with its original contents. {@code
  * -Dgolden.write=FILE} writes the engine's directory of the current version first, {@code -Dgolden.strong=FILE} that of
- * a node with strong keys, {@code -Dgolden.documents=FILE} that of a node with documents, and
+ * a node with strong keys, {@code -Dgolden.documents=FILE} that of a node with documents,
+ * {@code -Dgolden.indexes=FILE} that of an engine with secondary indexes, and
  * {@code -Dgolden.regions=DIRECTORY} those of two regions.
  */
 class GoldenDirectoryTest {
     private static final String VERSION_1 = "/golden/engine-format-1.zip";
     private static final String LEVEL_4 = "/golden/engine-level-4.zip";
+    private static final String INDEXES = "/golden/engine-indexes.zip";
     private static final String STRONG_KEYS = "/golden/node-strong-keys.zip";
     private static final String DOCUMENTS = "/golden/node-documents.zip";
     private static final Map<String, String> SETTINGS = Map.of("repair.purgeAfter", "1m");
@@ -46,7 +49,7 @@ class GoldenDirectoryTest {
     /** It has runs, a replayed tail with a removal, a hint, and moved frames. */
     @Test
     void opensADirectoryOfFormatOne() throws IOException {
-        EngineFixture fixture = open(VERSION_1);
+        EngineFixture fixture = open(VERSION_1, 2);
 
         assertThat(fixture.get("golden0")).isEqualTo("round 11 of a record that fills segments 0");
         assertThat(fixture.get("golden2")).isEqualTo("after the flush");
@@ -77,7 +80,7 @@ class GoldenDirectoryTest {
         if (outputPath != null) {
             writeZipEntry(directoryWithNames(), Path.of(outputPath));
         }
-        EngineFixture fixture = open(LEVEL_4);
+        EngineFixture fixture = open(LEVEL_4, 2);
 
         int partition = EngineFixture.PARTITIONS.of(COLLECTION_KEY);
         assertThat(fixture.storage(partition).names().hasIndexedPlainKeys(partition))
@@ -86,6 +89,48 @@ class GoldenDirectoryTest {
                 .containsExactly(COLLECTION_KEY, COLLECTION_KEY.item("b"), COLLECTION_KEY.item("c"));
         assertThat(fixture.storage(partition).read(KeySpace.LIVE, COLLECTION_KEY.item("b")))
                 .isInstanceOf(Storage.Found.class);
+    }
+
+    /** A ready, a half-filled and a half-dropped index in runs, and a replayed tail that changes a term. */
+    private static SimFiles directoryWithIndexes() {
+        TermFixture fixture = TermFixture.withLargeDeltas();
+        fixture.putItems(8, "{'a':'x','b':-1.5}");
+        fixture.build(TermFixture.BY_A, TermFixture.BY_B);
+        fixture.define(TermFixture.BY_A, TermFixture.BY_A_AND_B);
+        GroupStore group = fixture.group(TermFixture.itemGroup());
+        group.terms().removeEntries(fixture.itemIndex(TermFixture.BY_B), 4);
+        for (int i = 0; i < 4; i++) {
+            Key key = TermFixture.item(i);
+            group.terms()
+                    .fill(
+                            fixture.itemIndex(TermFixture.BY_A_AND_B),
+                            key,
+                            fixture.storage().read(KeySpace.LIVE, key));
+        }
+        fixture.put(TermFixture.item(8), "{'a':'x','b':true}");
+        fixture.store.flush();
+        fixture.put(TermFixture.item(0), "{'a':'y'}");
+        return fixture.store.files.crash(Crash.syncedOnly());
+    }
+
+    @Test
+    void opensADirectoryWithSecondaryIndexes() throws IOException {
+        String outputPath = System.getProperty("golden.indexes");
+        if (outputPath != null) {
+            writeZipEntry(directoryWithIndexes(), Path.of(outputPath));
+        }
+        TermFixture fixture = TermFixture.withLargeDeltas();
+        fixture.store = open(INDEXES, 1);
+
+        fixture.assertReadyAndExact(TermFixture.BY_A);
+        assertThat(fixture.findItems(TermFixture.BY_A, "y")).containsExactly(TermFixture.item(0));
+        assertThat(fixture.itemIndex(TermFixture.BY_A_AND_B).state()).isEqualTo(TermIndex.State.FILLING);
+        assertThat(fixture.itemIndex(TermFixture.BY_B).state()).isEqualTo(TermIndex.State.DROPPING);
+
+        fixture.build(TermFixture.BY_A, TermFixture.BY_A_AND_B);
+        fixture.assertReadyAndExact(TermFixture.BY_A_AND_B);
+        assertThat(fixture.findItems(TermFixture.BY_A_AND_B, "x")).hasSize(8);
+        assertThat(fixture.itemIndex(TermFixture.BY_B)).isNull();
     }
 
     /** A whole node: its ring and promises, a value with a fence, a receipt, and a purged key. */
@@ -235,8 +280,8 @@ class GoldenDirectoryTest {
         return files;
     }
 
-    private static EngineFixture open(String name) throws IOException {
-        EngineFixture fixture = new EngineFixture(loadFiles(name), 2);
+    private static EngineFixture open(String name, int shards) throws IOException {
+        EngineFixture fixture = new EngineFixture(loadFiles(name), 2, EngineFixture.settings(shards));
         assertThat(fixture.engine.wasUnclean()).isTrue();
         assertThat(fixture.logDamage).isEmpty();
         assertThat(fixture.indexDamage).isEmpty();
