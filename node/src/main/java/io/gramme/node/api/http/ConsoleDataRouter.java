@@ -2,6 +2,8 @@ package io.gramme.node.api.http;
 
 import io.gramme.node.api.http.data.BucketRoutes;
 import io.gramme.node.api.http.data.ChangeRoutes;
+import io.gramme.node.api.http.data.FindRoutes;
+import io.gramme.node.api.http.data.IndexRoutes;
 import io.gramme.node.api.http.data.RingRoutes;
 import io.gramme.node.api.http.data.SweepRoutes;
 import io.gramme.node.api.http.exchange.KvPath;
@@ -10,9 +12,8 @@ import io.vertx.core.http.HttpServerResponse;
 import java.util.function.Consumer;
 
 /**
- * Serves the value, item, strong key, lock, count, clear, change, locate and bucket routes on the admin port too, with
- * the same permissions as on the data port. The console is served from the admin port, and browsers do not let it call
- * another origin.
+ * Serves the data routes that the console needs on the admin port too, with the same permissions as on the data port.
+ * The console is served from the admin port, and browsers do not let it call another origin.
  *
  * <p>A stored value may be an HTML page with scripts. So that it cannot act with the console's privileges, it is
  * sandboxed in an origin of its own and may not run scripts.
@@ -26,6 +27,8 @@ record ConsoleDataRouter(Consumer<HttpServerRequest> data, Consumer<HttpServerRe
                 || path.startsWith(KvPath.ITEMS_PREFIX)
                 || path.startsWith(KvPath.STRONG_PREFIX)
                 || path.startsWith(KvPath.LOCKS_PREFIX)
+                || path.startsWith(IndexRoutes.PATH)
+                || path.startsWith(FindRoutes.PATH)
                 || path.startsWith(SweepRoutes.COUNT)
                 || path.startsWith(SweepRoutes.CLEAR)
                 || path.startsWith(ChangeRoutes.PATH)

@@ -16,6 +16,7 @@ import io.gramme.node.api.http.data.BucketRoutes;
 import io.gramme.node.api.http.data.ChangeRoutes;
 import io.gramme.node.api.http.data.DataApi;
 import io.gramme.node.api.http.data.DataServices;
+import io.gramme.node.api.http.data.FindRoutes;
 import io.gramme.node.api.http.data.IndexRoutes;
 import io.gramme.node.api.http.data.ValueResponses;
 import io.gramme.node.api.http.exchange.AccessControl;
@@ -225,6 +226,7 @@ public final class HttpAssembly {
         api.setLagSource(region -> source.lag().status().localLag(region));
         api.setIndexRoutes(new IndexRoutes(services, components.indexes(), components.finds()));
         api.setChangeRoutes(new ChangeRoutes(services, components.feeds()));
+        api.setFindRoutes(new FindRoutes(services, components.indexes(), components.finds()));
         return api;
     }
 

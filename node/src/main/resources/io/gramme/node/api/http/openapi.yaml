@@ -29,8 +29,8 @@ info:
     node, and the response header `Gramme-Node` names the node that responded. `/v1/ring` also returns this header.
 
     The admin port serves the web console at `/ui/`. It therefore also serves `/v1/kv`, `/v1/items`, `/v1/strong`,
-    `/v1/locks`, `/v1/count`, `/v1/clear`, `/v1/changes`, `/v1/buckets` and `/v1/locate`, with the same behaviour and access
-    tokens as the data port.
+    `/v1/locks`, `/v1/indexes`, `/v1/find`, `/v1/count`, `/v1/clear`, `/v1/changes`, `/v1/buckets` and `/v1/locate`, with the
+    same behaviour and access tokens as the data port.
 
     Every response carries `Gramme-Request-Id`. If a request has a `Gramme-Timing` header with any value, the response's
     `Server-Timing` header breaks down the latency by replica. Nodes that export traces honour `traceparent` (W3C Trace
@@ -1641,6 +1641,68 @@ paths:
       x-examples:
         - {path: /v1/indexes/users, status: 200}
 
+  /v1/find/{bucket}/{name}:
+    parameters:
+      - $ref: "#/components/parameters/bucket"
+      - $ref: "#/components/parameters/indexName"
+    get:
+      tags: [indexes]
+      operationId: find
+      summary: Finds keys and items by the fields of an index.
+      description: |
+        Returns one page of rows, ordered by `term`; within one term, plain keys come before items, each ordered by name. A
+        key appears at its first matching term, with all its siblings. `eq` gives the values of the leading fields, and
+        `prefix`, `from` and `to` restrict the next field to a range within one JSON type. Together they may have 12 KiB
+        after percent-encoding. Without them, every indexed key matches.
+
+        The find continues as long as the page has `next`, which you pass as `cursor` to any node. Such a page may be short
+        or even empty, because it also ends at about 8 MiB or after half the timeout.
+
+        A read of R owners confirms every row. Unless R owners of every partition have built the index and respond, the
+        request fails; it never returns a partial page.
+      parameters:
+        - {name: eq, in: query, schema: {type: string}, description: 'A JSON array of strings, numbers, booleans or null, such as `["open"]`.'}
+        - {name: prefix, in: query, schema: {type: string}, description: "The start of a string, as plain text without quotes."}
+        - {name: from, in: query, schema: {type: string}, description: 'The inclusive lower bound, as JSON: `18` or `"2026-03"`.'}
+        - {name: to, in: query, schema: {type: string}, description: "The exclusive upper bound, as JSON."}
+        - {name: reverse, in: query, schema: {type: boolean}, description: Returns the rows in descending order.}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}, description: "The maximum number of rows, from 1 to 1000; 100 by default. It may change between pages."}
+        - {name: cursor, in: query, schema: {type: string}, description: "`next` of the previous page. It is valid only with the same index, `eq`, `prefix`, `from`, `to` and `reverse`."}
+        - {name: values, in: query, schema: {type: boolean, default: true}, description: "With `false`, each row has only `key`, `sort` and `term`."}
+        - $ref: "#/components/parameters/r"
+        - $ref: "#/components/parameters/timeout"
+      responses:
+        "200":
+          description: A page of rows. If the find continues, `Link` has the URL of the next page.
+          headers: {Link: {schema: {type: string}}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/RowPage"}}}
+        "400": {$ref: "#/components/responses/Problem"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "403": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
+        "406": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
+        "414": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/Problem"}
+      x-elsewhere: {statuses: ["409"], test: FindSurfaceTest}
+      x-examples:
+        - {path: '/v1/find/users/by-city?eq=["Ghent"]&limit=1', status: 200, type: application/json, contains: '"key":"ann","term":["Ghent"]', saveJson: {nextRow: next}}
+        - {path: '/v1/find/users/by-city?eq=["Ghent"]&cursor=${nextRow}', status: 200, contains: '"rows":[{"key":"bob"'}
+        - {path: "/v1/find/users/by-city?prefix=Gh&reverse=true&values=false", status: 200, contains: '"rows":[{"key":"bob","term":["Ghent"]},'}
+        - {path: '/v1/find/users/by-city?from="A"&to="G"', status: 200, contains: '"rows":[]'}
+        - {path: "/v1/find/users/by-city?eq=Ghent", status: 400, problem: invalid-parameter}
+        - {path: /v1/find/users/by-name, status: 404, problem: no-such-index}
+        - {path: /v1/find/users/by-city, headers: {Accept: text/html}, status: 406, problem: not-acceptable}
+    head:
+      tags: [indexes]
+      operationId: findHead
+      summary: Same as GET, without the body.
+      responses: {"200": {description: Same as GET.}}
+      x-examples:
+        - {path: /v1/find/users/by-city, status: 200}
+
   /v1/locate/{bucket}/{key}:
     parameters:
       - $ref: "#/components/parameters/bucket"
@@ -2705,6 +2767,27 @@ components:
         sort: {type: string, description: Replaced by `sortBase64` if the sort key is not valid UTF-8.}
         sortBase64: {type: string}
         context: {type: string, description: Valid only for this item.}
+        siblings: *siblings
+        etag: {type: string}
+    RowPage:
+      type: object
+      required: [index, rows]
+      properties:
+        bucket: {type: string}
+        bucketBase64: {type: string}
+        index: {type: string}
+        rows: {type: array, items: {$ref: "#/components/schemas/Row"}}
+        next: {type: string, description: The cursor of the next page. Absent at the end of the find.}
+    Row:
+      type: object
+      required: [term]
+      properties:
+        key: {type: string, description: Replaced by `keyBase64` if the key is not valid UTF-8.}
+        keyBase64: {type: string}
+        sort: {type: string, description: Present for an item; replaced by `sortBase64` if it is not valid UTF-8.}
+        sortBase64: {type: string}
+        term: {type: array, items: {}, description: One JSON scalar for each field of the index. Numbers keep their digits.}
+        context: {type: string}
         siblings: *siblings
         etag: {type: string}
     CountStep:

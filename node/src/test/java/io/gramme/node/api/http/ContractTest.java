@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gramme.node.api.http.data.BatchRoutes;
 import io.gramme.node.api.http.data.BucketRoutes;
 import io.gramme.node.api.http.data.ChangeRoutes;
+import io.gramme.node.api.http.data.FindRoutes;
 import io.gramme.node.api.http.data.RingRoutes;
 import io.gramme.node.api.http.data.SweepRoutes;
 import io.gramme.node.api.http.exchange.KvPath;
@@ -84,6 +85,8 @@ class ContractTest {
     @Test
     void everyExampleMatchesTheActualResponse() {
         cluster.withStrongKeys().data(0).send("PUT", "/v1/buckets/posts", "{\"siblings\":\"merge\"}");
+        List.of("ann", "bob")
+                .forEach(key -> cluster.data(0).send("PUT", "/v1/kv/users/" + key, "{\"city\":\"Ghent\"}"));
         Map<String, Set<String>> coveredStatuses = new TreeMap<>();
         for (Operation operation : operations()) {
             List<Map<String, Object>> examples = list(operation.body.get("x-examples"));
@@ -275,6 +278,7 @@ class ContractTest {
                         KvPath.STRONG_PREFIX + "{bucket}",
                         KvPath.LOCKS_PREFIX + "{bucket}/{name}",
                         KvPath.LOCKS_PREFIX + "{bucket}",
+                        FindRoutes.PATH + "{bucket}/{name}",
                         SweepRoutes.COUNT + "{bucket}",
                         SweepRoutes.COUNT + "{bucket}/{key}",
                         SweepRoutes.CLEAR + "{bucket}",

@@ -33,6 +33,7 @@ public final class DataApi {
             KvPath.ITEMS_PREFIX,
             KvPath.STRONG_PREFIX,
             KvPath.LOCKS_PREFIX,
+            FindRoutes.PATH,
             SweepRoutes.COUNT,
             SweepRoutes.CLEAR,
             ChangeRoutes.CLUSTER_PATH,
@@ -51,6 +52,7 @@ public final class DataApi {
     private final AccessControl access;
     private final AuditTrail auditTrail;
     private RingRoutes.LagSource lagSource = region -> null;
+    private Consumer<HttpExchange> findHandler = DataApi::noSuchRoute;
     private Consumer<HttpExchange> streamHandler = DataApi::noSuchRoute;
     private Consumer<HttpExchange> indexHandler = DataApi::noSuchRoute;
     private Consumer<HttpExchange> changeHandler = DataApi::noSuchRoute;
@@ -91,6 +93,11 @@ public final class DataApi {
     /** Sets the handler of index definitions. */
     public void setIndexRoutes(IndexRoutes routes) {
         indexHandler = routes::handle;
+    }
+
+    /** Sets the handler of finds in secondary indexes. */
+    public void setFindRoutes(FindRoutes routes) {
+        findHandler = routes::handle;
     }
 
     /** Sets the handler of change feeds. */
@@ -135,6 +142,8 @@ public final class DataApi {
             strong.handle(exchange);
         } else if (path.startsWith(KvPath.LOCKS_PREFIX)) {
             locks.handle(exchange);
+        } else if (path.startsWith(FindRoutes.PATH)) {
+            findHandler.accept(exchange);
         } else if (path.startsWith(SweepRoutes.COUNT)) {
             sweeps.count(exchange);
         } else if (path.startsWith(SweepRoutes.CLEAR)) {
