@@ -74,7 +74,14 @@ final class RowPage {
         }
         ListedKey listed = ListedKey.of(key, view, request.values() ? Detail.VALUES : Detail.NAMES);
         (remainder.contains(entry) ? ahead : placed).put(entry, new Row(listed, term.scalars()));
-        valueBytes += countsBytes ? listed.valueBytes() : 0;
+        if (countsBytes) {
+            // A row carries its whole term, which may be as long as its value, even if the request omits values.
+            valueBytes += request.values()
+                    ? listed.valueBytes()
+                    : term.scalars().stream()
+                            .mapToLong(scalar -> scalar.text().length())
+                            .sum();
+        }
         return true;
     }
 

@@ -195,6 +195,19 @@ class FindRouteTest {
                 .containsExactly("a");
     }
 
+    @Test
+    void longTermsEndAPageEvenWithoutValues() {
+        finds.create("v", "/v");
+        for (int i = 10; i < 40; i++) {
+            finds.put("k" + i, "{'v':'" + "x".repeat(1_000_000) + "'}");
+        }
+
+        JsonNode page = finds.page("v", "values=false", "timeout=60s").json();
+
+        assertThat(page.path("rows").size()).isBetween(1, 29);
+        assertThat(page.has("next")).isTrue();
+    }
+
     private static String json(String text) {
         return text.replace('\'', '"');
     }
