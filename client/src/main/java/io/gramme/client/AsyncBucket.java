@@ -104,6 +104,23 @@ public final class AsyncBucket<K, V> {
         return new AsyncItems<>(new AsyncBucket<>(calls, itemScope, sortCodec, values, policy), collection, sortCodec);
     }
 
+    /** Returns the secondary index with the given name; see {@link Bucket#index}. */
+    public AsyncIndex<K, V> index(String name) {
+        return new AsyncIndex<>(requireWholeBucket(), name);
+    }
+
+    /** Lists the secondary indexes of this bucket. */
+    public CompletableFuture<List<IndexStatus>> indexes() {
+        return AsyncIndex.list(requireWholeBucket());
+    }
+
+    private AsyncBucket<K, V> requireWholeBucket() {
+        if (scope.collection != null) {
+            throw new IllegalStateException("an index covers a whole bucket, not one collection; omit items(...)");
+        }
+        return this;
+    }
+
     /** Calls {@link #get(Object, ReadOptions)} with the bucket's default settings. */
     public CompletableFuture<Optional<Versioned<V>>> get(K key) {
         return get(key, ReadOptions.defaults());

@@ -3,6 +3,7 @@ package io.gramme.client;
 import static java.util.Objects.requireNonNull;
 
 import io.gramme.ring.Key;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -38,6 +39,16 @@ public final class AsyncDocuments<K, V> {
 
     CallerThread newCallerThread() {
         return bucket.newCallerThread();
+    }
+
+    /** See {@link Documents#index}. */
+    public AsyncIndex<K, V> index(String name) {
+        return bucket.index(name);
+    }
+
+    /** See {@link Documents#indexes}. */
+    public CompletableFuture<List<IndexStatus>> indexes() {
+        return bucket.indexes();
     }
 
     /** See {@link Documents#items}. */

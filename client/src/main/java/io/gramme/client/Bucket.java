@@ -1,5 +1,6 @@
 package io.gramme.client;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -51,6 +52,17 @@ public final class Bucket<K, V> {
      */
     public <S> Items<S, V> items(K key, Codec<S> sortCodec) {
         return new Items<>(async.items(key, sortCodec));
+    }
+
+    /** Returns the secondary index with the given name, without sending a request. It uses this bucket's resolver. */
+    public Index<K, V> index(String name) {
+        return new Index<>(async.index(name));
+    }
+
+    /** Lists the secondary indexes of this bucket. */
+    public List<IndexStatus> indexes() {
+        CallerThread caller = async.newCallerThread();
+        return caller.await(async.on(caller).indexes());
     }
 
     /** Calls {@link #get(Object, ReadOptions)} with the bucket's default settings. */

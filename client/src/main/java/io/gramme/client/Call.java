@@ -55,6 +55,11 @@ public record Call(
         return path.startsWith(Paths.CLEAR) || path.startsWith(Paths.COUNT);
     }
 
+    /** Whether this is a find or concerns an index, and therefore involves every node. */
+    boolean usesIndex() {
+        return path.startsWith(Paths.FIND) || path.startsWith(Paths.INDEXES);
+    }
+
     /** Whether this concerns strong keys or locks. */
     boolean isStrong() {
         return path.startsWith(Paths.STRONG) || path.startsWith(Paths.LOCKS);
@@ -76,8 +81,11 @@ public record Call(
      * @param extraHeaders additional headers for this attempt
      */
     RawRequest toRequest(long timeoutMillis, Map<String, String> extraHeaders) {
-        String target = path + "?" + (query.isEmpty() ? "" : query + "&") + "timeout="
-                + Math.min(MAX_TIMEOUT_MILLIS, timeoutMillis);
+        // The routes of index definitions take no parameters.
+        String target = path.startsWith(Paths.INDEXES)
+                ? path
+                : path + "?" + (query.isEmpty() ? "" : query + "&") + "timeout="
+                        + Math.min(MAX_TIMEOUT_MILLIS, timeoutMillis);
         Map<String, String> allHeaders = headers;
         if (!extraHeaders.isEmpty()) {
             allHeaders = new HashMap<>(headers);

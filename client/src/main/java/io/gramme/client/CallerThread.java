@@ -71,11 +71,15 @@ final class CallerThread implements Executor, ForkJoinPool.ManagedBlocker {
         requireNonNull(onProgress, "onProgress is null");
         return progress -> {
             onProgress.accept(progress);
-            if ((interrupted || caller.isInterrupted())
+            if (isInterrupted()
                     && nextCursor.apply(progress).isPresent()) {
                 throw new CancellationException("the thread was interrupted before the last step, at " + progress);
             }
         };
+    }
+
+    boolean isInterrupted() {
+        return interrupted || caller.isInterrupted();
     }
 
     private void park() {

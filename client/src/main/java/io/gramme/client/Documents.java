@@ -1,5 +1,6 @@
 package io.gramme.client;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -50,6 +51,20 @@ public final class Documents<K, V> {
      */
     public <S> Documents<S, V> items(K key, Codec<S> sortCodec) {
         return new Documents<>(async.items(key, sortCodec));
+    }
+
+    /**
+     * Returns the bucket's secondary index with the given name, without sending a request.
+     *
+     * @throws IllegalStateException if these documents are the items of one collection
+     */
+    public Index<K, V> index(String name) {
+        return new Index<>(async.index(name));
+    }
+
+    /** Lists the secondary indexes of the bucket. */
+    public List<IndexStatus> indexes() {
+        return new Bucket<>(async.bucket()).indexes();
     }
 
     /** Calls {@link #get(Object, ReadOptions)} with the bucket's default settings. */

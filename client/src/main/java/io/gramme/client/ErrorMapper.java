@@ -93,7 +93,8 @@ final class ErrorMapper {
             case 409 ->
                 switch (failure.type()) {
                     // Applications respond to a conflict by merging and writing again, which cannot resolve these.
-                    case "older-members", "strong-disabled", "not-a-number" -> new InvalidRequestException(failure);
+                    case "older-members", "strong-disabled", "not-a-number", "index-overflow" ->
+                        new InvalidRequestException(failure);
                     case "wrong-type" -> new WrongTypeException(failure);
                     case "counter-overflow" -> new CounterOverflowException(failure);
                     case "document-too-large" -> new DocumentTooLargeException(failure);

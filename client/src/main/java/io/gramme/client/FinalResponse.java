@@ -21,6 +21,8 @@ record FinalResponse(RawAnswer raw, Outcome earlierOutcome, URI node, String pat
 
     private static final String FEEDS_UNSUPPORTED = "the node does not support change feeds, which need "
             + "release 0.4.0 or later; upgrade the cluster, and check that the endpoint is a node's data port";
+    private static final String INDEXES_UNSUPPORTED = "the node does not support indexes, which need "
+            + "release 0.5.0 or later; upgrade the cluster, and check that the endpoint is a node's data port";
     private static final String DOCUMENTS_UNSUPPORTED =
             "the node does not support documents, counters or sets, which need "
                     + "release 0.4.0 or later; upgrade the cluster";
@@ -71,6 +73,10 @@ record FinalResponse(RawAnswer raw, Outcome earlierOutcome, URI node, String pat
         }
         if (path.startsWith(Paths.CHANGES) && exception.failure().type().equals("no-such-route")) {
             return new InvalidRequestException(exception.failure().withDetail(FEEDS_UNSUPPORTED));
+        }
+        if ((path.startsWith(Paths.FIND) || path.startsWith(Paths.INDEXES))
+                && exception.failure().type().equals("no-such-route")) {
+            return new InvalidRequestException(exception.failure().withDetail(INDEXES_UNSUPPORTED));
         }
         // PATCH is the only method that the SDK sends and an older node refuses on this route.
         if (raw.status() == 405 && path.startsWith(Paths.KV)) {

@@ -143,7 +143,8 @@ public final class Items<S, V> {
      * {@link GrammeException}. The range's limit is the size of a page; use {@link Stream#limit} to limit the total.
      */
     public Stream<Item<S, V>> stream(Range range) {
-        return PageDecoder.stream(AsyncItems.requireRange(range), this::range, ItemPage::items, ItemPage::next);
+        return PageDecoder.stream(
+                AsyncItems.requireRange(range), range::withCursor, this::range, ItemPage::items, ItemPage::next);
     }
 
     /** Reads one page of the sort keys in a range; see {@link AsyncItems#sortKeys(Range)}. */
@@ -154,7 +155,8 @@ public final class Items<S, V> {
 
     /** Like {@link #stream}, but returns only the sort keys and does not transfer the values. */
     public Stream<S> allSortKeys(Range range) {
-        return PageDecoder.stream(AsyncItems.requireRange(range), this::sortKeys, KeyPage::keys, KeyPage::next);
+        return PageDecoder.stream(
+                AsyncItems.requireRange(range), range::withCursor, this::sortKeys, KeyPage::keys, KeyPage::next);
     }
 
     /** Calls {@link #clear(Range, Consumer)} without progress reports. */

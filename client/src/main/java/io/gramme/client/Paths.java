@@ -7,6 +7,8 @@ import java.nio.charset.StandardCharsets;
 final class Paths {
     static final String KV = "/v1/kv/";
     static final String ITEMS = "/v1/items/";
+    static final String FIND = "/v1/find/";
+    static final String INDEXES = "/v1/indexes/";
     static final String CLEAR = "/v1/clear/";
     static final String COUNT = "/v1/count/";
     static final String CHANGES = "/v1/changes/";

@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain SenderPool sender}, which it takes with its first attempt, so that queued patches occupy none.
  *
  * <p>A step of a clear or a count is slow by design. It gets no parallel attempt, and its duration does not count
- * towards the latencies that guide hedging and the choice of a node.
+ * towards the latencies that guide hedging and the choice of a node. A find involves every node, so it is not hedged
+ * either, and does not delay the hedges of other reads.
  *
  * <p>Retries after a refused connection, a starting or stopping node, or an access token's rate limit do not use the
  * budget, because they put no load on the cluster. Timers are cancelled when the request ends, because they retain its
@@ -274,6 +275,7 @@ final class RequestExecution {
         long p95Nanos = requests.latencies().p95Nanos();
         if (!call.isRead()
                 || call.isClearOrCount()
+                || call.usesIndex()
                 || call.isSettlingRead()
                 || !requests.settings().hedging()
                 || p95Nanos < 0) {
@@ -337,7 +339,7 @@ final class RequestExecution {
                 requests.regions().onWriteAcknowledged(attempt.nodes);
             }
         }
-        if (response != null && call.isRead() && !call.isClearOrCount()) {
+        if (response != null && call.isRead() && !call.isClearOrCount() && !call.usesIndex()) {
             requests.latencies().record(nowNanos - startNanos);
         }
         handleResult(attempt, response, failure);

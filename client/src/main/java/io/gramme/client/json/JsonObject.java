@@ -14,12 +14,12 @@ public final class JsonObject {
     public JsonObject put(String name, @Nullable Object value) {
         if (value != null) {
             text.append(text.length() == 1 ? "" : ",");
-            appendQuoted(name);
+            appendQuoted(text, name);
             text.append(':');
             if (value instanceof Number || value instanceof Boolean) {
                 text.append(value);
             } else {
-                appendQuoted(value.toString());
+                appendQuoted(text, value.toString());
             }
         }
         return this;
@@ -29,13 +29,20 @@ public final class JsonObject {
     public JsonObject putJson(String name, @Nullable String json) {
         if (json != null) {
             text.append(text.length() == 1 ? "" : ",");
-            appendQuoted(name);
+            appendQuoted(text, name);
             text.append(':').append(json);
         }
         return this;
     }
 
-    private void appendQuoted(String unescaped) {
+    /** Returns the JSON literal of a string. */
+    public static String quote(String unescaped) {
+        StringBuilder text = new StringBuilder();
+        appendQuoted(text, unescaped);
+        return text.toString();
+    }
+
+    private static void appendQuoted(StringBuilder text, String unescaped) {
         text.append('"');
         for (int i = 0; i < unescaped.length(); i++) {
             char c = unescaped.charAt(i);
