@@ -207,6 +207,15 @@ interface SlowDocument {
   trace?: string;
 }
 
+interface IndexDocument {
+  name: string;
+  fields: string[];
+  state: "building" | "ready";
+  readyPartitions: number;
+  partitions: number;
+  pendingNodes: string[];
+}
+
 interface ObjectiveDocument {
   bucket?: string;
   bucketBase64?: string;

@@ -8,6 +8,7 @@ import {collectionSteps} from "./try-collections.js";
 import {conflictSteps} from "./try-conflicts.js";
 import {documentSteps} from "./try-documents.js";
 import {feedSteps} from "./try-feed.js";
+import {indexSteps} from "./try-indexes.js";
 import {regionSteps} from "./try-regions.js";
 import {strongSteps} from "./try-strong.js";
 import {recordPageErrors} from "./watch.js";
@@ -206,6 +207,7 @@ const steps = [
   ...collectionSteps({page, cluster, open, waitForText, press, screenshot}),
   ...strongSteps({page, cluster, open, waitForText, press, screenshot}),
   ...documentSteps({page, cluster, open, waitForText, press, screenshot}),
+  ...indexSteps({page, cluster, open, waitForText, press, screenshot}),
   ...conflictSteps({page, cluster, open, waitForText, press, screenshot}),
   [
     "a bucket's settings are changed and appear in the audit log",
@@ -280,6 +282,7 @@ const steps = [
         "keys/shop",
         "keys/shop/large",
         "keys/shop/orders/",
+        "indexes/shop",
         "feed/orders",
         "buckets",
         "changes",

@@ -80,6 +80,25 @@ export function queryString(parameters) {
   return present.map(([name, value], i) => `${i === 0 ? "?" : "&"}${name}=${value}`).join("");
 }
 
+/** Text is a JSON scalar if it parses as one, and otherwise a string. Numbers keep their digits. @param {string} text */
+function scalarJson(text) {
+  try {
+    return JSON.parse(text) instanceof Object ? JSON.stringify(text) : text;
+  } catch {
+    return text && JSON.stringify(text);
+  }
+}
+
+/** Turns the form of a find into parameters for {@link queryString}. @param {Record<string, string>} fields */
+export function findParameters({eq0 = "", eq1 = "", eq2 = "", prefix = "", from = "", to = "", order}) {
+  if ((eq1 && !eq0) || (eq2 && !eq1)) {
+    throw new Error("a value for a field needs values for all fields before it");
+  }
+  const eq = percentEncode(`[${[eq0, eq1, eq2].filter(Boolean).map(scalarJson)}]`);
+  const [lower, upper] = [from, to].map((text) => percentEncode(scalarJson(text)));
+  return {eq, prefix: percentEncode(prefix), from: lower, to: upper, reverse: order === "descending"};
+}
+
 /** Quotes encoded names as one word for Bash or zsh. @param {string} names */
 const shellQuote = (names) => (/[%~]/u.test(names) ? `$'${names.replaceAll("%", "\\x")}'` : names);
 

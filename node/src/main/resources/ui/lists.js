@@ -69,6 +69,7 @@ export function bucketListing(view, reload) {
       ]),
     ),
     h("p", null, link(hashOf({bucket: view.bucket, prefix: view.prefix}, "#/feed"), "Follow changes")),
+    h("p", null, link(`#/indexes/${view.bucket}`, "Find by a field")),
     bulkControls(view, reload),
     h(
       "ul",

@@ -4,6 +4,7 @@ import {bucketsPage} from "./buckets.js";
 import {changesPage} from "./changes.js";
 import {startPolling} from "./feed.js";
 import {historyPage} from "./history.js";
+import {indexesPage} from "./indexes.js";
 import {keysPage} from "./keys.js";
 import {h, render} from "./lib/preact.module.js";
 import {closeFeed, feedPage} from "./live.js";
@@ -32,6 +33,7 @@ const PAGES = [
   {path: "ring", title: "Ring", render: ringPage, clusterWide: true},
   {path: "keys", title: "Keys", render: keysPage},
   {path: "strong", title: "Strong keys", render: (path) => keysPage(path, true)},
+  {path: "indexes", title: "Indexes", render: indexesPage},
   {path: "feed", title: "Feed", render: feedPage},
   {path: "buckets", title: "Buckets", render: bucketsPage},
   {path: "changes", title: "Ring changes", render: changesPage, clusterWide: true},

@@ -1,4 +1,4 @@
-/** Turns the lines of a change feed, and the items of a collection, into table rows. No I/O. */
+/** Turns the lines of a change feed, the items of a collection and the pages of a find into table rows. No I/O. */
 import {encodedNameOf} from "./text.js";
 
 /** These limits bound the memory of a page that stays open. */
@@ -19,6 +19,8 @@ const MAX_CHARACTERS = 160;
  * @property {Preview[]} values of the first siblings
  */
 
+/** A row of a find, with the JSON of its term. @typedef {Omit<Row, "id" | "at" | "reason"> & {term: string}} FoundRow */
+
 /**
  * @typedef {object} FeedLog
  * @property {Row[]} rows the events before `position`, newest first
@@ -33,17 +35,17 @@ export const emptyLog = () => ({rows: [], page: [], received: 0, position: null}
 /**
  * Returns the text of a response's JSON values, because parsing would round long numbers.
  * @param {string} line
- * @param {number} siblingDepth the depth of a sibling's members
+ * @param {number} memberDepth the depth of the members that hold the values
  */
-function inlineValues(line, siblingDepth) {
+function inlineValues(line, memberDepth, member = '"value":') {
   const values = [];
   let depth = 0;
   let from = 0;
   for (const {0: token, index} of line.matchAll(/"[^"\\]*(?:\\.[^"\\]*)*":?|[{}[\],]/gsu)) {
-    if (depth === siblingDepth && from > 0 && (token === "," || token === "}")) {
+    if (depth === memberDepth && from > 0 && (token === "," || token === "}")) {
       values.push(line.slice(from, index));
       from = 0;
-    } else if (depth === siblingDepth && token === '"value":') {
+    } else if (depth === memberDepth && token === member) {
       from = index + token.length;
     }
     depth += Number(token === "{" || token === "[") - Number(token === "}" || token === "]");
@@ -68,6 +70,20 @@ const previews = (siblings, inline) =>
 export function previewsOfItems(items, page) {
   const inline = inlineValues(page, 5);
   return items.map((item) => previews(item.siblings, inline));
+}
+
+/** @param {string} page the text of a find's response @returns {{rows: FoundRow[], next: string}} */
+export function parseFindPage(page) {
+  const {rows, next = ""} = JSON.parse(page);
+  const terms = inlineValues(page, 3, '"term":');
+  const found = previewsOfItems(rows, page).map((values, i) => ({
+    key: encodedNameOf(rows[i], "key"),
+    sort: encodedNameOf(rows[i], "sort"),
+    term: truncate(terms[i].slice(1, -1)),
+    siblings: rows[i].siblings.length,
+    values,
+  }));
+  return {rows: found, next};
 }
 
 /**
