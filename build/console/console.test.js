@@ -86,6 +86,12 @@ test("rates and latencies are computed between two readings", () => {
   assert.equal(quantile({bounds: [1], counts: [0]}, 0.99), null);
 });
 
+test("finds and ranges count as reads", () => {
+  const lines = ["find", "range", "patch"].map((op) => `gramme_coordinator_seconds_count{op="${op}",result="ok"} 1`);
+  const {counts} = parseScrape(lines.join("\n"), 0);
+  assert.deepEqual([counts.reads, counts.writes], [2, 1]);
+});
+
 test("no rates are computed across a restart", () => {
   assert.equal(
     loadBetween(parseScrape(metricsText(100, [0, 0, 0]), 0), parseScrape(metricsText(3, [0, 0, 0]), 5_000)),

@@ -36,6 +36,7 @@ import {encodedNameOf} from "./text.js";
 const LINE = /^(\w+)(?:\{(.*)\})? (\S+)$/u;
 const LABEL = /(\w+)="((?:[^"\\]|\\.)*)"/gu;
 const SUCCESS_RESULTS = new Set(["ok", "not_found", "conflict"]);
+const READ_OPERATIONS = new Set(["get", "range", "strong_get", "feed", "find"]);
 
 /** Maps metric names to gauge names. A kind or area label is appended to the name. */
 const GAUGES = new Map([
@@ -79,12 +80,12 @@ function recordMetric(result, metric, labels, value) {
     const label = labels.kind ?? labels.area;
     result.gauges[label === undefined ? gauge : `${gauge}.${label}`] = value;
   } else if (metric === "gramme_coordinator_seconds_count") {
-    addToCounter(result.counts, labels.op === "get" ? "reads" : "writes", value);
+    addToCounter(result.counts, READ_OPERATIONS.has(labels.op) ? "reads" : "writes", value);
     addToCounter(result.counts, SUCCESS_RESULTS.has(labels.result) ? "fine" : "errors", value);
   } else if (metric === "gramme_coordinator_seconds_bucket") {
     addToHistogram(
       result.histograms,
-      labels.op === "get" ? "reads" : "writes",
+      READ_OPERATIONS.has(labels.op) ? "reads" : "writes",
       Number(labels.le.replace("+Inf", "Infinity")),
       value,
     );
