@@ -344,3 +344,38 @@ tests:
             exp_annotations:
               summary: the backup has damaged or missing objects, so some times cannot be restored
               runbook: docs/how-to/runbook.md#grammebackupdamaged
+
+  - name: one node's index build stalls, while another's advances
+    interval: 1m
+    input_series:
+      - {series: 'gramme_indexes_building{job="shop", instance="n1"}', values: "1x39 0x9"}
+      - {series: 'gramme_indexes_building{job="shop", instance="n2"}', values: "1x49"}
+      - {series: 'gramme_background_bytes_total{job="shop", instance="n1", task="index"}', values: "5x49"}
+      - {series: 'gramme_background_bytes_total{job="shop", instance="n2", task="index"}', values: "0+1000x49"}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 19m, exp_samples: []}
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 41m, exp_samples: []}
+    alert_rule_test:
+      - alertname: GrammeIndexBuildStalled
+        eval_time: 21m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: shop, instance: n1}
+            exp_annotations:
+              summary: n1 makes no progress in building an index
+              runbook: docs/how-to/runbook.md#grammeindexbuildstalled
+
+  - name: finds fail with an overflow for a while
+    interval: 1m
+    input_series:
+      - {series: 'gramme_http_requests_total{job="shop", instance="n1", route="/v1/find/{bucket}/{name}", method="GET", code="409"}', values: "1x9 2+1x4 6x14"}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 9m, exp_samples: []}
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 21m, exp_samples: []}
+    alert_rule_test:
+      - alertname: GrammeIndexOverflows
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: shop}
+            exp_annotations:
+              summary: Finds fail because too many keys exceed the limits of an index
+              runbook: docs/how-to/runbook.md#grammeindexoverflows

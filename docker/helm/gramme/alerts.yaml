@@ -196,6 +196,21 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has had partitions due for anti-entropy for two hours"
           runbook: docs/how-to/runbook.md#grammerepairbehind
+      - alert: GrammeIndexBuildStalled
+        expr: |
+          gramme_indexes_building > 0
+            unless on (job, namespace, instance) increase(gramme_background_bytes_total{task="index"}[10m]) > 0
+        for: 20m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} makes no progress in building an index"
+          runbook: docs/how-to/runbook.md#grammeindexbuildstalled
+      - alert: GrammeIndexOverflows
+        expr: sum by (job, namespace) (increase(gramme_http_requests_total{route=~"/v1/find/.*", code="409"}[5m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Finds fail because too many keys exceed the limits of an index
+          runbook: docs/how-to/runbook.md#grammeindexoverflows
       - alert: GrammeReceiptsEvicted
         expr: sum by (job, namespace) (increase(gramme_document_receipts_evicted_total[15m])) > 0
         labels: {severity: warning}

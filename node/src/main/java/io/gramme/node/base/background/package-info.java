@@ -1,6 +1,6 @@
 /**
  * Background work: long-running tasks that operators monitor, and the I/O budget shared by hint delivery, repair,
- * transfers, compaction, purges and scrubs.
+ * transfers, compaction, purges, scrubs and index builds.
  *
  * <p>Invariants: work that restores missing copies always has a share of the budget, and every queue is bounded.
  *

@@ -48,6 +48,9 @@ public interface StorageMetrics {
     /** Sets the number of partitions whose plain keys are not all in the name index yet. */
     default void nameIndexPending(long partitions) {}
 
+    /** Sets the number of secondary indexes that this node has yet to build. */
+    default void indexesBuilding(long count) {}
+
     /** The reason for refusing a write. */
     enum RefusalReason implements Label {
         DISK_FULL("disk_full"),

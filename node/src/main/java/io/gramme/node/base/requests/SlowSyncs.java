@@ -103,6 +103,11 @@ public final class SlowSyncs {
         }
 
         @Override
+        public void indexesBuilding(long count) {
+            metrics.indexesBuilding(count);
+        }
+
+        @Override
         public void keys(long keys) {
             metrics.keys(keys);
         }

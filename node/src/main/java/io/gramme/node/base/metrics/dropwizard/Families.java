@@ -140,6 +140,8 @@ final class Families {
     static final Family STORAGE_KEYS = Family.gauge("gramme_storage_keys", "Keys in the index.");
     static final Family NAME_INDEX_PENDING =
             Family.gauge("gramme_name_index_pending_partitions", "Partitions whose name index has yet to be filled.");
+    static final Family INDEXES_BUILDING =
+            Family.gauge("gramme_indexes_building", "Secondary indexes that this node has yet to build.");
 
     static final Family HINTS_PENDING = Family.gauge("gramme_hints_pending", "Hints awaiting delivery.");
     static final Family HINTS_BYTES =
@@ -331,6 +333,7 @@ final class Families {
             STORAGE_FULL,
             STORAGE_KEYS,
             NAME_INDEX_PENDING,
+            INDEXES_BUILDING,
             HINTS_PENDING,
             HINTS_BYTES,
             HINTS_OLDEST,

@@ -20,6 +20,7 @@ final class StorageRecorder implements StorageMetrics {
     private final Instruments.SettableGauge full;
     private final Instruments.SettableGauge keys;
     private final Instruments.SettableGauge nameIndexPending;
+    private final Instruments.SettableGauge indexesBuilding;
 
     StorageRecorder(Instruments instruments) {
         this.fsyncs = instruments.cell(Families.FSYNC_SECONDS);
@@ -37,6 +38,7 @@ final class StorageRecorder implements StorageMetrics {
         this.full = instruments.settableGauge(Families.STORAGE_FULL);
         this.keys = instruments.settableGauge(Families.STORAGE_KEYS);
         this.nameIndexPending = instruments.settableGauge(Families.NAME_INDEX_PENDING);
+        this.indexesBuilding = instruments.settableGauge(Families.INDEXES_BUILDING);
     }
 
     @Override
@@ -96,5 +98,10 @@ final class StorageRecorder implements StorageMetrics {
     @Override
     public void nameIndexPending(long partitions) {
         nameIndexPending.set(partitions);
+    }
+
+    @Override
+    public void indexesBuilding(long count) {
+        indexesBuilding.set(count);
     }
 }

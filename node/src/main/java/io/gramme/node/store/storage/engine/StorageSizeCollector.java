@@ -2,9 +2,12 @@ package io.gramme.node.store.storage.engine;
 
 import io.gramme.node.base.metrics.StorageMetrics;
 import io.gramme.node.base.metrics.StorageMetrics.Kind;
+import io.gramme.node.store.storage.TermIndex;
 import io.gramme.node.store.storage.log.LogPosition;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Measures the store's size for the metrics. Each shard counts on its own loop, and the background executor adds the
@@ -13,6 +16,7 @@ import java.util.List;
 final class StorageSizeCollector {
     private final EngineContext context;
     private final StorageMetrics metrics;
+    private final Set<Long> unbuiltIndexes = new HashSet<>();
     private int pendingReplies;
     private long liveBytes;
     private long indexBytes;
@@ -38,9 +42,15 @@ final class StorageSizeCollector {
     /** Runs on the shard's loop. */
     private void measure(ShardStorage storage) {
         long[] sizes = new long[4];
+        Set<Long> unbuilt = new HashSet<>();
         for (GroupStore group : storage.ownedGroups()) {
             group.liveBytes().forEach((segment, bytes) -> sizes[0] += bytes);
             sizes[1] += group.index().runBytes();
+            for (TermIndex index : group.terms().all()) {
+                if (index.state() != TermIndex.State.READY && index.state() != TermIndex.State.DROPPING) {
+                    unbuilt.add(index.spec().id());
+                }
+            }
             for (int partition = group.number;
                     partition < storage.partitions().count();
                     partition += IndexGroups.COUNT) {
@@ -50,10 +60,11 @@ final class StorageSizeCollector {
             }
         }
         long committedEnd = storage.log().committedEnd();
-        context.background().execute(() -> onMeasured(sizes, committedEnd));
+        context.background().execute(() -> onMeasured(sizes, unbuilt, committedEnd));
     }
 
-    private void onMeasured(long[] sizes, long committedEnd) {
+    private void onMeasured(long[] sizes, Set<Long> unbuilt, long committedEnd) {
+        unbuiltIndexes.addAll(unbuilt);
         liveBytes += sizes[0];
         indexBytes += sizes[1];
         keys += sizes[2];
@@ -74,6 +85,7 @@ final class StorageSizeCollector {
         metrics.diskUsage(Kind.INDEX, indexBytes);
         metrics.keys(keys);
         metrics.nameIndexPending(unfilledPartitions);
+        metrics.indexesBuilding(unbuiltIndexes.size());
         try {
             metrics.diskUsage(Kind.FREE, context.ports().files().space().freeBytes());
         } catch (IOException e) {

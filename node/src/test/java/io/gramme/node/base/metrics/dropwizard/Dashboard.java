@@ -264,6 +264,7 @@ final class Dashboard {
         perNodePanel(Families.HINTS_PENDING, "Pending hints", "short");
         perNodePanel(Families.HINTS_OLDEST, "Age of the oldest hint", "s");
         perNodePanel(Families.PARTITIONS_DUE, "Partitions due for repair", "short");
+        perNodePanel(Families.INDEXES_BUILDING, "Indexes being built", "short");
         panel(
                 Families.KEYS_REPAIRED,
                 "Keys repaired per second",
@@ -271,7 +272,7 @@ final class Dashboard {
                 new PanelQuery("{{instance}}", rate(Families.KEYS_REPAIRED, "instance")));
         panel(
                 Families.BACKGROUND_BYTES,
-                "Background work: transfers, repair, hints, compaction",
+                "Background work: transfers, repair, hints, compaction, indexes",
                 "Bps",
                 new PanelQuery("{{task}}", rate(Families.BACKGROUND_BYTES, "task")));
         perNodePanel(Families.EPOCH, "Ring epoch by node", "short");

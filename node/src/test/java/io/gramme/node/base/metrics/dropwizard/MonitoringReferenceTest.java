@@ -51,7 +51,9 @@ class MonitoringReferenceTest {
     }
 
     private static Set<String> unknownNames(String expression) {
-        return PromQl.unknownNames(expression, value -> sources.contains('"' + value + '"'));
+        // HTTP statuses are numbers in the sources.
+        return PromQl.unknownNames(
+                expression, value -> sources.contains(value.matches("\\d{3}") ? "(" + value + "," : '"' + value + '"'));
     }
 
     private static List<Map<String, Object>> alerts() {
