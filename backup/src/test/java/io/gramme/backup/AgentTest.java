@@ -212,6 +212,7 @@ class AgentTest {
         assertThat(backup.catalog.at(before, true).readBuckets(backup.repository))
                 .hasToString("[\"first\"]");
         assertThat(backup.catalog.latest().readBuckets(backup.repository)).hasToString("[\"accident\"]");
+        assertThat(backup.catalog.latest().readIndexes(backup.repository)).hasToString("[\"index at accident\"]");
     }
 
     @Test

@@ -64,6 +64,7 @@ final class ModelCluster {
         source.put("cluster", id).put("time", millis).put("members", PARTS).put("partitions", 8);
         source.put("requiredLocation", requiredLocation).put("term", term);
         source.put("tokens", "tokens at " + setting).putArray("buckets").add(setting);
+        source.putArray("indexes").add("index at " + setting);
         ObjectNode backup = source.putObject("backup").put("state", stopped ? "stopped" : "on");
         if (!reports.isEmpty() && lastReport().has("agent")) {
             backup.put("agent", lastReport().get("agent").asText()).put("agentSilentMillis", millis - reportedMillis);

@@ -8,9 +8,12 @@ import io.gramme.backup.catalog.Catalog;
 import io.gramme.backup.format.BackupKey;
 import io.gramme.backup.format.Repository;
 import io.gramme.backup.store.DirectoryStore;
+import io.gramme.cli.api.NodeHttp;
+import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.command.ProcessStatus;
 import io.gramme.cli.output.Json;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,6 +50,11 @@ class RealBackupIT {
         return Json.read(result.out());
     }
 
+    private static JsonNode send(RealNodes nodes, CliRequest request) {
+        URI node = URI.create("http://127.0.0.1:" + nodes.basePort());
+        return new NodeHttp(Duration.ofSeconds(30)).send(node, request).orFail().json();
+    }
+
     private static ProcessHandle agentOf(JsonNode started) {
         return ProcessHandle.of(started.path("pid").asLong()).orElseThrow();
     }
@@ -56,12 +64,16 @@ class RealBackupIT {
         try (RealNodes nodes = new RealNodes(dir)) {
             run("local", "up", "-n", "1", "--base-port", Integer.toString(nodes.basePort()));
             run("put", "cart/copied", "1");
+            send(nodes, CliRequest.json("PUT", "/v1/indexes/empty/by-city", "{\"fields\":[\"/city\"]}"));
             JsonNode started = run("backup", "start", dir.resolve("offsite").toString(), "--yes");
             Path key = Path.of(started.path("keyFile").asText());
             Path log = Path.of(started.path("log").asText());
             assertThat(run("token", "list").path("tokens")).isEmpty();
             assertThat(run("backup", "start").path("pid")).isEqualTo(started.path("pid"));
             awaitInBackup(key, "copied");
+            run("backup", "restore", "empty", "--latest", "--into", "copy", "--yes");
+            assertThat(send(nodes, CliRequest.get("/v1/indexes/copy")).toString())
+                    .contains("by-city", "/city");
 
             String root = run("token", "create", "root", "--allow", "read,write,admin")
                     .path("token")

@@ -26,6 +26,7 @@ final class WrittenBackup {
     private final Path keyFile;
     private final Repository repository;
     private String buckets = "";
+    private String indexes = "";
     private String parent;
     private int sequence;
     private long highestToken;
@@ -56,6 +57,11 @@ final class WrittenBackup {
         buckets += (buckets.isEmpty() ? "" : ",") + "{'bucket':'" + bucket + "','settings':" + settings + "}";
     }
 
+    /** Sets the index definitions of the following commits. */
+    void indexes(String... definitions) {
+        indexes = ",'indexes':[" + String.join(",", definitions) + "]";
+    }
+
     /** Commits events as complete until their time, and returns the file that holds them. */
     Path commit(long atMillis, String... events) throws IOException {
         DataBuffer buffer = new DataBuffer();
@@ -66,7 +72,7 @@ final class WrittenBackup {
         }
         String id = "%015x".formatted(++sequence);
         String data = Names.data(GENERATION, id + "d");
-        String metadata = "{'tokens':{},'buckets':[" + buckets + "]}";
+        String metadata = "{'tokens':{},'buckets':[" + buckets + "]" + indexes + "}";
         Commit commit = new Commit(
                 Names.commit(GENERATION, sequence, id + "c"),
                 parent,

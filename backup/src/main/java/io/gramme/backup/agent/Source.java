@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param timeMillis the cluster's time, which was {@code clockOffsetMillis} ahead of this machine's
  * @param parts the number of parts for a new generation's feed
- * @param metadata the bucket settings and access tokens
+ * @param metadata the bucket settings, index definitions and access tokens
  * @param requiredLocation the only location to which agents may write, if an admin has chosen one
  * @param agent the id of the agent that reported the last commit, {@code agentSilentMillis} ago
  * @param damaged the objects at which a verification has failed
@@ -38,6 +38,9 @@ record Source(
         ObjectNode metadata = JsonNodeFactory.instance.objectNode();
         metadata.set("buckets", json.get("buckets"));
         metadata.set("tokens", json.get("tokens"));
+        if (!json.path("indexes").isEmpty()) {
+            metadata.set("indexes", json.get("indexes"));
+        }
         Map<String, Long> regionLag = new TreeMap<>();
         json.path("regionLagMillis")
                 .properties()

@@ -69,6 +69,11 @@ public final class RestorePoint {
         return repository.readMetadata(commitBefore().metadata()).path("buckets");
     }
 
+    /** The index definitions of the last commit before this point; a missing node if there are none. */
+    public JsonNode readIndexes(Repository repository) throws IOException {
+        return repository.readMetadata(commitBefore().metadata()).path("indexes");
+    }
+
     private Commit commitBefore() {
         Commit last = chain.get(chain.size() - 1);
         return last.at() > atMillis && chain.size() > 1 ? chain.get(chain.size() - 2) : last;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param at the time of the last page. The pages of all parts form one sequence, whose times never decrease
  * @param data the objects with the entries since the parent, in order
  * @param marks the progress since the parent, in order; empty until the initial copy is complete
- * @param metadata the object with the current bucket settings and access tokens
+ * @param metadata the object with the current bucket settings, index definitions and access tokens
  * @param regionLagMillis how far the other regions' writes were behind, by region
  * @param highestToken the highest fence or fencing token that the backup has seen
  */

@@ -190,7 +190,7 @@ public final class Repository {
         }
     }
 
-    /** Stores bucket settings and access tokens. A repeated call stores an equivalent object. */
+    /** Stores bucket settings, index definitions and tokens. A repeated call stores an equivalent object. */
     public DataObject putMetadata(String name, JsonNode metadata) throws IOException {
         byte[] block = Encoding.encode(key, Encoding.JSON.writeValueAsBytes(metadata), name, 0);
         store.put(name, block);

@@ -39,6 +39,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IntSummaryStatistics;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -166,6 +168,26 @@ final class LiveCluster {
     void putSettings(String bucket, JsonNode settings) {
         send(CliRequest.json("PUT", DocumentSupport.settingsPath(bucket), settings))
                 .orFail();
+    }
+
+    /** Returns the fields of a bucket's indexes, by name. */
+    Map<String, JsonNode> indexes(String bucket) {
+        return send(CliRequest.get(indexesPath(bucket)))
+                .orFail()
+                .json()
+                .path("indexes")
+                .valueStream()
+                .collect(Collectors.toMap(index -> index.path("name").asText(), index -> index.path("fields")));
+    }
+
+    void createIndex(String bucket, String name, JsonNode fields) {
+        JsonNode definition = Json.object().set("fields", fields);
+        send(CliRequest.json("PUT", indexesPath(bucket) + "/" + KeyName.percentEncode(name), definition))
+                .orFail();
+    }
+
+    private static String indexesPath(String bucket) {
+        return "/v1/indexes/" + KeyName.percentEncode(bucket);
     }
 
     void mergeTokens(JsonNode tokens) {

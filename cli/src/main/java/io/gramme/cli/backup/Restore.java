@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One run of a restore. It downloads and verifies the selection, lists the target, plans, asks, and only then writes:
- * bucket settings first and access tokens last. A rerun computes the differences again, so resuming needs only a note
+ * settings and indexes first, and tokens last. A rerun computes the differences again, so resuming needs only a note
  * that admits a target that is no longer empty.
  */
 final class Restore {
@@ -54,6 +54,7 @@ final class Restore {
     private final Repository repository;
     private final Catalog catalog;
     private final LiveCluster cluster;
+    private final IndexRestore indexes;
     private final Properties note = new Properties();
     private final Map<String, JsonNode> newSettings = new TreeMap<>();
     private final long startMillis;
@@ -69,6 +70,7 @@ final class Restore {
         this.repository = repository;
         this.catalog = new Catalog(repository);
         this.cluster = new LiveCluster(cli);
+        this.indexes = new IndexRestore(cluster, cli.console());
         this.startMillis = cluster.timeMillis();
         this.untilMillis = command.until == null
                 ? Long.MAX_VALUE
@@ -90,8 +92,14 @@ final class Restore {
         long fenceMillis = selection.all ? checkClock() : 0;
         JsonNode tokens = command.tokens ? catalog.readTokens() : null;
         SavedSettings settings = SavedSettings.read(repository, point);
+        IndexRestore.Saved savedIndexes = IndexRestore.Saved.read(repository, point);
         try (ScratchTable table = new ScratchTable()) {
             Set<String> buckets = download(point, until, settings, table);
+            if (selection.all) {
+                buckets.addAll(savedIndexes.byBucket().keySet());
+            }
+            indexes.plan(
+                    buckets, command, savedIndexes, until == null ? null : IndexRestore.Saved.read(repository, until));
             planSettings(buckets, settings, until == null ? null : SavedSettings.read(repository, until));
             for (String bucket : buckets) {
                 listTarget(bucket, table);
@@ -274,7 +282,7 @@ final class Restore {
                     "gramme cluster enable strong, or leave them out with --no-strong");
         }
         ObjectNode counts = plan.counts();
-        if (!selection.all && newSettings.isEmpty() && counts.valueStream().allMatch(count -> count.asLong() == 0)) {
+        if (!selection.all && !changesMetadata() && counts.valueStream().allMatch(count -> count.asLong() == 0)) {
             throw new CommandFailure(
                     ExitCodes.NOT_FOUND,
                     "the backup has no selected key of " + selection.name + " at "
@@ -291,7 +299,7 @@ final class Restore {
                 .forEach(
                         (region, lag) -> regions.addObject().put("name", region).put("lagMillis", lag));
         report.putArray("conflictingKeys");
-        report.put("changedSettings", newSettings.size());
+        report.put("changedSettings", newSettings.size()).put("createdIndexes", indexes.count());
         StringBuilder text = new StringBuilder("state " + BackupSelection.describe(point) + "\n");
         if (until != null) {
             text.append("sparing writes after " + PointInTime.format(untilMillis) + " and deletes after "
@@ -299,6 +307,7 @@ final class Restore {
         }
         newSettings.forEach((bucket, settings) ->
                 text.append("settings of " + PrintableName.escapeControls(bucket) + ": " + settings + "\n"));
+        text.append(indexes.planText());
         text.append(command.tokens ? "the saved access tokens are merged last\n" : "");
         text.append(counts.properties().stream()
                 .map(count -> count.getKey() + ": " + count.getValue())
@@ -317,11 +326,15 @@ final class Restore {
                             + "), whose counters could then repeat numbers",
                     "pass --strong to restore them too, or --no-strong to leave them as they are");
         }
-        if (!command.dryRun && (plan.changedKeys > 0 || !newSettings.isEmpty() || command.tokens)) {
+        if (!command.dryRun && (plan.changedKeys > 0 || changesMetadata() || command.tokens)) {
             ConfirmationPrompt.get(
                     cli, "this writes to the cluster at " + cli.baseUris().get(0), "restore?", "to restore");
         }
         return report;
+    }
+
+    private boolean changesMetadata() {
+        return !newSettings.isEmpty() || indexes.count() > 0;
     }
 
     private void warn(RestorePoint point, RestorePlan plan) {
@@ -354,6 +367,7 @@ final class Restore {
         checkpoint.save(note);
         long fencesRaisedNanos = System.nanoTime();
         newSettings.forEach(cluster::putSettings);
+        indexes.execute();
         long conflicts = write(plan, report);
         if (hasFences) {
             cli.console().note("waiting until new fencing tokens exceed the restored fences");

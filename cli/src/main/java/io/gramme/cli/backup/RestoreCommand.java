@@ -50,7 +50,7 @@ final class RestoreCommand implements Callable<Integer> {
     @Option(
             names = "--in-place",
             description = "Overwrites the selected keys, and deletes those that did not exist at that time. A whole"
-                    + " bucket also gets its settings back.")
+                    + " bucket also gets its settings and missing indexes back.")
     boolean inPlace;
 
     @Option(names = "--into", paramLabel = "BUCKET", description = "Restores into this empty bucket.")

@@ -15,6 +15,7 @@ public final class BackupWiring {
                         node.views(0),
                         () -> Readiness.unmetConditions(node),
                         maps.buckets(),
+                        node.indexes(0),
                         maps.tokens(),
                         node::regionStatus));
     }

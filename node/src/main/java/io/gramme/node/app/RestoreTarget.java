@@ -161,7 +161,7 @@ final class RestoreTarget {
     }
 
     /** Quotes a path for a POSIX shell, if necessary. */
-    private static String shellQuote(String path) {
+    static String shellQuote(String path) {
         return path.matches("[\\w./+-]+") ? path : "'" + path.replace("'", "'\\''") + "'";
     }
 }

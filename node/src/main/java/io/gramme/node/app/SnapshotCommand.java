@@ -5,6 +5,7 @@ import io.gramme.node.api.http.data.ExportFormatter;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.DurableCell;
 import io.gramme.node.base.runtime.nio.NioFiles;
+import io.gramme.node.cluster.indexes.IndexRegistry;
 import io.gramme.node.cluster.topology.RingService;
 import io.gramme.node.replication.snapshot.SnapshotMerger;
 import io.gramme.node.store.storage.engine.ClusterManifest;
@@ -17,6 +18,7 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -28,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Offline snapshot commands. {@code snapshot restore SNAPSHOT DIRECTORY} turns an empty directory into a node's data
@@ -199,9 +202,31 @@ final class SnapshotCommand {
         return parts;
     }
 
+    /** An export holds only keys, so these notes give the commands that create the snapshot's indexes again. */
+    static List<String> indexNotes(List<SnapshotMerger.NodeDirectory> parts) {
+        List<String> notes = new ArrayList<>();
+        try {
+            List<byte[]> cells = new ArrayList<>();
+            for (SnapshotMerger.NodeDirectory part : parts) {
+                NodeDisk.Cell.INDEXES.in(part.files()).read().ifPresent(cells::add);
+            }
+            IndexRegistry.definitionsIn(cells).forEach((index, spec) -> {
+                String bucket = new String(index.bucket(), StandardCharsets.UTF_8);
+                notes.add(Stream.concat(Stream.of(bucket, index.name()), spec.fields().stream())
+                        .map(RestoreTarget::shellQuote)
+                        .collect(Collectors.joining(
+                                " ", "the export has no indexes; run: gramme index create -- ", "")));
+            });
+        } catch (IOException | IllegalArgumentException e) {
+            notes.add("the export has no indexes, and their definitions cannot be read: " + e.getMessage());
+        }
+        return notes;
+    }
+
     private static int export(List<Path> directories, Clock clock, PrintStream out, PrintStream errors) {
         try (SnapshotMerger snapshot = SnapshotMerger.open(parts(directories), clock)) {
             snapshot.warnings().forEach(warning -> errors.println("! " + warning));
+            indexNotes(parts(directories)).forEach(note -> errors.println("! " + note));
             ExportFormatter lines = new ExportFormatter();
             AtomicLong keyCount = new AtomicLong();
             try (OutputStream buffered = new BufferedOutputStream(out, BUFFER_BYTES)) {

@@ -43,7 +43,7 @@ public final class IndexRegistry {
     private final Membership membership;
     private final List<ShardIndexes> shards;
     private final IndexRules rules = new IndexRules(this::publish);
-    private final MetadataMap<IndexName, IndexEntry> map;
+    private final MetadataMap<IndexName, Definition> map;
     private final MetadataReplicator replicator;
     private boolean replicating;
     private boolean stopped;
@@ -62,6 +62,23 @@ public final class IndexRegistry {
         var kind = new MetadataReplicator.Kind<>(
                 ANNOUNCEMENT_KIND, IndexesPush.class, IndexesPush::new, IndexesReply::new, stale -> {});
         this.replicator = new MetadataReplicator(map, kind, membership, replicatorPorts);
+    }
+
+    /**
+     * Merges the cells of several nodes, for tools that read them offline.
+     *
+     * @throws IllegalArgumentException if a cell is malformed
+     */
+    public static SortedMap<IndexName, IndexSpec> definitionsIn(List<byte[]> cells) {
+        IndexRules rules = new IndexRules(entries -> {});
+        SortedMap<IndexName, IndexSpec> definitions = new TreeMap<>();
+        cells.stream().map(rules::decode).reduce(new TreeMap<>(), rules::merge).forEach((name, entry) -> {
+            IndexSpec spec = entry.spec();
+            if (spec != null) {
+                definitions.put(name, spec);
+            }
+        });
+        return definitions;
     }
 
     /** Returns a shard's copy, for use on its event loop. */
@@ -100,7 +117,7 @@ public final class IndexRegistry {
         }
     }
 
-    private void publish(SortedMap<IndexName, IndexEntry> entries) {
+    private void publish(SortedMap<IndexName, Definition> entries) {
         for (int i = 0; i < shards.size(); i++) {
             ShardIndexes shard = shards.get(i);
             loops.get(i).execute(() -> shard.update(entries));
@@ -163,7 +180,7 @@ public final class IndexRegistry {
     /** A repeated creation gets a new timestamp too, so that it supersedes an earlier drop beyond a network partition. */
     private void save(IndexName name, @Nullable IndexSpec spec, Consumer<EditResult> onEdited) {
         boolean changed = !Objects.equals(specOf(name), spec);
-        var edit = new TreeMap<>(Map.of(name, new IndexEntry(map.nextTimestamp(), spec)));
+        var edit = new TreeMap<>(Map.of(name, new Definition(map.nextTimestamp(), spec)));
         map.edit(rules.merge(map.entries(), edit), replication -> {
             if (replication.diskFull()) {
                 onEdited.accept(new DiskFull());
@@ -176,7 +193,7 @@ public final class IndexRegistry {
     }
 
     private @Nullable IndexSpec specOf(IndexName name) {
-        IndexEntry entry = map.entries().get(name);
+        Definition entry = map.entries().get(name);
         return entry == null ? null : entry.spec();
     }
 }

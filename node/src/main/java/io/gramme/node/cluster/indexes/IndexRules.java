@@ -19,8 +19,8 @@ import java.util.function.Consumer;
  *
  * @param onChange receives the entries once a change is durable
  */
-record IndexRules(Consumer<SortedMap<IndexName, IndexEntry>> onChange)
-        implements MetadataMap.Rules<IndexName, IndexEntry> {
+record IndexRules(Consumer<SortedMap<IndexName, Definition>> onChange)
+        implements MetadataMap.Rules<IndexName, Definition> {
     /** Beyond this number of entries, the oldest drop markers are removed. A definition is never removed. */
     static final int MAX_ENTRIES = 2_048;
 
@@ -32,13 +32,13 @@ record IndexRules(Consumer<SortedMap<IndexName, IndexEntry>> onChange)
     }
 
     @Override
-    public SortedMap<IndexName, IndexEntry> merge(
-            SortedMap<IndexName, IndexEntry> local, SortedMap<IndexName, IndexEntry> remote) {
-        SortedMap<IndexName, IndexEntry> merged = new TreeMap<>(local);
-        remote.forEach((name, entry) -> merged.merge(name, entry, IndexEntry::merge));
+    public SortedMap<IndexName, Definition> merge(
+            SortedMap<IndexName, Definition> local, SortedMap<IndexName, Definition> remote) {
+        SortedMap<IndexName, Definition> merged = new TreeMap<>(local);
+        remote.forEach((name, entry) -> merged.merge(name, entry, Definition::merge));
         List<IndexName> oldestMarkers = merged.entrySet().stream()
                 .filter(entry -> entry.getValue().spec() == null)
-                .sorted(Map.Entry.comparingByValue(Comparator.comparingLong(IndexEntry::timestamp)))
+                .sorted(Map.Entry.comparingByValue(Comparator.comparingLong(Definition::timestamp)))
                 .limit(Math.max(0, merged.size() - MAX_ENTRIES))
                 .map(Map.Entry::getKey)
                 .toList();
@@ -47,17 +47,17 @@ record IndexRules(Consumer<SortedMap<IndexName, IndexEntry>> onChange)
     }
 
     @Override
-    public long timestampOf(IndexEntry entry) {
+    public long timestampOf(Definition entry) {
         return entry.timestamp();
     }
 
     @Override
-    public void publish(SortedMap<IndexName, IndexEntry> entries) {
+    public void publish(SortedMap<IndexName, Definition> entries) {
         onChange.accept(entries);
     }
 
     @Override
-    public byte[] encode(SortedMap<IndexName, IndexEntry> entries) {
+    public byte[] encode(SortedMap<IndexName, Definition> entries) {
         ByteSink out = new ByteSink(256).fixed8(VERSION).varint(entries.size());
         entries.forEach((name, entry) -> {
             IndexSpec spec = entry.spec();
@@ -69,13 +69,13 @@ record IndexRules(Consumer<SortedMap<IndexName, IndexEntry>> onChange)
     }
 
     @Override
-    public SortedMap<IndexName, IndexEntry> decode(byte[] bytes) {
+    public SortedMap<IndexName, Definition> decode(byte[] bytes) {
         ByteReader<IllegalArgumentException> in = new ByteReader<>(bytes, IllegalArgumentException::new);
         int version = in.fixed8();
         if (version != VERSION) {
             throw new IllegalArgumentException("unknown format version " + version);
         }
-        SortedMap<IndexName, IndexEntry> entries = new TreeMap<>();
+        SortedMap<IndexName, Definition> entries = new TreeMap<>();
         for (int remaining = in.readCount(1); remaining > 0; remaining--) {
             IndexName name = new IndexName(in.array(in.boundedInt(Key.MAX_BUCKET_BYTES)), in.text(IndexName.MAX_CHARS));
             long timestamp = in.varint(Long.MAX_VALUE);
@@ -84,7 +84,7 @@ record IndexRules(Consumer<SortedMap<IndexName, IndexEntry>> onChange)
                 fields.add(in.text(IndexSpec.MAX_POINTER_BYTES));
             }
             entries.put(
-                    name, new IndexEntry(timestamp, fields.isEmpty() ? null : new IndexSpec(name.bucket(), fields)));
+                    name, new Definition(timestamp, fields.isEmpty() ? null : new IndexSpec(name.bucket(), fields)));
         }
         in.requireEnd();
         return entries;

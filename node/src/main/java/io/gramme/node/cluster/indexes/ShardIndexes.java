@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class ShardIndexes {
     private final IndexRegistry registry;
     private final SerialExecutor loop;
-    private SortedMap<IndexName, IndexEntry> entries = Collections.emptySortedMap();
+    private SortedMap<IndexName, Definition> entries = Collections.emptySortedMap();
     private Map<ByteBuffer, SortedMap<String, IndexSpec>> byBucket = Map.of();
     private Consumer<List<IndexSpec>> listener = specs -> {};
 
@@ -53,7 +53,7 @@ public final class ShardIndexes {
         this.loop = loop;
     }
 
-    void update(SortedMap<IndexName, IndexEntry> newest) {
+    void update(SortedMap<IndexName, Definition> newest) {
         entries = newest;
         byBucket = new HashMap<>();
         List<IndexSpec> specs = new ArrayList<>();

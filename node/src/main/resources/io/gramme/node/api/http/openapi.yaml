@@ -3002,6 +3002,7 @@ components:
         partitions: {type: integer}
         requiredLocation: {type: string, description: "The location that an admin has set. Agents of other locations stay idle, and their reports are ignored."}
         buckets: {type: array, items: {type: object, required: [settings], properties: {bucket: {type: string}, bucketBase64: {type: string}, settings: {type: object}}}}
+        indexes: {type: array, items: {type: object, required: [name, fields], properties: {bucket: {type: string}, bucketBase64: {type: string}, name: {type: string}, fields: {type: array, items: {type: string}}}}}
         tokens: {$ref: "#/components/schemas/BackupTokens"}
         regionLagMillis: {type: object, additionalProperties: {type: integer, format: int64}, description: "Each other region's lag towards the home region, if it is known."}
         backup: {$ref: "#/components/schemas/BackupStatus"}

@@ -12,6 +12,7 @@ import io.gramme.node.cluster.backup.BackupReport;
 import io.gramme.node.cluster.backup.BackupReport.Range;
 import io.gramme.node.cluster.backup.BackupStatus;
 import io.gramme.node.cluster.buckets.BucketRegistry;
+import io.gramme.node.cluster.indexes.ShardIndexes;
 import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.node.cluster.metadata.MetadataMap.ReplicationResult;
@@ -46,6 +47,7 @@ public final class BackupDocuments {
             ClusterViews views,
             Supplier<List<UnmetCondition>> unmetConditions,
             BucketRegistry buckets,
+            ShardIndexes indexes,
             AccessTokenEditor tokens,
             Supplier<RegionStatus> regions) {}
 
@@ -128,6 +130,12 @@ public final class BackupDocuments {
             ObjectNode values = bucket.putObject("settings");
             BucketSettingsJson.write(values, settings);
             values.properties().removeIf(setting -> setting.getValue().isNull());
+        });
+        ArrayNode indexes = json.putArray("indexes");
+        sources.indexes.forEach((name, spec) -> {
+            ObjectNode index = indexes.addObject();
+            Json.putBytes(index, "bucket", spec.bucket());
+            spec.fields().forEach(index.put("name", name).putArray("fields")::add);
         });
         json.putObject("tokens").put("encoded", Base64.getEncoder().encodeToString(sources.tokens.export()));
         ObjectNode lags = json.putObject("regionLagMillis");

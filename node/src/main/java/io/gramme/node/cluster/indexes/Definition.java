@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  * @param timestamp from the hybrid logical clock
  * @param spec {@code null} for a drop marker
  */
-record IndexEntry(long timestamp, @Nullable IndexSpec spec) {
+record Definition(long timestamp, @Nullable IndexSpec spec) {
     /** Returns the newer entry. Equal timestamps are ordered by the encoded definition. */
-    IndexEntry merge(IndexEntry other) {
+    Definition merge(Definition other) {
         int order = timestamp == other.timestamp
                 ? Arrays.compare(encodedSpec(), other.encodedSpec())
                 : Long.compare(timestamp, other.timestamp);
