@@ -18,8 +18,10 @@ import io.gramme.cli.data.CountCommand;
 import io.gramme.cli.data.DeleteCommand;
 import io.gramme.cli.data.ExplainCommand;
 import io.gramme.cli.data.ExportCommand;
+import io.gramme.cli.data.FindCommand;
 import io.gramme.cli.data.GetCommand;
 import io.gramme.cli.data.IncCommand;
+import io.gramme.cli.data.IndexCommand;
 import io.gramme.cli.data.ListCommand;
 import io.gramme.cli.data.LocateCommand;
 import io.gramme.cli.data.PatchCommand;
@@ -62,6 +64,7 @@ final class Commands {
             "add",
             "list",
             "range",
+            "find",
             "count",
             "clear",
             "watch",
@@ -72,6 +75,7 @@ final class Commands {
             "explain",
             "top",
             "bucket",
+            "index",
             "token",
             "audit",
             "cluster",
@@ -132,6 +136,8 @@ final class Commands {
             case "plan" -> new PlanCommand(cli).commandLine();
             case "list" -> new CommandLine(new ListCommand(cli));
             case "range" -> new CommandLine(new RangeCommand(cli));
+            case "find" -> new CommandLine(new FindCommand(cli));
+            case "index" -> new CommandLine(new IndexCommand(cli));
             case "count" -> new CommandLine(new CountCommand(cli));
             case "clear" -> new CommandLine(new ClearCommand(cli));
             case "watch" -> new CommandLine(new WatchCommand(cli));

@@ -80,6 +80,13 @@ final class NameCompletions {
         return filterTypeable(names);
     }
 
+    /** The names of a bucket's indexes. */
+    List<String> indexes(String bucket) {
+        JsonNode indexes =
+                fetchJson("/v1/indexes/" + KeyName.percentEncode(bucket)).path("indexes");
+        return filterTypeable(Json.list(indexes, index -> index.path("name").asText()));
+    }
+
     private JsonNode fetchJson(String path) {
         try {
             TargetCluster cluster = target.get();

@@ -218,13 +218,18 @@ public final class Shell {
                     .toList();
         }
 
-        /** The candidates for a command's first argument or for a sort key; empty at any other position. */
+        /** The candidates for a command's first argument, a sort key or an index; empty at any other position. */
         private List<String> values(CommandSpec spec, List<String> previousWords, String prefix) {
             String previous = previousWords.isEmpty() ? "" : previousWords.get(previousWords.size() - 1);
             OptionSpec option = spec.optionsMap().get(previous);
             if (option != null && option.paramLabel().equals("SORT")) {
                 String key = previousWords.get(previousWords.indexOf(spec.name()) + 1);
                 return key.matches("[^-/][^/]*/.+") ? completions.sortKeys(KeyName.of(key), prefix) : List.of();
+            }
+            if (spec.positionalParameters().size() > 1
+                    && spec.positionalParameters().get(1).paramLabel().equals("INDEX")
+                    && previousWords.indexOf(spec.name()) == previousWords.size() - 2) {
+                return completions.indexes(previous);
             }
             if (!previous.equals(spec.name()) || spec.positionalParameters().isEmpty()) {
                 return List.of();

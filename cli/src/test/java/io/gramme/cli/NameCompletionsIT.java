@@ -35,6 +35,22 @@ class NameCompletionsIT {
     }
 
     @Test
+    void completesTheIndexesOfABucket() throws IOException {
+        try (FakeNode node = new FakeNode()) {
+            node.on("GET /v1/indexes/users", 200, Map.of(), "{\"indexes\":[{\"name\":\"by-city\"}]}");
+            Shell.TreeCompleter completer = CliPartsTest.completer(() ->
+                    new TargetCluster(List.of(TargetCluster.parseAddress(node.address())), null, Credentials.NONE));
+            assertThat(completer.candidates(List.of("find", "users"), "b")).containsExactly("by-city");
+            assertThat(completer.candidates(List.of("index", "drop", "users"), ""))
+                    .containsExactly("by-city");
+            assertThat(completer.candidates(List.of("index", "create", "users"), ""))
+                    .isEmpty();
+            assertThat(completer.candidates(List.of("find", "users", "users"), ""))
+                    .isEmpty();
+        }
+    }
+
+    @Test
     void completesCollectionsAndTheirSortKeys() throws IOException {
         try (FakeNode node = new FakeNode()) {
             node.on("GET /v1/kv/chat", 200, Map.of(), "{\"keys\":[{\"key\":\"rules\"}]}");

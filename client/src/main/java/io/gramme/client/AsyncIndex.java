@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
@@ -120,7 +120,8 @@ public final class AsyncIndex<K, V> {
         return ready;
     }
 
-    private void poll(CompletableFuture<IndexStatus> ready, BooleanSupplier stop, long deadlineNanos, int unknownPollsLeft) {
+    private void poll(
+            CompletableFuture<IndexStatus> ready, BooleanSupplier stop, long deadlineNanos, int unknownPollsLeft) {
         if (ready.isDone()) {
             return;
         }

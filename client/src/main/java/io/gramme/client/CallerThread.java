@@ -71,8 +71,7 @@ final class CallerThread implements Executor, ForkJoinPool.ManagedBlocker {
         requireNonNull(onProgress, "onProgress is null");
         return progress -> {
             onProgress.accept(progress);
-            if (isInterrupted()
-                    && nextCursor.apply(progress).isPresent()) {
+            if (isInterrupted() && nextCursor.apply(progress).isPresent()) {
                 throw new CancellationException("the thread was interrupted before the last step, at " + progress);
             }
         };

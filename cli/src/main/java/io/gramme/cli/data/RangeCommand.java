@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class RangeCommand implements Runnable {
     /** The table and NDJSON are printed in chunks of about this size, so that --all needs little memory. */
-    private static final int CHUNK_BYTES = 1 << 20;
+    static final int CHUNK_BYTES = 1 << 20;
 
     private final CliContext cli;
 

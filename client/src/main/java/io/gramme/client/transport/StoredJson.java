@@ -1,7 +1,9 @@
 package io.gramme.client.transport;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -22,10 +24,19 @@ public final class StoredJson {
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
     private static final String VALUE = "value";
 
-    private final char[] text;
+    /** Terms are never converted, so their numbers may have any length. */
+    private static final JsonFactory ANY_NUMBERS = JsonFactory.builder()
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxNumberLength(Integer.MAX_VALUE)
+                    .build())
+            .build();
 
-    private StoredJson(char[] text) {
+    private final char[] text;
+    private final boolean hasTerms;
+
+    private StoredJson(char[] text, boolean hasTerms) {
         this.text = text;
+        this.hasTerms = hasTerms;
     }
 
     /** @throws IOException if the document is not valid JSON */
@@ -41,12 +52,21 @@ public final class StoredJson {
      *     content
      */
     public static JsonNode read(String document) throws IOException {
+        return read(document, false);
+    }
+
+    /** Reads the page of a find. The scalars of each {@code term} keep their exact text too. */
+    public static JsonNode readWithTerms(byte[] document) throws IOException {
+        return read(new String(document, StandardCharsets.UTF_8), true);
+    }
+
+    private static JsonNode read(String document, boolean hasTerms) throws IOException {
         char[] text = document.toCharArray();
-        try (JsonParser in = MAPPER.getFactory().createParser(text)) {
+        try (JsonParser in = (hasTerms ? ANY_NUMBERS : MAPPER.getFactory()).createParser(text)) {
             if (in.nextToken() == null) {
                 return MAPPER.missingNode();
             }
-            JsonNode root = new StoredJson(text).node(in);
+            JsonNode root = new StoredJson(text, hasTerms).node(in);
             if (in.currentLocation().getCharOffset() < document.stripTrailing().length()) {
                 throw new IOException("unexpected content after the end of the JSON");
             }
@@ -83,9 +103,10 @@ public final class StoredJson {
         if (in.currentToken() != JsonToken.START_ARRAY) {
             return MAPPER.readTree(in);
         }
+        boolean isTerm = hasTerms && "term".equals(in.currentName());
         ArrayNode array = MAPPER.createArrayNode();
         while (in.nextToken() != JsonToken.END_ARRAY) {
-            array.add(node(in));
+            array.add(isTerm ? readRawValue(in) : node(in));
         }
         return array;
     }

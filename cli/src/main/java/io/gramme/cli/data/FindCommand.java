@@ -1,0 +1,236 @@
+package io.gramme.cli.data;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.api.PrintableName;
+import io.gramme.cli.api.QueryStringBuilder;
+import io.gramme.cli.command.ArgumentBytes;
+import io.gramme.cli.command.ShellQuoting;
+import io.gramme.cli.output.Console;
+import io.gramme.cli.output.Json;
+import io.gramme.cli.output.TextTable;
+import io.gramme.client.transport.StoredJson;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Queries a secondary index. */
+@Command(
+        name = "find",
+        description = {
+            "Finds keys and items by the fields of an index, in the order of those fields.",
+            "A value or bound is a JSON number, boolean, null or quoted string if it parses as one, and otherwise a"
+                    + " string: 9000 is a number, and '\"9000\"' a string. The table shows each row's first sibling."
+        })
+public final class FindCommand implements Runnable {
+    private static final Pattern NON_STRING =
+            Pattern.compile("true|false|null|-?(0|[1-9][0-9]*)(\\.[0-9]+)?([eE][+-]?[0-9]+)?");
+
+    private final CliContext cli;
+
+    @Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.")
+    String bucket = "";
+
+    @Parameters(index = "1", paramLabel = "INDEX", description = "The index.")
+    String index = "";
+
+    @Parameters(index = "2..*", paramLabel = "VALUE", description = "Values of the index's leading fields.")
+    List<String> values = new ArrayList<>();
+
+    @Option(
+            names = "--prefix",
+            paramLabel = "TEXT",
+            preprocessor = AttachedValue.class,
+            description = "Selects the strings with this prefix in the next field.")
+    @Nullable
+    String prefix;
+
+    @Option(
+            names = "--from",
+            paramLabel = "VALUE",
+            preprocessor = AttachedValue.class,
+            description = "Lower bound of the next field (inclusive).")
+    @Nullable
+    String from;
+
+    @Option(
+            names = "--to",
+            paramLabel = "VALUE",
+            preprocessor = AttachedValue.class,
+            description = "Upper bound of the next field (exclusive).")
+    @Nullable
+    String to;
+
+    @Option(names = "--reverse", description = "Starts with the highest term. The bounds keep their meaning.")
+    boolean reverse;
+
+    @Option(names = "--limit", paramLabel = "N", description = "Maximum number of rows (default: 100).")
+    @Nullable
+    Integer limitOption;
+
+    @Option(names = "--all", description = "Reads all matching rows, without a limit.")
+    boolean all;
+
+    @Option(
+            names = "--cursor",
+            paramLabel = "CURSOR",
+            description = "Continues an earlier find, with the same condition and direction, from its cursor.")
+    @Nullable
+    String cursor;
+
+    @Option(names = "--keys-only", description = "Prints only the keys, one per line; a tab precedes a sort key.")
+    boolean keysOnly;
+
+    @Option(names = "--r", paramLabel = "N", description = "Number of replica responses to wait for.")
+    @Nullable
+    Integer r;
+
+    private boolean headerPrinted;
+
+    public FindCommand(CliContext cli) {
+        this.cli = cli;
+    }
+
+    @Override
+    public void run() {
+        long limit = KeyLister.totalLimit(limitOption, all);
+        boolean inChunks = cli.console().isTable() || cli.format == Console.Format.ndjson;
+        ObjectNode document = Json.object();
+        JsonNames.put(document, "bucket", bucket);
+        ArrayNode rows = document.put("index", index).putArray("rows");
+        long count = 0;
+        long bufferedBytes = 0;
+        String nextCursor = cursor;
+        do {
+            CliResponse response = fetchPage(Math.min(limit - count, KeyLister.MAX_PAGE_SIZE), nextCursor);
+            JsonNode page = parse(response);
+            page.path("rows").forEach(rows::add);
+            count += page.path("rows").size();
+            nextCursor = page.path("next").textValue();
+            bufferedBytes += response.body().length;
+            if (inChunks && bufferedBytes >= RangeCommand.CHUNK_BYTES) {
+                cli.console().document(document, () -> formatRows(rows));
+                rows.removeAll();
+                bufferedBytes = 0;
+            }
+        } while (nextCursor != null && count < limit);
+        cli.console().document(document.put("cursor", nextCursor), () -> formatRows(rows));
+        if (nextCursor != null) {
+            cli.console().suggestNext(continuationCommand(nextCursor));
+        } else if (count == 0 && cursor == null) {
+            cli.console().note("no rows match" + (prefix == null ? "" : "; a prefix matches only strings"));
+            explainTypes();
+        }
+    }
+
+    private CliResponse fetchPage(long limit, @Nullable String pageCursor) {
+        String equalTo = values.stream().map(FindCommand::toScalar).collect(Collectors.joining(",", "[", "]"));
+        QueryStringBuilder query = new QueryStringBuilder()
+                .add("eq", values.isEmpty() ? null : equalTo)
+                .add("prefix", prefix)
+                .add("from", from == null ? null : toScalar(from))
+                .add("to", to == null ? null : toScalar(to))
+                .add("reverse", reverse ? "true" : null)
+                .add("limit", limit)
+                .add("cursor", pageCursor)
+                .add("values", keysOnly ? "false" : null)
+                .add("r", r)
+                .add("timeout", cli.timeout);
+        CliRequest request = CliRequest.get(IndexCommand.path("/v1/find/", bucket, index) + query);
+        CliResponse response = cli.http(KeyLister.TIMEOUT).send(cli.baseUris(), request);
+        if (response.status() == 400 && (from != null || to != null)) {
+            explainTypes();
+        }
+        return IndexCommand.requireSuccess(response, bucket);
+    }
+
+    private static JsonNode parse(CliResponse response) {
+        try {
+            return StoredJson.readWithTerms(response.body());
+        } catch (IOException e) {
+            return response.json();
+        }
+    }
+
+    /** Returns the JSON of an argument. A number keeps its digits. */
+    private static String toScalar(String argument) {
+        try {
+            if (NON_STRING.matcher(argument).matches()
+                    || (argument.startsWith("\"") && Json.readStrict(argument).isTextual())) {
+                return argument;
+            }
+        } catch (IOException notJson) {
+            // The quote is part of the string.
+        }
+        return Json.compact(Json.of(argument));
+    }
+
+    /** A postal code or a year may be stored as a string, which never equals a number. */
+    private void explainTypes() {
+        Stream.concat(values.stream(), Stream.of(from, to))
+                .filter(argument ->
+                        argument != null && NON_STRING.matcher(argument).matches())
+                .distinct()
+                .forEach(argument -> cli.console()
+                        .note(argument + " was not read as a string; if the field holds strings, pass '\"" + argument
+                                + "\"'"));
+    }
+
+    private String continuationCommand(String nextCursor) {
+        return "gramme find " + quote(bucket) + " " + index
+                + values.stream().map(value -> " " + quote(asArgument(value))).collect(Collectors.joining())
+                + (prefix == null ? "" : PrintableName.escapeControls(ShellQuoting.formatOption("--prefix", prefix)))
+                + (from == null ? "" : ShellQuoting.formatOption("--from", asArgument(from)))
+                + (to == null ? "" : ShellQuoting.formatOption("--to", asArgument(to)))
+                + (reverse ? " --reverse" : "")
+                + (limitOption == null ? "" : " --limit " + limitOption)
+                + (keysOnly ? " --keys-only" : "")
+                + (r == null ? "" : " --r " + r)
+                + ShellQuoting.formatOption("--cursor", nextCursor);
+    }
+
+    /** Uses the JSON form of a value that resembles an option or has control characters. */
+    private static String asArgument(String value) {
+        return value.startsWith("-") || !PrintableName.text(value).equals(value)
+                ? PrintableName.escapeControls(toScalar(value))
+                : value;
+    }
+
+    /** Quotes as for an option's value, which also protects brackets and a tilde. */
+    private static String quote(String word) {
+        return PrintableName.escapeControls(ShellQuoting.formatOption("", word).substring(2));
+    }
+
+    private String formatRows(ArrayNode rows) {
+        if (keysOnly || rows.isEmpty()) {
+            return rows.valueStream().map(row -> formatName(row, "\t") + "\n").collect(Collectors.joining());
+        }
+        TextTable table = new TextTable("KEY", "TERM", "SIBLINGS", "VALUE");
+        rows.forEach(row -> table.row(
+                formatName(row, " --sort "),
+                PrintableName.escapeControls(String.join(" ", Json.list(row.path("term"), Json::compact))),
+                row.path("siblings").size(),
+                PrintableName.escapeControls(KeyLister.formatFirstValue(row))));
+        String text = table.text();
+        int start = headerPrinted ? text.indexOf('\n') + 1 : 0;
+        headerPrinted = true;
+        return text.substring(start);
+    }
+
+    private static String formatName(JsonNode row, String beforeSort) {
+        String key = String.valueOf(JsonNames.get(row, "key"));
+        return (ArgumentBytes.isPrintable(key) ? key : "base64:" + ArgumentBytes.toBase64(key))
+                + (JsonNames.has(row, "sort") ? beforeSort + KeyLister.formatSortKey(row) : "");
+    }
+}

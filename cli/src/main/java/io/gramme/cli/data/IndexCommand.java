@@ -1,0 +1,219 @@
+package io.gramme.cli.data;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.cli.api.Await;
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.CollectionSupport;
+import io.gramme.cli.api.ConfirmationPrompt;
+import io.gramme.cli.api.KeyName;
+import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.api.PrintableName;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.command.ShellQuoting;
+import io.gramme.cli.output.Json;
+import io.gramme.cli.output.ProgressBar;
+import io.gramme.cli.output.TextTable;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Creates, lists and drops secondary indexes. */
+@Command(name = "index", description = "Manages secondary indexes, which gramme find queries.")
+public final class IndexCommand {
+    private static final String ROUTE = "/v1/indexes/";
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+    /** Without a terminal, progress is printed after this many polls. */
+    private static final int POLLS_PER_NOTE = 40;
+
+    private final CliContext cli;
+
+    public IndexCommand(CliContext cli) {
+        this.cli = cli;
+    }
+
+    @Command(
+            name = "create",
+            description = {
+                "Creates an index on fields of a bucket's JSON values, and waits until it is built.",
+                "Exits with 4 if the index exists with other fields, and with 6 if --timeout passes first."
+            })
+    void create(
+            @Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.") String bucket,
+            @Parameters(index = "1", paramLabel = "NAME", description = "A name for the index, such as by-city.")
+                    String name,
+            @Parameters(
+                            index = "2..*",
+                            arity = "1..*",
+                            paramLabel = "FIELD",
+                            description = "One to three JSON Pointers, such as /city or /address/zip.")
+                    List<String> fields,
+            @Option(names = "--no-wait", description = "Returns while the nodes build the index.") boolean noWait) {
+        fields.forEach(IndexCommand::requirePointer);
+        ObjectNode definition = Json.object().set("fields", Json.of(fields));
+        String path = path(ROUTE, bucket, name);
+        ObjectNode status = (ObjectNode)
+                send(CliRequest.json("PUT", path, definition), bucket).json();
+        status.path("warnings").forEach(warning -> cli.console().warn(warning.asText()));
+        cli.console().note("note: every find needs all partitions, so adding nodes barely raises the rate of finds");
+        if (!noWait) {
+            awaitReady(status, path, bucket);
+        }
+        cli.console().document(status, () -> "");
+        cli.console()
+                .note(describe(bucket, name) + " is " + status.path("state").asText());
+        cli.console()
+                .suggestNext(
+                        isReady(status)
+                                ? "gramme find " + ShellQuoting.quoteIfNeeded(bucket) + " " + name + " VALUE"
+                                : listCommand(bucket));
+    }
+
+    private static void requirePointer(String field) {
+        if (!field.startsWith("/")) {
+            String pointer = "/" + field.replaceFirst("^\\$?\\.", "").replace('.', '/');
+            throw new CommandFailure(
+                    ExitCodes.USAGE,
+                    "the field '" + PrintableName.escapeControls(field) + "' does not start with a slash",
+                    "write each field as a JSON Pointer, such as "
+                            + PrintableName.escapeControls(ShellQuoting.quoteIfNeeded(pointer)));
+        }
+    }
+
+    /** Updates the status until the index is ready. A build can take hours, so only --timeout limits the wait. */
+    private void awaitReady(ObjectNode status, String path, String bucket) {
+        long startNanos = System.nanoTime();
+        JsonNode fields = status.path("fields");
+        try (ProgressBar bar = new ProgressBar(cli.console(), "building", "partitions")) {
+            for (long polls = 1; !isReady(status); polls++) {
+                String progress = "the index is ready in " + formatPartitions(status) + " partitions; pending nodes: "
+                        + formatList(status.path("pendingNodes"));
+                Duration waited = Duration.ofNanos(System.nanoTime() - startNanos);
+                if (waited.compareTo(cli.timeoutOr(waited)) > 0) {
+                    throw new CommandFailure(
+                            ExitCodes.TIMEOUT, progress + "; the build continues", listCommand(bucket));
+                }
+                bar.show(progress);
+                if (!bar.isVisible() && polls % POLLS_PER_NOTE == 0) {
+                    cli.console().note(progress);
+                }
+                Await.pause(POLL_INTERVAL);
+                CliResponse response = cli.http().send(cli.baseUris(), CliRequest.get(path));
+                if (!response.isRetryable()) {
+                    status.setAll((ObjectNode) requireSuccess(response, bucket).json());
+                }
+                if (!status.path("fields").equals(fields)) {
+                    throw new CommandFailure(
+                            ExitCodes.CONFLICT,
+                            "another client has defined this index with the fields "
+                                    + formatList(status.path("fields")),
+                            listCommand(bucket));
+                }
+            }
+        }
+    }
+
+    @Command(name = "list", description = "Lists a bucket's indexes and the progress of their builds.")
+    void list(@Parameters(paramLabel = "BUCKET", description = "The bucket.") String bucket) {
+        JsonNode document = send(CliRequest.get(ROUTE + KeyName.percentEncode(bucket)), bucket)
+                .json();
+        JsonNode indexes = document.path("indexes");
+        cli.console().document(document, () -> indexes.isEmpty() ? "" : formatTable(indexes));
+        if (indexes.isEmpty()) {
+            cli.console().note("bucket " + PrintableName.text(bucket) + " has no indexes");
+        }
+    }
+
+    @Command(name = "drop", description = "Removes an index. Does not delete any values.")
+    void drop(
+            @Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.") String bucket,
+            @Parameters(index = "1", paramLabel = "INDEX", description = "The index.") String name) {
+        String path = path(ROUTE, bucket, name);
+        String index = describe(bucket, name);
+        ConfirmationPrompt.get(
+                cli, "finds that use " + index + " will fail until it is built again", "drop it?", "to drop it");
+        JsonNode document =
+                send(new CliRequest("DELETE", path, Map.of(), null), bucket).json();
+        cli.console().document(document, () -> "");
+        cli.console().note("dropped " + index);
+        if (!document.path("pendingNodes").isEmpty()) {
+            cli.console()
+                    .warn("not yet applied on " + formatList(document.path("pendingNodes"))
+                            + " (unreachable); a node drops the index when it reconnects");
+        }
+    }
+
+    private static String describe(String bucket, String name) {
+        return "the index " + PrintableName.text(name) + " of " + PrintableName.text(bucket);
+    }
+
+    private static boolean isReady(JsonNode status) {
+        return status.path("state").asText().equals("ready");
+    }
+
+    private static String formatTable(JsonNode statuses) {
+        TextTable table = new TextTable("NAME", "FIELDS", "STATE", "PARTITIONS", "PENDING NODES");
+        statuses.forEach(status -> table.row(
+                status.path("name").asText(),
+                formatList(status.path("fields")),
+                status.path("state").asText(),
+                formatPartitions(status),
+                formatList(status.path("pendingNodes"))));
+        return table.text();
+    }
+
+    private static String formatPartitions(JsonNode status) {
+        return status.path("readyPartitions").asInt() + "/"
+                + status.path("partitions").asInt();
+    }
+
+    private static String formatList(JsonNode array) {
+        return array.isEmpty() ? "-" : PrintableName.escapeControls(String.join(" ", Json.strings(array)));
+    }
+
+    private static String listCommand(String bucket) {
+        return "gramme index list " + PrintableName.escapeControls(ShellQuoting.quoteIfNeeded(bucket));
+    }
+
+    static String path(String route, String bucket, String name) {
+        if (bucket.isEmpty() || name.isEmpty()) {
+            throw new CommandFailure(ExitCodes.USAGE, "the bucket and the name of the index must not be empty");
+        }
+        return route + KeyName.percentEncode(bucket) + "/" + KeyName.percentEncode(name);
+    }
+
+    private CliResponse send(CliRequest request, String bucket) {
+        return requireSuccess(cli.http(KeyLister.TIMEOUT).send(cli.baseUris(), request), bucket);
+    }
+
+    /** Returns a successful response, or throws its failure with the exit code and remedy that suit an index. */
+    static CliResponse requireSuccess(CliResponse response, String bucket) {
+        if (response.isSuccess()) {
+            return response;
+        }
+        CommandFailure failure = response.failure();
+        String message = String.join(
+                "\n",
+                String.valueOf(failure.getMessage())
+                        .lines()
+                        .map(PrintableName::escapeControls)
+                        .toList());
+        throw switch (response.problemType()) {
+            case "no-such-route" ->
+                new CommandFailure(
+                        ExitCodes.ERROR,
+                        response.baseUri() + " does not support indexes: it runs an older release, or"
+                                + " this is not its data port",
+                        CollectionSupport.olderNodeFailure(response).nextStep());
+            case "older-members", "index-overflow" -> new CommandFailure(ExitCodes.ERROR, message);
+            case "no-such-index", "index-building", "conflict" ->
+                new CommandFailure(failure.exitCode(), message, listCommand(bucket));
+            default -> new CommandFailure(failure.exitCode(), message, failure.nextStep());
+        };
+    }
+}

@@ -1,0 +1,78 @@
+package io.gramme.cli.data;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.cli.FakeNode;
+import io.gramme.cli.InProcessCli;
+import io.gramme.cli.InProcessCli.Result;
+import io.gramme.cli.ShellWords;
+import java.io.IOException;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/** The requests of {@code gramme find}. Golden files have its output. */
+class FindIT {
+    private static final String FIND = "GET /v1/find/b/i";
+
+    @AutoClose
+    private final FakeNode node = new FakeNode();
+
+    FindIT() throws IOException {}
+
+    private Result find(String... args) {
+        List<String> all = new ArrayList<>(List.of("find", "-e", node.address(), "b", "i"));
+        all.addAll(List.of(args));
+        return InProcessCli.run(all);
+    }
+
+    private List<String> queries() {
+        return node.requests.stream()
+                .map(FakeNode.Request::line)
+                .filter(line -> line.startsWith(FIND))
+                .map(line -> URLDecoder.decode(line.substring(FIND.length() + 1), StandardCharsets.UTF_8))
+                .toList();
+    }
+
+    @Test
+    void anArgumentIsAJsonScalarIfItParsesAsOne() {
+        node.on(FIND, 200, Map.of(), "{\"rows\":[]}");
+        find("-5", "1e999999999", "0.10000000000000000001", "null", "\"9000\"", "--from", "-1.5e3", "--to", "007");
+        find("Ghent", "", "[1]", "\"a", "\"a\" b", "True", "--prefix", "90");
+        assertThat(queries())
+                .containsExactly(
+                        "eq=[-5,1e999999999,0.10000000000000000001,null,\"9000\"]&from=-1.5e3&to=\"007\"&limit=100",
+                        "eq=[\"Ghent\",\"\",\"[1]\",\"\\\"a\",\"\\\"a\\\" b\",\"True\"]&prefix=90&limit=100");
+    }
+
+    @Test
+    void readsShortAndEmptyPagesUntilTheLimit() {
+        node.on(FIND, 200, Map.of(), "{\"rows\":[{\"key\":\"a\",\"term\":[1]}],\"next\":\"c1\"}");
+        node.enqueue(FIND, 200, Map.of(), "{\"rows\":[],\"next\":\"c2\"}");
+        node.enqueue(FIND, 200, Map.of(), "{\"rows\":[{\"key\":\"b\",\"term\":[2]}],\"next\":\"c3\"}");
+        assertThat(find("--limit", "2", "--keys-only").out()).isEqualTo("a\nb\n");
+        assertThat(queries()).endsWith("limit=1&cursor=c2&values=false").hasSize(3);
+    }
+
+    @Test
+    void theSuggestedCommandRepeatsTheCondition() {
+        node.on(FIND, 200, Map.of(), "{\"rows\":[{\"key\":\"a\",\"term\":[1]}],\"next\":\"c\"}");
+        String hint = find("--limit=1", "--from=-x", "--to=a\u001b", "--reverse", "--", "-y", "it's\n", "-5", "\"7\"")
+                .err()
+                .strip();
+        assertThat(hint).doesNotContain("\u001b", "\n");
+        find(ShellWords.of(hint.substring("next: gramme find b i ".length())).toArray(String[]::new));
+        assertThat(queries().get(1)).isEqualToIgnoringCase(queries().get(0) + "&cursor=c");
+    }
+
+    @Test
+    void printsANumberOfAnyLength() {
+        String number = "9".repeat(2000);
+        node.on(FIND, 200, Map.of(), "{\"rows\":[{\"key\":\"a\",\"term\":[" + number + "]}]}");
+        assertThat(find("-o", "json").out()).contains(number);
+    }
+}
