@@ -37,7 +37,7 @@ class ShopController {
         this.prices = prices;
         this.stock = stock;
         this.baskets = baskets;
-        this.orders = gramme.bucket("orders", Codec.utf8(), Codec.json(Order.class));
+        this.orders = Order.bucket(gramme);
     }
 
     @GetMapping("/prices/{item}")
@@ -57,7 +57,7 @@ class ShopController {
 
     @PostMapping("/orders")
     String order(Principal customer, HttpSession session) {
-        Order order = new Order(UUID.randomUUID().toString(), Instant.now(), baskets.items(session));
+        Order order = new Order(UUID.randomUUID().toString(), Instant.now(), baskets.items(session), "open");
         stock.take(order.items());
         try {
             ordersOf(customer).create(new Pair<>(order.placed(), order.number()), order);

@@ -14,9 +14,9 @@ import org.springframework.security.web.authentication.logout.HttpStatusReturnin
 import org.springframework.session.security.SpringSessionBackedSessionRegistry;
 
 /**
- * Lets a customer log in on at most two devices. So that the shop can be tried with curl, anyone may record a delivery,
- * there are no CSRF tokens, and it responds with status codes instead of redirects. Do not copy the first two
- * into a real application.
+ * Lets a customer log in on at most two devices. So that the shop can be tried with curl, anyone may act as the
+ * warehouse, there are no CSRF tokens, and it responds with status codes instead of redirects. Do not copy the first
+ * two into a real application.
  */
 @Configuration(proxyBeanMethods = false)
 class ShopSecurity {

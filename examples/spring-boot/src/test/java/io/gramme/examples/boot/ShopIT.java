@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.gramme.client.Bucket;
 import io.gramme.client.Codec;
 import io.gramme.client.Context;
 import io.gramme.client.GrammeClient;
@@ -15,6 +16,7 @@ import io.opentelemetry.sdk.trace.ReadableSpan;
 import jakarta.servlet.http.HttpSession;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -189,6 +191,35 @@ class ShopIT {
         browser.send(1, "DELETE", "/sessions/" + handle);
         assertThat(other.isLoggedIn(0)).isFalse();
         assertThat(browser.isLoggedIn(0)).isTrue();
+    }
+
+    @Test
+    void listsTheOrdersOfAllCustomersByStatus() throws Exception {
+        Bucket<String, Order> orders = Order.bucket(SHOPS.get(0).getBean(GrammeClient.class));
+        for (String field : List.of("status", "number")) {
+            orders.index("by-" + field).create("/" + field);
+            orders.index("by-" + field).awaitReady(Duration.ofMinutes(1));
+        }
+        String first = new Browser(SHOPS).logIn(0, newCustomer()).send(0, "POST", "/orders");
+        String second = browser.logIn(1, newCustomer()).send(1, "POST", "/orders");
+        assertThat(numbersWithStatus("open")).contains(first, second);
+
+        browser.send(0, "POST", "/warehouse/shipped/" + second);
+        assertThat(numbersWithStatus("open")).contains(first).doesNotContain(second);
+        assertThat(numbersWithStatus("shipped")).containsExactly(second);
+        assertThat(browser.get(1, "/orders")).contains("shipped").doesNotContain("open");
+        assertThat(browser.exchange(0, "POST", "/warehouse/shipped/unknown").statusCode())
+                .isEqualTo(404);
+    }
+
+    private List<String> numbersWithStatus(String status) throws Exception {
+        List<String> numbers = new ArrayList<>();
+        for (String cursor = ""; cursor != null; ) {
+            JsonNode page = JSON.readTree(browser.get(1, "/warehouse/" + status + "?cursor=" + cursor));
+            numbers.addAll(page.findValuesAsText("number"));
+            cursor = page.get("next").textValue();
+        }
+        return numbers;
     }
 
     @Test
