@@ -9,6 +9,7 @@ import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.base.runtime.sim.SimLoop;
 import io.gramme.node.replication.coordinator.Coordinator;
+import io.gramme.node.replication.coordinator.FindResult;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.ListResult;
 import io.gramme.node.replication.coordinator.ReadRequest;
@@ -19,10 +20,14 @@ import io.gramme.node.replication.coordinator.SweepResult;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.replication.coordinator.list.Sweep;
+import io.gramme.node.replication.find.FindRequest;
+import io.gramme.node.replication.find.IndexStatus;
 import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.terms.IndexSpec;
 import io.gramme.ring.NodeId;
 import io.gramme.ring.Ring;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -163,6 +168,20 @@ public final class RunningNode {
                 request.budgetMillis(),
                 onResult -> node.coordinator(0).list(request, onResult),
                 tap.onList(this, request).andThen(listener));
+    }
+
+    /** Requests a page of a secondary index from this node. The result arrives asynchronously, or never. */
+    public Call<FindResult> find(FindRequest request, Consumer<FindResult> listener) {
+        return call(request.budgetMillis(), onResult -> node.finds(0).find(request, onResult), listener);
+    }
+
+    /** Requests the progress of a secondary index, which is empty below its feature level. */
+    public Call<Optional<IndexStatus>> indexStatus(IndexSpec index) {
+        return call(
+                Cluster.BUDGET_MILLIS,
+                onResult -> node.finds(0)
+                        .status(index, Cluster.BUDGET_MILLIS, status -> onResult.accept(Optional.ofNullable(status))),
+                status -> {});
     }
 
     /**

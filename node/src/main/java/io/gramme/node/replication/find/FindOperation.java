@@ -178,7 +178,7 @@ final class FindOperation implements RequestTimer.Timed, TermRound.Listener {
         while (!finished) {
             if (!reading.isEmpty() && reading.element().decided) {
                 pass(reading.remove());
-            } else if (!unread.isEmpty() && reading.size() < Math.min(MAX_READS, page.missingRows() + misses)) {
+            } else if (!unread.isEmpty() && reading.size() < maxReads()) {
                 read(unread.remove());
             } else {
                 break;
@@ -194,6 +194,11 @@ final class FindOperation implements RequestTimer.Timed, TermRound.Listener {
                 shard.ports.timers().schedule(0, this::startRound);
             }
         }
+    }
+
+    /** At least one, even if overflow keys have filled the page, because only a decided candidate may be passed. */
+    private int maxReads() {
+        return Math.max(1, Math.min(MAX_READS, page.missingRows() + misses));
     }
 
     private void pass(Candidate candidate) {
