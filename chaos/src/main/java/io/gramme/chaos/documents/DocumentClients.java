@@ -7,6 +7,7 @@ import io.gramme.chaos.cluster.RegionQuorums;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.cluster.StreamClientTransport;
 import io.gramme.chaos.documents.DocumentHistory.ViewConditions;
+import io.gramme.chaos.oracle.ReadCheck;
 import io.gramme.chaos.oracle.ResponderTracker;
 import io.gramme.chaos.oracle.Responders;
 import io.gramme.chaos.reach.CoverageCollector;
@@ -325,6 +326,16 @@ public final class DocumentClients {
      */
     public void checkEvent(Key key, LiveView view, long expiredMillis, Object source) {
         check(key, view, new ViewConditions(source, change -> false, expiredMillis));
+    }
+
+    /** Checks the value in a row of a find like that of a read. */
+    public void checkRow(ReadCheck.IssuedRead read, @Nullable LiveView view, Object source) {
+        if (view != null) {
+            check(
+                    read.key(),
+                    view,
+                    new ViewConditions(source, change -> mustSee(read.responders(), read.startNanos(), change), 0));
+        }
     }
 
     /** Returns the number of attempts to change a document that may have been applied. */

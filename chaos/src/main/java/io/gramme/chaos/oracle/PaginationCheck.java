@@ -75,7 +75,7 @@ public final class PaginationCheck {
         if (page.next() == null && !omitsUnreadableKeys) {
             for (Key key : reads.oracle().keys()) {
                 if (query.selects(key) && !returned.contains(key)) {
-                    reads.checkOmitted(issuedRead(key, page), this);
+                    reads.checkOmitted(issuedRead(key, page.epoch()), this);
                 }
             }
         }
@@ -95,18 +95,23 @@ public final class PaginationCheck {
             if (request.detail() == ListRequest.Detail.VALUES && (view == null || view.isNotFound())) {
                 reportProblem("returned " + listed.key() + " without a value");
             }
-            reads.checkListed(issuedRead(listed.key(), page), quorum(listed.key(), page), view, this);
+            reads.checkListed(
+                    issuedRead(listed.key(), page.epoch()),
+                    quorum(listed.key(), page.epoch()),
+                    view,
+                    content -> true,
+                    this);
         }
     }
 
     /** A scan that spans a move or several regions counts no owners, because its quorums need not overlap a write's. */
-    private AchievedQuorum quorum(Key key, ListResult.Page page) {
+    AchievedQuorum quorum(Key key, Epoch pageEpoch) {
         boolean mayHaveMoved = epochs.stream()
                         .map(epoch -> reads.responderTracker().lastMoveEpoch(key, epoch))
                         .distinct()
                         .count()
                 > 1;
-        Ring ring = cluster.shape().hasRegions() ? reads.responderTracker().ringAt(page.epoch()) : null;
+        Ring ring = cluster.shape().hasRegions() ? reads.responderTracker().ringAt(pageEpoch) : null;
         int replicas = ring == null
                 ? ResponderTracker.REPLICAS
                 : ring.regions()
@@ -120,8 +125,7 @@ public final class PaginationCheck {
                 .weakestQuorum(requested, replicas)
                 .repliesNeeded(replicas);
         int replies = Math.max(r, owners);
-        return new AchievedQuorum(
-                replies, replies, mayHaveMoved || regions.size() > 1 ? 0 : owners, 0, 0, page.epoch());
+        return new AchievedQuorum(replies, replies, mayHaveMoved || regions.size() > 1 ? 0 : owners, 0, 0, pageEpoch);
     }
 
     private String region() {
@@ -139,9 +143,9 @@ public final class PaginationCheck {
         previous = key;
     }
 
-    private ReadCheck.IssuedRead issuedRead(Key key, ListResult.Page page) {
+    ReadCheck.IssuedRead issuedRead(Key key, Epoch pageEpoch) {
         Responders responders = reads.responderTracker()
-                .of(region(), new ResponderTracker.RequestedQuorum(key, r, null), quorum(key, page));
+                .of(region(), new ResponderTracker.RequestedQuorum(key, r, null), quorum(key, pageEpoch));
         // A clock that steps back and forth between two requests may have shown any time.
         boolean clocksAgree = reads.oracle().conditions().clocksAgree();
         return new ReadCheck.IssuedRead(

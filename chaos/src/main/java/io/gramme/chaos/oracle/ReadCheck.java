@@ -127,12 +127,19 @@ public final class ReadCheck {
      * Checks a key that a scan returned. Without its versions, it is only known to have some value.
      *
      * @param view {@code null} if the scan requested no values
+     * @param selected the values for which the scan returns a key
      */
-    void checkListed(IssuedRead request, AchievedQuorum achieved, @Nullable LiveView view, Object source) {
+    public void checkListed(
+            IssuedRead request,
+            AchievedQuorum achieved,
+            @Nullable LiveView view,
+            Predicate<Content> selected,
+            Object source) {
         if (view != null) {
             check(request, achieved, view.siblings(), view.context(), source);
-        } else if (!mayRemain(request, requiredWrites(request), content -> !content.tombstone())) {
-            oracle.reportProblem(source + " returned " + request.key() + ", which was deleted before or never written");
+        } else if (!mayRemain(request, requiredWrites(request), selected.and(content -> !content.tombstone()))) {
+            oracle.reportProblem(
+                    source + " returned " + request.key() + ", whose value was removed before or never written");
         }
     }
 

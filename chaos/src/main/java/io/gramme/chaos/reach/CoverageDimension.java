@@ -13,6 +13,7 @@ public enum CoverageDimension {
     LISTS(CoverageEvent.LIST_ENDED),
     CLEARS(CoverageEvent.KEY_CLEARED),
     COUNTS(CoverageEvent.COUNT_ENDED),
+    INDEXES(CoverageEvent.FIND_ENDED, CoverageEvent.INDEX_COMPARED),
     CONDITIONS(CoverageEvent.ETAG_MATCHED, CoverageEvent.DOCUMENT_CONDITION_MET),
     EXPIRY(CoverageEvent.EXPIRED_VALUE_EMPTIED),
     DOCUMENTS(

@@ -49,6 +49,10 @@ public enum Action {
     START_BACKUP(false),
     /** Kills, stops or pauses a backup agent, or makes its store fail or hang. */
     DISTURB_BACKUP(false),
+    /** Creates, drops or redefines a secondary index. */
+    INDEX_CHANGE(false),
+    /** A walk through a secondary index. */
+    FIND(false),
 
     /** A power failure: any unsynced page or directory entry may be lost. */
     POWER_CUT(true),
@@ -141,6 +145,10 @@ public enum Action {
         return this == DOCUMENT || this == DOCUMENT_BURST;
     }
 
+    boolean isIndexOperation() {
+        return this == INDEX_CHANGE || this == FIND;
+    }
+
     /** Whether this is a fault of the links between regions, or its end. */
     boolean affectsRegionLinks() {
         return compareTo(REGION_CUT) >= 0 && compareTo(WIDE_LINKS) <= 0;
@@ -190,6 +198,7 @@ public enum Action {
                 && this != BUCKET_CHANGE
                 && this != START_BACKUP
                 && this != DISTURB_BACKUP
+                && !isIndexOperation()
                 && !isDocumentOperation();
     }
 

@@ -48,6 +48,7 @@ final class ConvergencePhase {
             oracle.keys().forEach(key -> check.check(key, convergence.agreedRecord(key), "after convergence"));
             run.collectionChecks.auditAll();
             run.collectionChecks.compareWithStore(convergence, run.deadMachine() < 0);
+            run.indexes.checkSettled();
             // A damaged owner is not trusted until the dead one returns, so their partitions have no majority for
             // feeds.
             if (run.deadMachine() < 0 || plan.diskFaultMachine() < 0) {

@@ -32,6 +32,7 @@ final class HealingPhase {
         run.enterPhase("healing");
         run.workload.stopScans();
         run.documents.stop();
+        run.indexes.stop();
         run.feeds.stopFaults();
         run.backup.stopFaults();
         run.sdk.heal();

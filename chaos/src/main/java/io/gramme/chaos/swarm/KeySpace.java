@@ -3,7 +3,11 @@ package io.gramme.chaos.swarm;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.oracle.PagedQuery;
 import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.base.runtime.SeededRandomness;
+import io.gramme.node.store.causality.ValueBytes;
+import io.gramme.node.store.terms.Terms;
 import io.gramme.ring.Key;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -23,12 +27,18 @@ final class KeySpace {
     /** Includes neighbours, prefixes of each other, the extreme bytes, and characters that a path must escape. */
     private static final List<String> SORT_KEYS = List.of("\0", "..", "a", "a\0", "a/%", "b", "\u00ff", "\u00ff\u00ff");
 
+    /** The JSON of the values in indexed fields. */
+    static final List<String> SCALARS =
+            List.of("\"Ghent\"", "\"Gh\"", "\"Genk\"", "1", "1.0", "2", "-2.5", "true", "null");
+
     private final SwarmPlan plan;
+    private final boolean usesIndexes;
     private final Key queue;
     private boolean queueShared;
 
     KeySpace(SwarmPlan plan) {
         this.plan = plan;
+        this.usesIndexes = plan.usesIndexes();
         this.queue = Key.of(BUCKETS.get(plan.seed() % 3 == 0 ? 1 : 0), "queue");
     }
 
@@ -47,6 +57,34 @@ final class KeySpace {
             return queueItem(random.nextInt(QUEUE_ITEMS));
         }
         return choice > 12 && plan.keyMix() == SwarmPlan.KeyMix.CROWDED ? crowdKey(random.nextInt(CROWD_KEYS)) : plain;
+    }
+
+    /** Few keys may exceed the limit of terms, because many would stop all finds. */
+    static boolean mayOverflow(Step step, Key key) {
+        return step.action() == Action.WRITE_BLIND
+                && !key.isItem()
+                && Arrays.equals(key.name(), PagedQuery.bytes("k1"));
+    }
+
+    /**
+     * Returns a value that contains a text. In a run with indexes, most values are JSON with further fields.
+     *
+     * @param mayOverflow whether it may have so many terms that it exceeds the limit, alone or with a sibling
+     */
+    ValueBytes value(String text, boolean mayOverflow) {
+        Randomness random = usesIndexes ? new SeededRandomness(plan.seed() + text.hashCode()) : null;
+        if (random == null || random.nextInt(12) == 0) {
+            return ValueBytes.of(text);
+        }
+        int first = random.nextInt(3) * Terms.MAX_TERMS;
+        List<?> tags = mayOverflow && random.nextInt(3) == 0
+                ? IntStream.range(first, first + Terms.MAX_TERMS + 1 - random.nextInt(2) * 500)
+                        .boxed()
+                        .toList()
+                : SCALARS.stream().filter(tag -> random.nextInt(4) == 0).toList();
+        String city = random.nextInt(6) == 0 ? "{}" : pick(SCALARS, random);
+        return ValueBytes.of("{\"id\":\"" + text + "\",\"city\":" + city + ",\"n\":" + random.nextInt(8) + ",\"tags\":"
+                + tags + "}");
     }
 
     static String randomBucket(Randomness random) {

@@ -34,6 +34,7 @@ final class RunContext {
     final SettingChanges settingChanges;
     final StrongTraffic strong;
     final DocumentTraffic documents;
+    final IndexTraffic indexes;
     final FeedConsumers feeds;
     final BackupTraffic backup;
     final SdkClients sdk;
@@ -92,6 +93,7 @@ final class RunContext {
                 new FindingsSink(oracle::reportProblem, coverage::count));
         this.regionOperator = new RegionOperator(
                 cluster, plan, new RegionOperator.Collaborators(faults, operators, strong, regionOracles, coverage));
+        this.indexes = new IndexTraffic(this);
         this.cluster.tapMessages(coverage.tap(documents.tap(new RecordTap(oracle, SdkClients::owns)), cluster));
     }
 

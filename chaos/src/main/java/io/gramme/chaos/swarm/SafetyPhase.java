@@ -96,6 +96,8 @@ final class SafetyPhase {
             run.strong.apply(step);
         } else if (step.action().isDocumentOperation()) {
             run.documents.apply(step);
+        } else if (step.action().isIndexOperation()) {
+            run.indexes.apply(step);
         } else if (step.action() == Action.START_FEED_CONSUMER) {
             run.feeds.add(FeedTraffic.buckets(plan), plan.hasStrongKeys(), step.randomness());
         } else if (step.action() == Action.START_BACKUP) {

@@ -74,6 +74,7 @@ public record SwarmPlan(
         }
         plan = SettingSteps.maybeAddTo(plan);
         plan = plan.isShort() ? BackupSteps.maybeAddTo(plan) : plan;
+        plan = IndexSteps.maybeAddTo(plan);
         return bias.chooseStreams(random.fork("streams")) ? plan.withStreams() : plan;
     }
 
@@ -208,6 +209,11 @@ public record SwarmPlan(
                         .noneMatch(
                                 step -> step.action() == Action.REGION_LOSS || step.action() == Action.REGION_REMOVAL);
         return keepsData && new SeededRandomness(seed).fork("sdk").nextInt(5) < 2;
+    }
+
+    /** Whether the run has secondary indexes, and therefore JSON values. */
+    boolean usesIndexes() {
+        return steps.stream().anyMatch(step -> step.action().isIndexOperation());
     }
 
     /** Whether the plan includes bit rot. */

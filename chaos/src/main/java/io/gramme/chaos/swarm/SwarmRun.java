@@ -72,6 +72,7 @@ final class SwarmRun {
         checkDisks();
         runIf(plan.losesNodes(), this::recover);
         runIf(plan.losesNodes(), this::checkBackupRecovered);
+        runIf(plan.hasRestorePhase() || plan.losesNodes(), run.indexes::checkRecovered);
         runStage(run.collectionChecks::auditAll);
         run.strong.checkHistory();
         checkUnexpectedStops();

@@ -208,7 +208,7 @@ final class Workload {
 
     /** Writes a small value without a context and with the bucket's settings. The machine must be running. */
     Call<WriteResult> put(int machine, Key key) {
-        ValueBytes value = ValueBytes.of("w" + oracle.nextNumber());
+        ValueBytes value = keys.value("w" + oracle.nextNumber(), false);
         return put(
                 machine,
                 key,
@@ -281,7 +281,7 @@ final class Workload {
         String text = "w" + oracle.nextNumber() + "-";
         int maxBytes = op.random.nextInt(LARGE_VALUE_ODDS) == 0 ? 2 * WireLimits.MAX_FRAME_BYTES : plan.valueBytes();
         String padded = text + "x".repeat(minBytes + op.random.nextInt(maxBytes));
-        return Content.value(ValueBytes.of(padded), "text/plain", wallMillis(op));
+        return Content.value(keys.value(padded, KeySpace.mayOverflow(op.step, op.key)), "text/plain", wallMillis(op));
     }
 
     private void read(
