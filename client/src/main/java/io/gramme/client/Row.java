@@ -66,11 +66,6 @@ public final class Row<K, V> {
         return content().value();
     }
 
-    /** Returns the {@linkplain #value() value} with its context, ETag and times. */
-    public Versioned<V> versioned() {
-        return content().versioned();
-    }
-
     /** Returns the context to pass to the next put or delete of this key or item. */
     public Context context() {
         return content().context();

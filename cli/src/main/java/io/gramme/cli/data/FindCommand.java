@@ -179,12 +179,10 @@ public final class FindCommand implements Runnable {
     /** A postal code or a year may be stored as a string, which never equals a number. */
     private void explainTypes() {
         Stream.concat(values.stream(), Stream.of(from, to))
-                .filter(argument ->
-                        argument != null && NON_STRING.matcher(argument).matches())
+                .filter(text -> text != null && NON_STRING.matcher(text).matches())
                 .distinct()
-                .forEach(argument -> cli.console()
-                        .note(argument + " was not read as a string; if the field holds strings, pass '\"" + argument
-                                + "\"'"));
+                .map(text -> text + " was not read as a string; if the field holds strings, pass '\"" + text + "\"'")
+                .forEach(cli.console()::note);
     }
 
     private String continuationCommand(String nextCursor) {

@@ -19,6 +19,7 @@ import io.gramme.cli.output.TextTable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -197,12 +198,8 @@ public final class IndexCommand {
             return response;
         }
         CommandFailure failure = response.failure();
-        String message = String.join(
-                "\n",
-                String.valueOf(failure.getMessage())
-                        .lines()
-                        .map(PrintableName::escapeControls)
-                        .toList());
+        List<String> lines = String.valueOf(failure.getMessage()).lines().toList();
+        String message = lines.stream().map(PrintableName::escapeControls).collect(Collectors.joining("\n"));
         throw switch (response.problemType()) {
             case "no-such-route" ->
                 new CommandFailure(
