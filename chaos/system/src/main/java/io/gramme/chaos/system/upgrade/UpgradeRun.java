@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * Upgrades three nodes of the older release, rolls back, upgrades again and raises the feature level. Between these
  * steps it checks the lists of a bucket that the older release has written, and afterwards it patches that release's
  * JSON values. Finally it enables strong keys and restarts the nodes again while both kinds of counter are incremented.
- * Consumers of the change feed follow two buckets from the rise of the level to the end.
+ * Consumers of the change feed follow two buckets from the rise of the level to the end, and an index is built over the
+ * older release's values.
  */
 final class UpgradeRun implements AutoCloseable {
     private static final List<String> JVM_OPTIONS =
@@ -31,6 +32,7 @@ final class UpgradeRun implements AutoCloseable {
     private static final Duration REFUSAL_TIMEOUT = Duration.ofSeconds(60);
     private static final int WARM_UP_MILLIS = 10_000;
     private static final int COLLECTIONS_LEVEL = 4;
+    private static final int INDEXES_LEVEL = 5;
 
     private final Releases releases;
     private final UpgradeOptions options;
@@ -41,6 +43,7 @@ final class UpgradeRun implements AutoCloseable {
     private final StrongChecks strong;
     private final DocumentChecks documents;
     private final FeedChecks feeds;
+    private final IndexChecks indexes;
     private final List<String> reportRows = new ArrayList<>();
     private final List<String> failedChecks = new ArrayList<>();
     private @Nullable Applications applications;
@@ -63,6 +66,7 @@ final class UpgradeRun implements AutoCloseable {
         this.strong = new StrongChecks(cluster, violations);
         this.documents = new DocumentChecks(cluster, violations);
         this.feeds = new FeedChecks(cluster, violations);
+        this.indexes = new IndexChecks(cluster, violations);
     }
 
     /** Returns whether all checks passed. */
@@ -72,6 +76,7 @@ final class UpgradeRun implements AutoCloseable {
         log("three nodes of the older release are ready");
         lists.write();
         documents.write();
+        indexes.write();
         log("wrote %d keys", options.keys());
         Haproxy proxy = Haproxy.isInstalled() ? Haproxy.start(cluster) : null;
         try (Applications apps = new Applications(cluster, options, releases.older)) {
@@ -109,6 +114,11 @@ final class UpgradeRun implements AutoCloseable {
             documents.expectRefusalsOnBothReleases(rollbackNodes.get(0));
             feeds.expectRefusalsOnBothReleases(rollbackNodes.get(0));
         }
+        if (olderLevel < INDEXES_LEVEL) {
+            indexes.expectRefusals(cluster.nodes().stream()
+                    .filter(node -> node != rollbackNodes.get(0))
+                    .toList());
+        }
         if (rollbackNodes.size() > 1) {
             measureStep(
                     "rollback of the others",
@@ -116,7 +126,12 @@ final class UpgradeRun implements AutoCloseable {
         }
         measureStep("second upgrade, node by node", () -> rollbackNodes.forEach(node -> restart(node, this::upgrade)));
         expectLevel(olderLevel);
+        if (olderLevel < INDEXES_LEVEL) {
+            indexes.expectRefusals(cluster.nodes());
+        }
         raiseLevel(olderLevel < COLLECTIONS_LEVEL);
+        measureStep("index built over older values", () -> indexes.buildUnderLoad(options.requestsPerSecond() / 2));
+        indexes.expectFindsEqualGets();
         measureStep("patches of older values", () -> documents.expectPatches(apps.olderClient()));
         measureStep("initial copy of the listed keys", () -> {
             feeds.startConsumer(PagedList.BUCKET);
@@ -129,6 +144,11 @@ final class UpgradeRun implements AutoCloseable {
             log("both releases have feature level %d, so the cluster does not reject older nodes", olderLevel);
         }
         restartWithCounters(apps);
+        indexes.expectFindsEqualGets();
+        expectIntactWrites(apps);
+    }
+
+    private void expectIntactWrites(Applications apps) {
         if (!apps.olderSdkUsesStreams()) {
             failedChecks.add("the SDK of the older release uses no client streams");
         }
