@@ -46,7 +46,7 @@ final class BackupCluster {
     private final BenchmarkRun run;
     private final MeasuredCluster cluster;
     private final BackupAgent agent;
-    private final BackupTargets targets;
+    private final TargetTable targets;
     private final ComparedStore store;
     private final GrammeClient client;
     private final AsyncBucket<String, byte[]> bucket;
@@ -56,7 +56,7 @@ final class BackupCluster {
     private int newBuckets;
 
     /** Writes the keys. */
-    BackupCluster(BenchmarkRun run, MeasuredCluster cluster, BackupAgent agent, BackupTargets targets) {
+    BackupCluster(BenchmarkRun run, MeasuredCluster cluster, BackupAgent agent, TargetTable targets) {
         this.run = run;
         this.cluster = cluster;
         this.agent = agent;

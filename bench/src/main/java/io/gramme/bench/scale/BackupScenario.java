@@ -29,7 +29,7 @@ final class BackupScenario {
         Runtime.getRuntime()
                 .addShutdownHook(new Thread(
                         () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
-        BackupTargets targets = new BackupTargets();
+        TargetTable targets = new TargetTable();
         List<String> scenes = SCENES.stream().filter(selected::contains).toList();
         if (!scenes.equals(List.of("heap"))) {
             try (MeasuredCluster cluster = run.cluster(run.builds.get(0), NODES).start();

@@ -30,6 +30,7 @@ final class ComparedStore {
     private final BenchmarkRun run;
     private final Supplier<List<Long>> pids;
     private final Map<String, Load.Workload> workloads = new HashMap<>();
+    private final Map<String, Integer> inFlight = new HashMap<>();
     private final List<Runnable> afterTrialTasks = new ArrayList<>();
 
     /** The successes per second and the latencies of one trial. */
@@ -53,6 +54,10 @@ final class ComparedStore {
             throw new IllegalArgumentException(
                     "this scene measures one distribution; use bench/run scale requests --beside DIR to compare two");
         }
+        checkLoadOptions(run);
+    }
+
+    static void checkLoadOptions(BenchmarkRun run) {
         if (run.intOption("keys") <= run.intOption("clients")) {
             throw new IllegalArgumentException("--keys must exceed --clients, which is " + run.intOption("clients")
                     + ", but is " + run.intOption("keys"));
@@ -80,7 +85,27 @@ final class ComparedStore {
     }
 
     void addWorkload(String workload, Load.Workload operations) {
+        addWorkload(workload, run.intOption("clients"), operations);
+    }
+
+    /** @param requests the number of requests in flight at full speed */
+    void addWorkload(String workload, int requests, Load.Workload operations) {
         workloads.put(workload, () -> outcomes.count(operations.next()));
+        inFlight.put(workload, requests);
+    }
+
+    Load.Workload workload(String workload) {
+        return workloads.get(workload);
+    }
+
+    /** Returns the median latency of a trial with one request in flight. Throws if a request fails. */
+    double sequentialMedianMillis(String workload) throws InterruptedException {
+        PhaseStats phase = runTrial(Load.closedLoop(1, workloads.get(workload))).phase;
+        finishTrial();
+        if (phase.failures() > 0) {
+            throw new IllegalStateException("requests to " + name + " failed: " + phase.describeErrors());
+        }
+        return phase.percentileMillis(50);
     }
 
     /** Runs the workloads in turn until the given time of {@link System#nanoTime}, and each at least once. */
@@ -88,7 +113,7 @@ final class ComparedStore {
         do {
             StringBuilder line = new StringBuilder("warm-up of " + name + ", successes per second:");
             for (String workload : names) {
-                Load load = Load.closedLoop(run.intOption("clients"), workloads.get(workload));
+                Load load = Load.closedLoop(inFlight.get(workload), workloads.get(workload));
                 line.append(' ').append(workload).append(' ').append(Math.round(runTrial(load).perSecond));
                 finishTrial();
             }
@@ -102,7 +127,7 @@ final class ComparedStore {
         String rate = run.options.text("rate");
         return () -> runTrial(
                 rate.isEmpty()
-                        ? Load.closedLoop(run.intOption("clients"), workloads.get(workload))
+                        ? Load.closedLoop(inFlight.get(workload), workloads.get(workload))
                         : Load.atRate(run.intOption("rate"), workloads.get(workload)));
     }
 

@@ -36,9 +36,10 @@ final class ExternalCluster implements AutoCloseable {
         this.directory = WORK_DIRECTORY.resolve(name);
     }
 
-    static ExternalCluster startCassandra() throws IOException, InterruptedException {
+    /** @param commitLogSync {@code periodic}, or {@code batch} for an fsync before each acknowledgement */
+    static ExternalCluster startCassandra(String commitLogSync) throws IOException, InterruptedException {
         ExternalCluster cluster = new ExternalCluster("cassandra", BASE_PORT + 331);
-        return cluster.start(cluster.directory.toString(), Integer.toString(cluster.port));
+        return cluster.start(cluster.directory.toString(), Integer.toString(cluster.port), commitLogSync);
     }
 
     /** @param toolsDirectory the directory that contains etcd, or an empty string to search the PATH */

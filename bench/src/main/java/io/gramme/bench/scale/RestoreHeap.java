@@ -25,7 +25,7 @@ final class RestoreHeap {
 
     private RestoreHeap() {}
 
-    static void measure(BenchmarkRun run, BackupTargets targets) throws IOException, InterruptedException {
+    static void measure(BenchmarkRun run, TargetTable targets) throws IOException, InterruptedException {
         int keys = run.intOption("heap-keys");
         ValueGenerator values = new ValueGenerator(run.intOption("heap-value-bytes"));
         try (MeasuredCluster cluster = run.cluster(run.builds.get(0), 1).start();

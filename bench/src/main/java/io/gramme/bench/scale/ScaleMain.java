@@ -48,6 +48,7 @@ public final class ScaleMain {
             new Scenario("documents", DocumentsScenario.DEFAULTS, DocumentsScenario::run),
             new Scenario("feed", FeedScenario.DEFAULTS, FeedScenario::run),
             new Scenario("backup", BackupScenario.DEFAULTS, BackupScenario::run),
+            new Scenario("indexes", IndexesScenario.DEFAULTS, IndexesScenario::run),
             new Scenario("regions", RegionsScenario.DEFAULTS, RegionsScenario::run));
 
     private ScaleMain() {}

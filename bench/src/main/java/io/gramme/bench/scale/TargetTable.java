@@ -2,8 +2,8 @@ package io.gramme.bench.scale;
 
 import java.io.IOException;
 
-/** The table of the scenario {@code backup}: a row for each target, with its figure, baseline and their ratio. */
-final class BackupTargets {
+/** The table of a scenario with targets: a row for each target, with its figure, baseline and their ratio. */
+final class TargetTable {
     private final Report report = new Report();
 
     /** One side of a pair. */
