@@ -246,6 +246,23 @@ class FindRowsSimTest {
         assertThat(fixture.walk(fixture.all(false), 7)).isEqualTo(numberRows(0, 20));
     }
 
+    /** They may be the largest records of the bucket, and every concurrent find reads all of them. */
+    @Test
+    void overflowKeysAreReadOneAtATime() {
+        fixture.build("/n");
+        IntStream.range(0, 8).forEach(n -> putOverflowing(key("k" + n), n));
+        List<ReplicaRead> reads = fixture.sent(ReplicaRead.class);
+
+        Call<FindResult> call = fixture.send(fixture.all(false), null, 100);
+        cluster.simulation().loop().runUntil(Duration.ofSeconds(1), Duration.ofNanos(1_000), () -> !reads.isEmpty());
+        List.of(1, 2).forEach(peer -> cluster.machine(peer).pause());
+        cluster.run(Duration.ofMillis(10));
+        assertThat(reads.stream().map(ReplicaRead::key).distinct()).hasSize(1);
+
+        List.of(1, 2).forEach(peer -> cluster.machine(peer).resume());
+        assertThat(rows(fixture.pageOf(call))).isEqualTo(numberRows(0, 8));
+    }
+
     @Test
     void anOverflowKeyThatFillsThePageInALaterRoundHidesNoOtherRow() {
         fixture.build("/n");

@@ -178,7 +178,7 @@ final class FindOperation implements RequestTimer.Timed, TermRound.Listener {
         while (!finished) {
             if (!reading.isEmpty() && reading.element().decided) {
                 pass(reading.remove());
-            } else if (!unread.isEmpty() && reading.size() < maxReads()) {
+            } else if (!unread.isEmpty() && reading.size() < maxReads() && !isReadingOverflowKey()) {
                 read(unread.remove());
             } else {
                 break;
@@ -209,6 +209,11 @@ final class FindOperation implements RequestTimer.Timed, TermRound.Listener {
                 complete(page.finish(ring().epoch()));
             }
         }
+    }
+
+    /** Such a key is read alone, because it may be very large and every find reads it. */
+    private boolean isReadingOverflowKey() {
+        return !reading.isEmpty() && reading.element().entry == null;
     }
 
     private boolean mustEnd() {
@@ -244,7 +249,7 @@ final class FindOperation implements RequestTimer.Timed, TermRound.Listener {
         }
         boolean isIndexed = candidate.entry != null;
         byte[] reach = isIndexed ? scannedTo : page.remainder().end();
-        if (!(result instanceof ReadResult.Found found && page.add(candidate.key, found.view(), reach, isIndexed))) {
+        if (!(result instanceof ReadResult.Found found && page.add(candidate.key, found.view(), reach))) {
             misses++;
         }
         candidate.decided = true;

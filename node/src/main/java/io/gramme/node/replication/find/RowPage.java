@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The rows of one page of a find. A row stands at its key's current first matching term, whichever entry led to it.
@@ -35,6 +36,8 @@ final class RowPage {
     private final Set<Key> keys = new HashSet<>();
     private NameRange remainder;
     private long valueBytes;
+    /** The first row that did not fit, at which the next page starts. */
+    private byte @Nullable [] firstOmitted;
 
     RowPage(FindRequest request) {
         Match match = request.match();
@@ -59,10 +62,9 @@ final class RowPage {
      * Adds a key that has been read, if it matches and belongs on this page or a later one.
      *
      * @param scannedTo a key beyond this position is left to the scan that returns its entry
-     * @param countsBytes whether its size helps to fill the page
      * @return whether the key was added
      */
-    boolean add(Key key, LiveView view, byte[] scannedTo, boolean countsBytes) {
+    boolean add(Key key, LiveView view, byte[] scannedTo) {
         Match.Term term = request.match().firstTerm(view);
         byte[] entry = term == null ? null : TermEntry.of(term.encoded(), key);
         if (term == null
@@ -73,16 +75,32 @@ final class RowPage {
             return false;
         }
         ListedKey listed = ListedKey.of(key, view, request.values() ? Detail.VALUES : Detail.NAMES);
-        (remainder.contains(entry) ? ahead : placed).put(entry, new Row(listed, term.scalars()));
-        if (countsBytes) {
-            // A row carries its whole term, which may be as long as its value, even if the request omits values.
-            valueBytes += request.values()
-                    ? listed.valueBytes()
-                    : term.scalars().stream()
-                            .mapToLong(scalar -> scalar.text().length())
-                            .sum();
-        }
+        Row row = new Row(listed, term.scalars());
+        (remainder.contains(entry) ? ahead : placed).put(entry, row);
+        valueBytes += bytesOf(row);
+        trim();
         return true;
+    }
+
+    /** A row carries its whole term, which may be as long as its value, even if the request omits values. */
+    private long bytesOf(Row row) {
+        return request.values()
+                ? row.listed().valueBytes()
+                : row.term().stream().mapToLong(term -> term.text().length()).sum();
+    }
+
+    /** Releases the last rows at once if those before them fill the page, because rows arrive in any order. */
+    private void trim() {
+        while (true) {
+            NavigableMap<byte[], Row> rows = ahead.isEmpty() ? placed : ahead;
+            long otherBytes = valueBytes - bytesOf(rows.lastEntry().getValue());
+            if (placed.size() + ahead.size() <= request.limit() && otherBytes < ListResult.MAX_VALUE_BYTES) {
+                return;
+            }
+            byte[] omitted = rows.pollLastEntry().getKey();
+            firstOmitted = firstOmitted == null || range.compare(omitted, firstOmitted) < 0 ? omitted : firstOmitted;
+            valueBytes = otherBytes;
+        }
     }
 
     /** Records that every candidate before a position has been decided. */
@@ -99,13 +117,13 @@ final class RowPage {
     }
 
     boolean isFull() {
-        return missingRows() <= 0 || valueBytes >= ListResult.MAX_VALUE_BYTES;
+        return missingRows() <= 0 || (ahead.isEmpty() && valueBytes >= ListResult.MAX_VALUE_BYTES);
     }
 
     FindResult.Page finish(Epoch epoch) {
         byte[] next = remainder.isEmpty() ? null : remainder.start();
-        while (placed.size() > request.limit()) {
-            next = range.before(placed.pollLastEntry().getKey());
+        if (firstOmitted != null && !remainder.contains(firstOmitted)) {
+            next = range.before(firstOmitted);
         }
         List<Row> rows = new ArrayList<>(placed.values());
         return new FindResult.Page(rows, next, epoch);

@@ -69,7 +69,7 @@ class RowPageTest {
         RowPage page = new RowPage(
                 new FindRequest(match, range.before(entry(match, scanned.get(0))), limit, true, null, 1_000, "find"));
         for (int row : candidates) {
-            page.add(key(row), view(current.get(row % KEYS)), scannedTo, true);
+            page.add(key(row), view(current.get(row % KEYS)), scannedTo);
             page.advanceTo(range.after(entry(match, row)));
         }
         page.advanceTo(scannedTo);
@@ -94,17 +94,40 @@ class RowPageTest {
                 .isEqualTo(expected.size() > limit ? range.before(entry(match, expected.get(limit))) : scannedTo);
     }
 
+    /** A value of half the bytes of a page. */
+    private static LiveView largeView() {
+        String json = "{\"n\":1}" + " ".repeat((int) ListResult.MAX_VALUE_BYTES / 2);
+        Sibling half =
+                new Sibling(new Dot(1, 1), 1, Content.value(ValueBytes.of(json), "text/plain", 1), null, List.of());
+        return new LiveView(List.of(half), CausalContext.EMPTY);
+    }
+
     @Test
     void largeValuesFillAPageBeforeItsLimit() {
         Match match = new Match(INDEX, List.of(), Match.Range.ANY, false);
         RowPage page = new RowPage(new FindRequest(match, null, 1_000, true, null, 1_000, "find"));
-        String json = "{\"n\":1}" + " ".repeat((int) ListResult.MAX_VALUE_BYTES / 2);
-        Sibling half =
-                new Sibling(new Dot(1, 1), 1, Content.value(ValueBytes.of(json), "text/plain", 1), null, List.of());
 
-        page.add(key(0), new LiveView(List.of(half), CausalContext.EMPTY), match.upperBound(), true);
+        page.add(key(0), largeView(), match.upperBound());
+        page.add(key(1), largeView(), match.upperBound());
+        page.advanceTo(entry(match, 11));
         assertThat(page.isFull()).isFalse();
-        page.add(key(1), new LiveView(List.of(half), CausalContext.EMPTY), match.upperBound(), true);
+        page.advanceTo(entry(match, 12));
         assertThat(page.isFull()).isTrue();
+    }
+
+    /** Overflow keys are read first and in any order, and they are the largest. */
+    @Test
+    void leavesTheRowsBeyondItsBytesToTheNextPage() {
+        Match match = new Match(INDEX, List.of(), Match.Range.ANY, false);
+        RowPage page = new RowPage(new FindRequest(match, null, 1_000, true, null, 1_000, "find"));
+
+        for (int n : List.of(4, 3, 0, 2, 1, 5)) {
+            page.add(key(n), largeView(), match.upperBound());
+        }
+        page.advanceTo(match.upperBound());
+        FindResult.Page result = page.finish(Epoch.NONE);
+
+        assertThat(result.rows()).extracting(row -> row.listed().key()).containsExactly(key(0), key(1));
+        assertThat(result.next()).isEqualTo(entry(match, 12));
     }
 }
