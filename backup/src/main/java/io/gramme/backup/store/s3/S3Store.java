@@ -45,6 +45,7 @@ import software.amazon.awssdk.utils.Md5Utils;
 public final class S3Store implements ObjectStore {
     private static final Pattern LOCATION = Pattern.compile("(?i)s3://([\\w.-]+)(/.*)?");
     private static final Duration CALL_TIMEOUT = Duration.ofMinutes(3);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(20);
 
     private final S3Client client;
     private final Duration callTimeout;
@@ -104,7 +105,7 @@ public final class S3Store implements ObjectStore {
             HttpURLConnection connection = (HttpURLConnection)
                     FunctionalUtils.invokeSafely(() -> uri.toURL().openConnection());
             connection.setConnectTimeout(5_000);
-            connection.setReadTimeout(20_000);
+            connection.setReadTimeout((int) READ_TIMEOUT.toMillis());
             if (connection instanceof HttpsURLConnection https) {
                 https.setSSLSocketFactory(sockets);
             }
@@ -153,7 +154,10 @@ public final class S3Store implements ObjectStore {
         try {
             long deadlineNanos = System.nanoTime() + callTimeout.toNanos();
             return client.getObject(
-                    get -> get.bucket(bucket).key(root + name).range(range),
+                    get -> get.bucket(bucket)
+                            .key(root + name)
+                            .range(range)
+                            .overrideConfiguration(call -> call.apiCallTimeout(callTimeout.plus(READ_TIMEOUT))),
                     (response, body) -> readUntil(body, deadlineNanos));
         } catch (RuntimeException e) {
             return switch (S3Failures.code(e)) {
@@ -164,7 +168,10 @@ public final class S3Store implements ObjectStore {
         }
     }
 
-    /** The SDK's timeout cannot end a body that trickles, because closing it needs a lock that the reader holds. */
+    /**
+     * The SDK's timeout cannot end a body that trickles, because closing it needs a lock that the reader holds. It must
+     * not even be waiting for that lock when this deadline passes: the JDK then drains the body, and blocks the SDK.
+     */
     private byte[] readUntil(AbortableInputStream body, long deadlineNanos) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         byte[] buffer = new byte[1 << 16];
