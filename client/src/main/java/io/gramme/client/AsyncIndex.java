@@ -93,8 +93,9 @@ public final class AsyncIndex<K, V> {
 
     /** See {@link Index#create}. */
     public CompletableFuture<IndexStatus> create(String... fields) {
-        String body =
-                Arrays.stream(fields).map(JsonObject::quote).collect(Collectors.joining(",", "{\"fields\":[", "]}"));
+        String body = Arrays.stream(fields)
+                .map(JsonObject::literalOf)
+                .collect(Collectors.joining(",", "{\"fields\":[", "]}"));
         Call put = call("PUT", Paths.INDEXES, "");
         Map<String, String> headers = new HashMap<>(put.headers());
         headers.put("Content-Type", "application/json");

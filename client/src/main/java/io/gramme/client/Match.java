@@ -114,9 +114,9 @@ public final class Match {
 
     private static String toJson(@Nullable Object value) {
         if (value instanceof CharSequence || value instanceof Character || value instanceof UUID) {
-            return JsonObject.quote(value.toString());
+            return JsonObject.literalOf(value.toString());
         } else if (value instanceof Enum<?> constant) {
-            return JsonObject.quote(constant.name());
+            return JsonObject.literalOf(constant.name());
         }
         String literal = String.valueOf(value);
         if (value == null

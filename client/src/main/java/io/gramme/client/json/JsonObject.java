@@ -36,7 +36,7 @@ public final class JsonObject {
     }
 
     /** Returns the JSON literal of a string. */
-    public static String quote(String unescaped) {
+    public static String literalOf(String unescaped) {
         StringBuilder text = new StringBuilder();
         appendQuoted(text, unescaped);
         return text.toString();

@@ -9,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -45,7 +44,7 @@ public final class IndexSpec {
         this.bucket = bucket.clone();
         this.fields = List.copyOf(fields);
         this.paths = fields.stream().map(IndexSpec::parsePointer).toList();
-        require(Set.copyOf(fields).size() == fields.size(), "the fields " + fields + " name one field twice");
+        require(fields.stream().distinct().count() == fields.size(), "the fields " + fields + " name one field twice");
         ByteSink out = new ByteSink(64).fixed8(EXTRACTOR_VERSION).bytes(bucket).fixed8(fields.size());
         fields.forEach(out::text);
         this.encoded = out.toByteArray();
