@@ -63,7 +63,13 @@ public final class Row<K, V> {
      * @throws SiblingsException if the row has siblings and the bucket has no resolver; other rows are not affected
      */
     public V value() {
-        return content().value();
+        try {
+            return content().value();
+        } catch (SiblingsException unresolved) {
+            throw new SiblingsException(
+                    unresolved.siblings(),
+                    " of the key " + key() + " and no resolver; call withResolver on the bucket, or read siblings()");
+        }
     }
 
     /** Returns the context to pass to the next put or delete of this key or item. */

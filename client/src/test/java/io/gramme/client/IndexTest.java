@@ -99,7 +99,9 @@ class IndexTest {
         assertThat(item.term()).containsExactly(false, Double.POSITIVE_INFINITY);
         assertThat(item.context()).isEqualTo(new Context("c2"));
         assertThat(item.siblings().all()).map(Sibling::value).containsExactly("x", "y");
-        assertThatThrownBy(item::value).isInstanceOf(SiblingsException.class);
+        assertThatThrownBy(item::value)
+                .isInstanceOf(SiblingsException.class)
+                .hasMessageContainingAll("the key " + item.key(), "withResolver");
         assertThat(cluster.bucket
                         .withResolver(values -> String.join("+", values))
                         .index("i")

@@ -16,10 +16,11 @@ import io.gramme.cli.output.TextTable;
 import io.gramme.client.transport.StoredJson;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -97,6 +98,7 @@ public final class FindCommand implements Runnable {
     Integer r;
 
     private boolean headerPrinted;
+    private boolean siblingsHidden;
 
     public FindCommand(CliContext cli) {
         this.cli = cli;
@@ -126,21 +128,29 @@ public final class FindCommand implements Runnable {
             }
         } while (nextCursor != null && count < limit);
         cli.console().document(document.put("cursor", nextCursor), () -> formatRows(rows));
+        if (siblingsHidden) {
+            cli.console()
+                    .warn("some rows have siblings from concurrent writes, and the value shown may not be the one that"
+                            + " matches; gramme get shows them all, and gramme resolve keeps one");
+        }
         if (nextCursor != null) {
-            cli.console().suggestNext(continuationCommand(nextCursor));
+            cli.console().suggestNext(formatCommand() + ShellQuoting.formatOption("--cursor", nextCursor));
         } else if (count == 0 && cursor == null) {
-            cli.console().note("no rows match" + (prefix == null ? "" : "; a prefix matches only strings"));
-            explainTypes();
+            explainNoRows();
         }
     }
 
-    private CliResponse fetchPage(long limit, @Nullable String pageCursor) {
+    private QueryStringBuilder condition() {
         String equalTo = values.stream().map(FindCommand::toScalar).collect(Collectors.joining(",", "[", "]"));
-        QueryStringBuilder query = new QueryStringBuilder()
+        return new QueryStringBuilder()
                 .add("eq", values.isEmpty() ? null : equalTo)
                 .add("prefix", prefix)
                 .add("from", from == null ? null : toScalar(from))
-                .add("to", to == null ? null : toScalar(to))
+                .add("to", to == null ? null : toScalar(to));
+    }
+
+    private CliResponse fetchPage(long limit, @Nullable String pageCursor) {
+        QueryStringBuilder query = condition()
                 .add("reverse", reverse ? "true" : null)
                 .add("limit", limit)
                 .add("cursor", pageCursor)
@@ -149,8 +159,8 @@ public final class FindCommand implements Runnable {
                 .add("timeout", cli.timeout);
         CliRequest request = CliRequest.get(IndexCommand.path("/v1/find/", bucket, index) + query);
         CliResponse response = cli.http(KeyLister.TIMEOUT).send(cli.baseUris(), request);
-        if (response.status() == 400 && (from != null || to != null)) {
-            explainTypes();
+        if (response.status() == 400 && from != null && to != null) {
+            explainBounds(from, to);
         }
         return IndexCommand.requireSuccess(response, bucket);
     }
@@ -176,16 +186,64 @@ public final class FindCommand implements Runnable {
         return Json.compact(Json.of(argument));
     }
 
-    /** A postal code or a year may be stored as a string, which never equals a number. */
-    private void explainTypes() {
-        Stream.concat(values.stream(), Stream.of(from, to))
-                .filter(text -> text != null && NON_STRING.matcher(text).matches())
-                .distinct()
-                .map(text -> text + " was not read as a string; if the field holds strings, pass '\"" + text + "\"'")
-                .forEach(cli.console()::note);
+    /** Suggests other quotes only if they find a row: a postal code may be stored as a number or as a string. */
+    private void explainNoRows() {
+        cli.console().note("no rows match");
+        if (from != null && from.equals(to)) {
+            explainBounds(from, from);
+            return;
+        }
+        IndexProbe probe = new IndexProbe(cli, bucket, index);
+        JsonNode firstRow = probe.check();
+        // Each step of this Gray code requotes one field, so the loop tries every combination of at most three.
+        Set<String> tried = new HashSet<>(Set.of(condition().toString()));
+        for (int step = 1; firstRow.isObject() && step < 2 << values.size(); step++) {
+            requote(Integer.numberOfTrailingZeros(step));
+            if (tried.add(condition().toString())
+                    && probe.find(condition()).path("rows").has(0)) {
+                cli.console()
+                        .note("rows match with other quotes: 1 is a number, '\"1\"' a string; a prefix needs none");
+                cli.console().suggestNext(formatCommand());
+                return;
+            }
+        }
+        if (prefix != null
+                && firstRow.isObject()
+                && !firstRow.at("/term/" + values.size()).isTextual()) {
+            cli.console().note("a prefix matches only strings");
+        }
     }
 
-    private String continuationCommand(String nextCursor) {
+    private void requote(int field) {
+        if (field < values.size()) {
+            values.set(field, toggleQuotes(values.get(field)));
+        } else {
+            prefix = prefix == null ? null : unquote(prefix);
+            from = from == null ? null : toggleQuotes(from);
+            to = to == null ? null : toggleQuotes(to);
+        }
+    }
+
+    private void explainBounds(String lower, String upper) {
+        boolean lowerIsString = !NON_STRING.matcher(lower).matches();
+        if (lower.equals(upper)) {
+            cli.console().note("--to is exclusive; to find one value, pass it without --from and --to");
+        } else if (lowerIsString == NON_STRING.matcher(upper).matches()) {
+            String text = lowerIsString ? upper : lower;
+            cli.console().note(text + " was not read as a string; if the field holds strings, pass '\"" + text + "\"'");
+        }
+    }
+
+    private static String toggleQuotes(String argument) {
+        String bare = unquote(argument);
+        return !NON_STRING.matcher(bare).matches() ? argument : bare.equals(argument) ? '"' + bare + '"' : bare;
+    }
+
+    private static String unquote(String argument) {
+        return argument.replaceFirst("^\"(.*)\"$", "$1");
+    }
+
+    private String formatCommand() {
         return "gramme find " + quote(bucket) + " " + index
                 + values.stream().map(value -> " " + quote(asArgument(value))).collect(Collectors.joining())
                 + (prefix == null ? "" : PrintableName.escapeControls(ShellQuoting.formatOption("--prefix", prefix)))
@@ -194,8 +252,7 @@ public final class FindCommand implements Runnable {
                 + (reverse ? " --reverse" : "")
                 + (limitOption == null ? "" : " --limit " + limitOption)
                 + (keysOnly ? " --keys-only" : "")
-                + (r == null ? "" : " --r " + r)
-                + ShellQuoting.formatOption("--cursor", nextCursor);
+                + (r == null ? "" : " --r " + r);
     }
 
     /** Uses the JSON form of a value that resembles an option or has control characters. */
@@ -214,6 +271,8 @@ public final class FindCommand implements Runnable {
         if (keysOnly || rows.isEmpty()) {
             return rows.valueStream().map(row -> formatName(row, "\t") + "\n").collect(Collectors.joining());
         }
+        siblingsHidden |=
+                rows.valueStream().anyMatch(row -> row.path("siblings").size() > 1);
         TextTable table = new TextTable("KEY", "TERM", "SIBLINGS", "VALUE");
         rows.forEach(row -> table.row(
                 formatName(row, " --sort "),

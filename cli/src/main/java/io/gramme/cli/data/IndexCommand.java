@@ -61,13 +61,16 @@ public final class IndexCommand {
         ObjectNode status = (ObjectNode)
                 send(CliRequest.json("PUT", path, definition), bucket).json();
         status.path("warnings").forEach(warning -> cli.console().warn(warning.asText()));
-        cli.console().note("note: every find needs all partitions, so adding nodes barely raises the rate of finds");
+        cli.console().note("note: a find searches the whole cluster, so more nodes barely add finds per second");
         if (!noWait) {
             awaitReady(status, path, bucket);
         }
         cli.console().document(status, () -> "");
         cli.console()
                 .note(describe(bucket, name) + " is " + status.path("state").asText());
+        if (!noWait) {
+            new IndexProbe(cli, bucket, name).check();
+        }
         cli.console()
                 .suggestNext(
                         isReady(status)
@@ -82,7 +85,8 @@ public final class IndexCommand {
                     ExitCodes.USAGE,
                     "the field '" + PrintableName.escapeControls(field) + "' does not start with a slash",
                     "write each field as a JSON Pointer, such as "
-                            + PrintableName.escapeControls(ShellQuoting.quoteIfNeeded(pointer)));
+                            + PrintableName.escapeControls(ShellQuoting.quoteIfNeeded(pointer))
+                            + ", and quote one that has a space, such as '/Postal Code'");
         }
     }
 
@@ -92,8 +96,8 @@ public final class IndexCommand {
         JsonNode fields = status.path("fields");
         try (ProgressBar bar = new ProgressBar(cli.console(), "building", "partitions")) {
             for (long polls = 1; !isReady(status); polls++) {
-                String progress = "the index is ready in " + formatPartitions(status) + " partitions; pending nodes: "
-                        + formatList(status.path("pendingNodes"));
+                String progress = "the index is ready in " + formatPartitions(status)
+                        + " partitions; nodes that are building or down: " + formatList(status.path("pendingNodes"));
                 Duration waited = Duration.ofNanos(System.nanoTime() - startNanos);
                 if (waited.compareTo(cli.timeoutOr(waited)) > 0) {
                     throw new CommandFailure(
@@ -127,6 +131,8 @@ public final class IndexCommand {
         cli.console().document(document, () -> indexes.isEmpty() ? "" : formatTable(indexes));
         if (indexes.isEmpty()) {
             cli.console().note("bucket " + PrintableName.text(bucket) + " has no indexes");
+        } else if (!indexes.valueStream().allMatch(IndexCommand::isReady)) {
+            cli.console().note("a pending node is still building or is down; check with gramme cluster status");
         }
     }
 

@@ -164,10 +164,10 @@ final class ImportRequests {
             throw new RejectedRecord(refusal.exitCode(), message, "correct the line, or " + NEW_BUCKET_ADVICE);
         }
         if (UNFIT_VALUE_STATUSES.contains(status) || response.problemType().equals("too-many-siblings")) {
-            throw new RejectedRecord(
-                    refusal.exitCode(),
-                    message,
-                    "correct the line or raise the bucket's maxValueBytes, and run the same command again");
+            String remedy = response.problemType().equals("too-large-to-index")
+                    ? "shrink the value or its indexed arrays, or drop the index"
+                    : "correct the line or raise the bucket's maxValueBytes";
+            throw new RejectedRecord(refusal.exitCode(), message, remedy + ", and run the same command again");
         }
         throw refusal;
     }

@@ -39,7 +39,8 @@ final class LocalUpCommand implements Callable<Integer> {
     @Option(
             names = "--base-port",
             paramLabel = "PORT",
-            description = "Data port of n1 (default: GRAMME_BASE_PORT, else 7070 or the next free block).")
+            description = "Data port of n1 (default: GRAMME_BASE_PORT, else 7070 or the next free block)."
+                    + " The nodes' ports are 100 apart.")
     @Nullable
     Integer basePort;
 

@@ -14,10 +14,14 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The requests of {@code gramme find}. Golden files have its output. */
 class FindIT {
     private static final String FIND = "GET /v1/find/b/i";
+    private static final String EMPTY = "{\"rows\":[]}";
+    private static final String ROW = "{\"rows\":[{\"key\":\"a\",\"term\":[1]}]}";
 
     @AutoClose
     private final FakeNode node = new FakeNode();
@@ -40,7 +44,7 @@ class FindIT {
 
     @Test
     void anArgumentIsAJsonScalarIfItParsesAsOne() {
-        node.on(FIND, 200, Map.of(), "{\"rows\":[]}");
+        node.on(FIND, 200, Map.of(), ROW);
         find("-5", "1e999999999", "0.10000000000000000001", "null", "\"9000\"", "--from", "-1.5e3", "--to", "007");
         find("Ghent", "", "[1]", "\"a", "\"a\" b", "True", "--prefix", "90");
         assertThat(queries())
@@ -67,6 +71,65 @@ class FindIT {
         assertThat(hint).doesNotContain("\u001b", "\n");
         find(ShellWords.of(hint.substring("next: gramme find b i ".length())).toArray(String[]::new));
         assertThat(queries().get(1)).isEqualToIgnoringCase(queries().get(0) + "&cursor=c");
+    }
+
+    private void respondWith(String first, String... later) {
+        node.on(FIND, 200, Map.of(), first);
+        List.of(later).forEach(page -> node.enqueue(FIND, 200, Map.of(), page));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            9000             | '"9000"'                | eq=["9000"]
+            "1"              | 1                       | eq=[1]
+            --prefix "an"    | --prefix an             | prefix=an
+            --from 1 --to 2  | --from '"1"' --to '"2"' | from="1"&to="2"
+            """)
+    void suggestsOtherQuotesIfTheyFindARow(String typed, String suggested, String query) {
+        respondWith(EMPTY, ROW);
+        assertThat(find(typed.split(" ")).err()).contains("next: gramme find b i " + suggested + "\n");
+        assertThat(queries()).endsWith(query + "&values=false&limit=1").hasSize(3);
+    }
+
+    @Test
+    void triesEveryCombinationOfQuotesOnce() {
+        respondWith(EMPTY, ROW, EMPTY, EMPTY, ROW);
+        assertThat(find("1", "a", "2").err()).contains("next: gramme find b i '\"1\"' a '\"2\"'\n");
+        assertThat(queries()).hasSize(5).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void suggestsNoQuotesIfTheyFindNothingEither() {
+        respondWith(EMPTY, ROW, EMPTY);
+        assertThat(find("9000").err()).isEqualTo("no rows match\n");
+    }
+
+    @Test
+    void explainsAPrefixOfAFieldThatHoldsNumbers() {
+        respondWith(EMPTY, ROW);
+        assertThat(find("--prefix", "9").err()).contains("a prefix matches only strings");
+    }
+
+    @Test
+    void anEmptyPageWithACursorIsNotAnEmptyIndex() {
+        respondWith(EMPTY, "{\"rows\":[],\"next\":\"c\"}");
+        assertThat(find("9000").err()).isEqualTo("no rows match\n");
+    }
+
+    @Test
+    void aFailedProbeDoesNotFailTheFind() {
+        respondWith(EMPTY);
+        node.enqueue(FIND, 502, Map.of(), "<html>");
+        Result result = find("9000");
+        assertThat(result.err()).isEqualTo("no rows match\n");
+        assertThat(result.code()).isZero();
+    }
+
+    @Test
+    void warnsOnceAboutSiblings() {
+        String row = "{\"key\":\"a\",\"term\":[1],\"siblings\":[{\"value\":1},{\"value\":2}]}";
+        respondWith("{\"rows\":[" + row + "," + row + "]}");
+        assertThat(find().err()).containsOnlyOnce("gramme resolve");
     }
 
     @Test

@@ -282,6 +282,12 @@ class ImportOutcomesIT {
     }
 
     @Test
+    void aValueTooLargeToIndexHasItsOwnRemedy() throws IOException {
+        refuse("k", 413, "too-large-to-index");
+        assertThat(importText(line("k", "1")).err()).contains("drop the index").doesNotContain("maxValueBytes");
+    }
+
+    @Test
     void aResumedImportDoesNotHideAnEarlierRejection() throws IOException {
         String lines = line("k", "1") + line("l", "2") + line("m", "3");
         refuse("k", 413, "value-too-large");

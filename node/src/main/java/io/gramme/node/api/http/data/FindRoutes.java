@@ -113,7 +113,8 @@ public final class FindRoutes {
         String cursor = query.text("cursor", null);
         byte[] position = cursor == null ? null : cursors.decode(match, cursor);
         if (cursor != null && position == null) {
-            query.recordError("cursor was not issued for this index, eq, prefix, from, to and reverse");
+            query.recordError("cursor was not issued for this index, eq, prefix, from, to and reverse;"
+                    + " repeat the find that returned it, or start again without a cursor");
         }
         Integer limit = query.number("limit", 1, PageParameters.MAX_LIMIT);
         return new FindRequest(
