@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -118,11 +119,11 @@ public final class TermIndexes {
     public Runnable prepare(Key key, Storage.ReadOutcome before, Storage.ReadOutcome after) {
         List<Runnable> updates = new ArrayList<>(1);
         int partition = partitions.of(key.hash());
-        KeyRecord recordBefore = decode(before);
-        KeyRecord recordAfter = decode(after);
+        Function<IndexSpec, Terms> ofBefore = termsOf(before, UNKNOWN_EXPIRY);
+        Function<IndexSpec, Terms> ofAfter = termsOf(after, 0);
         for (TermIndex index : maintainedByBucket.getOrDefault(ByteBuffer.wrap(key.bucket()), List.of())) {
-            Terms termsBefore = termsOf(index, before, recordBefore, UNKNOWN_EXPIRY);
-            Terms termsAfter = termsOf(index, after, recordAfter, 0);
+            Terms termsBefore = ofBefore.apply(index.spec());
+            Terms termsAfter = ofAfter.apply(index.spec());
             updates.add(() -> index.replace(key, partition, termsBefore, termsAfter));
         }
         return () -> updates.forEach(Runnable::run);
@@ -130,17 +131,17 @@ public final class TermIndexes {
 
     /** Adds the entries of a committed record to an index that is being filled, and returns their number. */
     public int fill(TermIndex index, Key key, Storage.ReadOutcome committed) {
-        Terms terms = termsOf(index, committed, decode(committed), 0);
+        Terms terms = termsOf(committed, 0).apply(index.spec());
         index.replace(key, partitions.of(key.hash()), Terms.NONE, terms);
         return terms.encoded().size();
     }
 
-    private static Terms termsOf(
-            TermIndex index, Storage.ReadOutcome stored, @Nullable KeyRecord record, long expiryIfUnreadable) {
+    private static Function<IndexSpec, Terms> termsOf(Storage.ReadOutcome stored, long expiryIfUnreadable) {
+        KeyRecord record = decode(stored);
         if (record == null) {
-            return stored instanceof Storage.Absent ? Terms.NONE : Terms.overflow(expiryIfUnreadable);
+            return index -> stored instanceof Storage.Absent ? Terms.NONE : Terms.overflow(expiryIfUnreadable);
         }
-        return Terms.of(index.spec(), record);
+        return Terms.extractor(record);
     }
 
     private static @Nullable KeyRecord decode(Storage.ReadOutcome stored) {

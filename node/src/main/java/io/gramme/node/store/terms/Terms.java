@@ -2,15 +2,19 @@ package io.gramme.node.store.terms;
 
 import io.gramme.node.store.causality.DocumentEntry;
 import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.Sibling;
 import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.node.store.document.DocumentRenderer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /**
  * The terms under which a replica indexes a record. They depend neither on the clock nor on the bucket's settings, and
@@ -29,6 +33,9 @@ public record Terms(NavigableSet<byte[]> encoded, long expiryMillis) {
 
     /** The terms of an absent record. */
     public static final Terms NONE = new Terms(newSet(), 0);
+
+    /** Bounds the time for an array whose repeated elements give few terms. */
+    static final int MAX_ELEMENTS = 32 * MAX_TERMS;
 
     /** Bounds how often a document is rendered. */
     private static final int MAX_EXPIRY_TIMES = 16;
@@ -57,10 +64,26 @@ public record Terms(NavigableSet<byte[]> encoded, long expiryMillis) {
     }
 
     public static Terms of(IndexSpec index, KeyRecord record) {
+        return extractor(record).apply(index);
+    }
+
+    /** Returns a record's terms for several indexes, and renders a document only once for all. Not thread-safe. */
+    public static Function<IndexSpec, Terms> extractor(KeyRecord record) {
+        Source source = new Source(record, new HashMap<>(0));
+        return index -> of(index, source);
+    }
+
+    private record Source(KeyRecord record, Map<Long, LiveView> renderings) {
+        LiveView renderedAt(long timeMillis) {
+            return renderings.computeIfAbsent(timeMillis, time -> DocumentRenderer.view(record, time));
+        }
+    }
+
+    private static Terms of(IndexSpec index, Source source) {
         List<ValueBytes> values = new ArrayList<>(1);
         long valueBytes = 0;
         long lastExpiryMillis = 0;
-        for (Sibling sibling : record.siblings()) {
+        for (Sibling sibling : source.record.siblings()) {
             if (sibling.content().isLiveAt(0)) {
                 long expiryMillis = sibling.content().expiryMillis();
                 lastExpiryMillis = expiryMillis == 0 ? Long.MAX_VALUE : Math.max(lastExpiryMillis, expiryMillis);
@@ -72,13 +95,13 @@ public record Terms(NavigableSet<byte[]> encoded, long expiryMillis) {
         }
         long expiryMillis = lastExpiryMillis == Long.MAX_VALUE ? 0 : lastExpiryMillis;
         NavigableSet<byte[]> terms = newSet();
-        return valueBytes <= MAX_VALUE_BYTES && addTerms(index, record, values, terms)
+        return valueBytes <= MAX_VALUE_BYTES && addTerms(index, source, values, terms)
                 ? new Terms(terms, expiryMillis)
                 : overflow(expiryMillis);
     }
 
     /** Returns whether the terms stay within the limits, like the methods below. */
-    private static boolean addTerms(IndexSpec index, KeyRecord record, List<ValueBytes> values, Set<byte[]> terms) {
+    private static boolean addTerms(IndexSpec index, Source source, List<ValueBytes> values, Set<byte[]> terms) {
         List<List<Scalar>> union = JsonFields.emptyFields(index.fields().size());
         boolean anyLacksField = false;
         for (ValueBytes value : values) {
@@ -89,8 +112,8 @@ public record Terms(NavigableSet<byte[]> encoded, long expiryMillis) {
             addToUnion(fields, union);
             anyLacksField |= fields.stream().anyMatch(field -> field.isEmpty() || field.contains(Scalar.NULL));
         }
-        if (record.isDocument()) {
-            return addDocumentFields(index, record, union) && addProduct(union, terms);
+        if (source.record.isDocument()) {
+            return addDocumentFields(index, source, union) && addProduct(union, terms);
         }
         // If the bucket is or becomes a merge bucket, a read takes the missing fields of a value from its siblings.
         return values.size() < 2 || !anyLacksField || addProduct(union, terms);
@@ -108,11 +131,11 @@ public record Terms(NavigableSet<byte[]> encoded, long expiryMillis) {
     }
 
     /** Adds the stored scalars of each field, and those that only rendering shows: sums and absent fields. */
-    private static boolean addDocumentFields(IndexSpec index, KeyRecord record, List<List<Scalar>> union) {
+    private static boolean addDocumentFields(IndexSpec index, Source source, List<List<Scalar>> union) {
         List<List<String>> paths = index.paths();
         boolean needsRendering = paths.size() > 1;
         Set<Long> times = new TreeSet<>(Set.of(0L));
-        for (Sibling sibling : record.siblings()) {
+        for (Sibling sibling : source.record.siblings()) {
             DocumentEntry entry = sibling.entry();
             if (entry instanceof DocumentEntry.Register register && paths.contains(register.path())) {
                 JsonFields.addScalars(register.json(), union.get(paths.indexOf(register.path())));
@@ -122,11 +145,11 @@ public record Terms(NavigableSet<byte[]> encoded, long expiryMillis) {
             needsRendering |= entry instanceof DocumentEntry.Share share && paths.contains(share.path());
             times.add(sibling.content().expiryMillis());
         }
-        if (!needsRendering || times.size() > MAX_EXPIRY_TIMES) {
+        if (!needsRendering || times.size() > 1 + MAX_EXPIRY_TIMES) {
             return !needsRendering;
         }
         for (long timeMillis : times) {
-            for (Sibling rendered : DocumentRenderer.view(record, timeMillis).siblings()) {
+            for (Sibling rendered : source.renderedAt(timeMillis).siblings()) {
                 addToUnion(JsonFields.read(rendered.content().value(), paths), union);
             }
         }
@@ -137,6 +160,9 @@ public record Terms(NavigableSet<byte[]> encoded, long expiryMillis) {
     private static boolean addProduct(List<List<Scalar>> fields, Set<byte[]> terms) {
         List<byte[]> prefixes = List.of(new byte[0]);
         for (int i = 0; i < fields.size() && !prefixes.isEmpty(); i++) {
+            if (fields.get(i).size() > MAX_ELEMENTS) {
+                return false;
+            }
             Set<byte[]> scalars = newSet();
             for (Scalar scalar : i == 0 ? fields.get(i) : orNull(fields.get(i))) {
                 if (scalars.add(scalar.truncated()) && scalars.size() * prefixes.size() > MAX_TERMS) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.Content;
+import io.gramme.node.store.causality.DocumentEntry;
 import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.Sibling;
@@ -71,6 +72,8 @@ class TermsTest {
         assertThat(overflows(SINGLE, "{'a':" + array(0, 1_024) + "}")).isFalse();
         assertThat(overflows(SINGLE, "{'a':" + array(0, 1_025) + "}")).isTrue();
         assertThat(overflows(SINGLE, "{'a':[" + "1,".repeat(5_000) + "1.0]}")).isFalse();
+        assertThat(overflows(SINGLE, "{'a':[" + "1,".repeat(Terms.MAX_ELEMENTS) + "1]}"))
+                .isTrue();
         assertThat(overflows(TRIPLE, "{'a':@,'b':@,'c':[1]}".replace("@", array(0, 32))))
                 .isFalse();
         assertThat(overflows(TRIPLE, "{'a':@,'b':@,'c':@}".replace("@", array(0, 1_000))))
@@ -78,6 +81,20 @@ class TermsTest {
         assertThat(Terms.of(SINGLE, record("{'a':" + array(0, 600) + "}", "{'a':" + array(600, 1_200) + "}"))
                         .isOverflow())
                 .isTrue();
+    }
+
+    @Test
+    void aDocumentWithTooManyExpiryTimesOverflowsOnlyAnIndexThatRendersIt() {
+        assertThat(Terms.of(TRIPLE, documentWithExpiryTimes(16)).isOverflow()).isFalse();
+        assertThat(Terms.of(TRIPLE, documentWithExpiryTimes(17)).isOverflow()).isTrue();
+        assertThat(Terms.of(SINGLE, documentWithExpiryTimes(17)).isOverflow()).isFalse();
+    }
+
+    private static KeyRecord documentWithExpiryTimes(int count) {
+        List<Sibling> entries = IntStream.rangeClosed(1, count)
+                .mapToObj(i -> Sibling.of(new Dot(1, i), 1, new DocumentEntry.Element(List.of("a"), "" + i), 0, i))
+                .toList();
+        return new KeyRecord(CausalContext.through(new Dot(1, count), 1), entries, SiblingsMode.KEEP, List.of());
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.node.store.terms.IndexSpec;
 import io.gramme.node.store.terms.Terms;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,8 +59,9 @@ final class IndexLimits {
     /** A document that already exceeds a limit stays writable, so that patches can shrink it step by step. */
     static @Nullable RequestFailure checkDocument(
             Map<String, IndexSpec> indexes, KeyRecord before, KeyRecord after, Route route) {
+        Function<IndexSpec, Terms> termsAfter = Terms.extractor(after);
         for (Map.Entry<String, IndexSpec> index : indexes.entrySet()) {
-            if (Terms.of(index.getValue(), after).isOverflow()
+            if (termsAfter.apply(index.getValue()).isOverflow()
                     && !Terms.of(index.getValue(), before).isOverflow()) {
                 String excess = TOO_MANY_TERMS + " or, for a counter or several fields, more than 16 expiry times";
                 return refusal("the document would have " + excess, index.getKey(), route);
