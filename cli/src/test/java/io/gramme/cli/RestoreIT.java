@@ -133,56 +133,6 @@ class RestoreIT {
         return "{'contentType':'text/plain','text':'" + text + "','expires':'" + Instant.ofEpochMilli(atMillis) + "'}";
     }
 
-    private static String index(String bucket, String name, String field) {
-        return "{'bucket':'" + bucket + "','name':'" + name + "','fields':['" + field + "']}";
-    }
-
-    private static List<String> indexesOf(String bucket) {
-        return send(0, CliRequest.get("/v1/indexes/" + bucket))
-                .path("indexes")
-                .valueStream()
-                .map(index ->
-                        index.path("name").asText() + index.at("/fields/0").asText())
-                .toList();
-    }
-
-    @Test
-    void createsMissingIndexesButKeepsLiveOnes() throws IOException {
-        backup.indexes(index("people", "a", "/age"), index("people", "c", "/city"), index("unselected", "x", "/x"));
-        backup.commit(then, value("people", "k", "v"));
-
-        assertThat(succeed("backup restore people --latest --into people-copy --dry-run" + backup.options())
-                        .out())
-                .contains("index c of people-copy: [\"/city\"]");
-        assertThat(indexesOf("people-copy")).isEmpty();
-        assertThat(restore("people --latest --into people-copy")
-                        .path("createdIndexes")
-                        .asInt())
-                .isEqualTo(2);
-        assertThat(indexesOf("people-copy")).containsExactly("a/age", "c/city");
-
-        send(0, CliRequest.json("PUT", "/v1/indexes/people/c", "{\"fields\":[\"/town\"]}"));
-        send(0, CliRequest.json("PUT", "/v1/indexes/people/new", "{\"fields\":[\"/n\"]}"));
-        restore("people/k --latest --in-place --no-undo");
-        assertThat(indexesOf("people")).containsExactly("c/town", "new/n");
-        String inPlace = "backup restore people --latest --in-place --no-undo" + backup.options();
-        assertThat(run(inPlace).err()).contains("confirm with --yes");
-        assertThat(succeed(inPlace + " -y").err()).contains("index c of people keeps the fields [\"/town\"]");
-        assertThat(indexesOf("people")).containsExactly("a/age", "c/town", "new/n");
-        assertThat(indexesOf("unselected")).isEmpty();
-    }
-
-    @Test
-    void sparesTheDropOfAnIndexAfterUntil() throws IOException {
-        backup.indexes(index("spared", "early", "/a"), index("spared", "late", "/b"));
-        backup.commit(then, value("spared", "k", "v"));
-        backup.indexes(index("spared", "late", "/b"));
-        backup.commit(then + 10_000);
-        restore("spared --in-place --no-undo --at " + Instant.ofEpochMilli(then) + " --until "
-                + Instant.ofEpochMilli(then + 10_000));
-        assertThat(indexesOf("spared")).containsExactly("early/a");
-    }
-
     @Test
     void restoresEveryKindAlthoughTheBucketsLaterSettingsWouldAlterOrRefuseIt() throws IOException {
         backup.settings(

@@ -31,6 +31,7 @@ import io.gramme.cli.output.ProgressBar;
 import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -182,8 +183,16 @@ final class LiveCluster {
 
     void createIndex(String bucket, String name, JsonNode fields) {
         JsonNode definition = Json.object().set("fields", fields);
-        send(CliRequest.json("PUT", indexesPath(bucket) + "/" + KeyName.percentEncode(name), definition))
-                .orFail();
+        CliResponse response =
+                send(CliRequest.json("PUT", indexesPath(bucket) + "/" + KeyName.percentEncode(name), definition));
+        if (response.status() == HttpURLConnection.HTTP_CONFLICT) {
+            // An index can be created later, so a limit on their number must not keep the data from being restored.
+            cli.console()
+                    .warn("the index " + name + " is not restored: "
+                            + response.failure().getMessage());
+        } else {
+            response.orFail();
+        }
     }
 
     private static String indexesPath(String bucket) {
