@@ -7,6 +7,7 @@ import io.gramme.client.Context;
 import io.gramme.client.GrammeClient;
 import io.gramme.client.Index;
 import io.gramme.client.IndexStatus;
+import io.gramme.client.OverloadedException;
 import io.gramme.client.Items;
 import io.gramme.client.Match;
 import io.gramme.client.Range;
@@ -109,8 +110,13 @@ final class GrammeIndexedStore implements IndexedStore {
 
     @Override
     public boolean isIndexBuilt() {
-        IndexStatus status = index().status();
-        return status.ready() && status.pendingNodes().isEmpty();
+        try {
+            IndexStatus status = index().status();
+            return status.ready() && status.pendingNodes().isEmpty();
+        } catch (OverloadedException e) {
+            // The measured load has filled the client's queue, which its own failures report.
+            return false;
+        }
     }
 
     @Override

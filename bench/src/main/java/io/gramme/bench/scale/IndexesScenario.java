@@ -171,7 +171,7 @@ final class IndexesScenario {
             gramme.warmUp(List.of(GETS));
         }
         int rate = 1 + (int) (gramme.rate(GETS) / 2);
-        p99Millis(rate, true); // warms up the code of a build
+        p99Millis(1 + rate / 4, true); // warms up the code of a build
         targets.compare(
                 "latency: p99 of gets in ms at half load during a build, against without",
                 "<= 1.5",

@@ -56,7 +56,7 @@ final class FindOperation implements RequestTimer.Timed, TermRound.Listener {
     private final Set<Key> overflowKeys = new HashSet<>();
     private @Nullable TermRound round;
     private byte[] scannedTo = {};
-    private boolean started;
+    private int rounds;
     /** The candidates that gave no row. The more there are, the further the operation scans and reads ahead. */
     private int misses;
 
@@ -106,7 +106,7 @@ final class FindOperation implements RequestTimer.Timed, TermRound.Listener {
     public boolean onTick(long nowNanos) {
         if (round != null) {
             round.onTick(nowNanos);
-        } else if (!finished && !started && nowNanos - softDeadlineNanos >= 0) {
+        } else if (!finished && rounds == 0 && nowNanos - softDeadlineNanos >= 0) {
             complete(Finds.overloaded(shard));
         }
         return !finished;
@@ -114,7 +114,7 @@ final class FindOperation implements RequestTimer.Timed, TermRound.Listener {
 
     /** Starts the operation, or its next round. Even an empty range is scanned, so that it fails like any other. */
     void startRound() {
-        started = true;
+        rounds++;
         RequestFailure refusal = ServingCheck.refusalToContinue(ring());
         if (refusal != null) {
             complete(refusal);
@@ -190,8 +190,8 @@ final class FindOperation implements RequestTimer.Timed, TermRound.Listener {
             if (mustEnd() || page.remainder().isEmpty()) {
                 complete(page.finish(ring().epoch()));
             } else {
-                // A round may complete without waiting for anything, so let the loop serve others first.
-                shard.ports.timers().schedule(0, this::startRound);
+                // A round may complete without waiting for anything, so a series must let the loop serve its sockets.
+                shard.ports.timers().schedule(rounds > 1 ? 1 : 0, this::startRound);
             }
         }
     }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** One shard's {@link ShardTermIndexes}. It works on its groups one after the other. Confined to the shard's loop. */
 final class GroupedTermIndexes implements ShardTermIndexes {
     /** The least cost of filling in a key. Reading and parsing need CPU time however small the record is. */
-    private static final int MIN_KEY_BYTES = 1 << 10;
+    private static final int MIN_KEY_BYTES = 4 << 10;
     /** The cost of passing or removing an entry: about the bytes read and later flushed. */
     private static final int ENTRY_BYTES = 128;
 
