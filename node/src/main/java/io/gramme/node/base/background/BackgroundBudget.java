@@ -140,7 +140,8 @@ public final class BackgroundBudget {
                 return false;
             }
             queuedByTask[index]++;
-            // If steps take longer than their tokens, each is granted at once, and would keep the loop from its sockets.
+            // If steps take longer than their tokens, each is granted at once, and would keep the loop from its
+            // sockets.
             PendingRequest request = new PendingRequest(
                     task,
                     bytes,

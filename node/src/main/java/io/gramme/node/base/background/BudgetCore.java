@@ -19,11 +19,12 @@ import java.util.stream.Stream;
  * <pre>
  *                                           idle   serving   overloaded
  * recovery: transfers, repair, hints        1      1/2       1/8
- * maintenance: compaction and other upkeep  1      1/8       1/8, for compaction only
- * a backup's copy                           1      1/32      0
+ * maintenance: compaction, purges, scrubs   1      1/8       1/8, for compaction only
+ * copy: a backup's copy, an index's build   1      1/32      0
  * </pre>
  *
- * <p>The copy's own reads make nodes serve, so it slows down only on a node that coordinates clients' requests.
+ * <p>A copy reads keys at random, which competes with gets for the disk. A backup's own reads make nodes serve, so that
+ * share shrinks only on a node that coordinates clients' requests.
  *
  * <p>Among the tasks that have tokens, the one that has received the fewest bytes is served first, so they get equal
  * parts regardless of step size. A grant may overdraw the buckets, so a large step still passes and later ones wait.
@@ -101,8 +102,8 @@ final class BudgetCore {
         for (Task task : Task.values()) {
             Bucket share = switch (task) {
                 case TRANSFER, REPAIR, HINTS -> recovery;
-                case COMPACTION, PURGE, SCRUB, INDEX -> maintenance;
-                case FEED -> copy;
+                case COMPACTION, PURGE, SCRUB -> maintenance;
+                case FEED, INDEX -> copy;
             };
             queues.put(task, new TaskQueue(task, share));
         }

@@ -8,12 +8,15 @@ import io.gramme.node.base.metrics.AdmissionMetrics.RequestOrigin;
 import io.gramme.node.base.metrics.AdmissionMetrics.ShedReason;
 import io.gramme.node.base.metrics.BackgroundMetrics;
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
+import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.base.runtime.sim.SimClock;
 import io.gramme.node.base.runtime.sim.SimExecutor;
 import io.gramme.node.base.runtime.sim.SimLoop;
 import io.gramme.node.base.runtime.sim.SimTimers;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -151,22 +154,44 @@ class BackgroundBudgetSimTest {
         assertThat(Math.min(purgeRate, scrubRate)).isGreaterThan(HIGH_RATE / 8 / 4);
     }
 
-    @Test
-    void aBackupsCopySlowsDownOnlyWhileTheNodeCoordinatesClients() {
+    @ParameterizedTest
+    @EnumSource(names = {"FEED", "INDEX"})
+    void aCopySlowsDownOnlyWhileTheNodeCoordinatesClients(Task task) {
         long limit = 2 * HIGH_RATE;
         budget.setLimit(limit);
         repeat(metrics -> {
             metrics.admitted(RequestOrigin.CLIENT);
             metrics.admitted(RequestOrigin.REPLICA);
         });
-        keepRequesting(Task.FEED, 1 << 19);
-        assertRate(Task.FEED, limit);
+        keepRequesting(task, 1 << 19);
+        assertRate(task, limit);
         Runnable stopClients = serveClients(LATENCY_NANOS);
-        assertRate(Task.FEED, limit / 32);
+        assertRate(task, limit / 32);
         budget.setLimit(HIGH_RATE / 2);
-        assertRate(Task.FEED, LOW_RATE);
+        assertRate(task, LOW_RATE);
         stopClients.run();
-        assertRate(Task.FEED, HIGH_RATE / 2);
+        assertRate(task, HIGH_RATE / 2);
+    }
+
+    @Test
+    void aGrantedStepWaitsUntilTheLoopHasServedItsSockets() {
+        List<Runnable> afterIo = new ArrayList<>();
+        SerialExecutor shard = new SerialExecutor() {
+            @Override
+            public void execute(Runnable task) {
+                task.run();
+            }
+
+            @Override
+            public void executeAfterIo(Runnable task) {
+                afterIo.add(task);
+            }
+        };
+        budget.forLoop(shard).request(Task.INDEX, 1, () -> grantedBytes.put(Task.INDEX, 1L));
+        run(1);
+        assertThat(grantedBytes).isEmpty();
+        afterIo.forEach(Runnable::run);
+        assertThat(grantedBytes).containsKey(Task.INDEX);
     }
 
     @Test
