@@ -183,6 +183,11 @@ final class IndexesScenario {
     /** Runs a turn of {@code --build-millis}, which ends early if the build does. */
     private double p99Millis(int rate, boolean builds) throws InterruptedException {
         gramme.dropIndex();
+        try (Load leadIn = Load.atRate(rate, gramme.turns.workload(GETS))) {
+            // A node that was idle would begin the build at full speed.
+            leadIn.start();
+            TimeUnit.SECONDS.sleep(1);
+        }
         long endNanos = BenchmarkRun.deadlineAfter(run.intOption("build-millis") / 1e3);
         Load load = Load.atRate(rate, gramme.turns.workload(GETS));
         try (load) {
