@@ -160,6 +160,7 @@ public final class SimNode<P> {
     private static boolean isInspection(StackWalker.StackFrame frame) {
         return frame.getClassName().endsWith(".ReplicaInspector")
                 || frame.getClassName().endsWith(".StoreSampler")
+                || frame.getClassName().endsWith(".StrongEventCheck")
                 || (frame.getClassName().endsWith(".ReplayRead")
                         && frame.getMethodName().equals("inspect"));
     }
