@@ -6,7 +6,6 @@ import io.gramme.ring.Key;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One group's part of one secondary index. Its definition and the progress of its fill are an index entry too, so every
@@ -148,10 +147,9 @@ public final class TermIndex {
     /**
      * Removes some entries of a dropped index, and at last its definition.
      *
-     * @return whether it has ended, or {@code null} if the index is unreadable
+     * @return whether it has ended, which an unreadable index never does
      */
-    @Nullable
-    Boolean removeEntries(int maxEntries, Consumer<IndexDamage> onDamage) {
+    boolean removeEntries(int maxEntries, Consumer<IndexDamage> onDamage) {
         List<byte[]> entries = new ArrayList<>();
         NameCursor.Step step = NameCursor.Step.SKIPPED;
         NameRange remaining = new NameRange(position, new byte[] {(byte) 0xff}, false);
@@ -159,7 +157,7 @@ public final class TermIndex {
             for (int i = 0; i < maxEntries && step != NameCursor.Step.END; i++) {
                 step = cursor.next();
                 if (step == NameCursor.Step.DAMAGED) {
-                    return null;
+                    return false;
                 } else if (step == NameCursor.Step.NAME) {
                     entries.add(cursor.name());
                 }

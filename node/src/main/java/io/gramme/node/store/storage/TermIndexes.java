@@ -156,7 +156,7 @@ public final class TermIndexes {
 
     /** Removes some entries of a dropped index. Returns whether the index is gone. */
     public boolean removeEntries(TermIndex index, int maxEntries) {
-        boolean ended = Boolean.TRUE.equals(index.removeEntries(maxEntries, this::onDamage));
+        boolean ended = index.removeEntries(maxEntries, this::onDamage);
         if (ended) {
             byId.remove(index.spec().id());
         }
