@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.base.runtime.sim.DiskFaults;
-import io.gramme.node.base.runtime.sim.DiskLatency;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.store.storage.KeyPage;
 import io.gramme.node.store.storage.KeySpace;
@@ -25,7 +24,7 @@ class SmallCacheTest {
     private static final int PARTITION = EngineFixture.PARTITIONS.of(COLLECTION);
 
     private final SimFiles files = SimFiles.empty();
-    private final List<String> blockingReads = new ArrayList<>();
+    private final ProbedCache cache = new ProbedCache();
     private EngineFixture fixture = open();
 
     private EngineFixture open() {
@@ -48,10 +47,10 @@ class SmallCacheTest {
     private void restartWithSmallCache() {
         fixture.flush();
         fixture.close();
-        files.setLatency(new SmallCache());
+        files.setLatency(cache.withPages(2));
         fixture = open();
         fixture.loops.settle();
-        blockingReads.clear();
+        cache.blockingReads.clear();
     }
 
     private Storage storage() {
@@ -89,7 +88,7 @@ class SmallCacheTest {
         finishReads();
 
         assertThat(pages).singleElement().extracting(KeyPage::keys).isEqualTo(keys);
-        assertThat(blockingReads).isEmpty();
+        assertThat(cache.blockingReads).isEmpty();
     }
 
     @Test
@@ -109,7 +108,7 @@ class SmallCacheTest {
 
         assertThat(((Storage.Found) storage().read(KeySpace.LIVE, key)).entry().payload())
                 .containsExactly(9);
-        assertThat(blockingReads).isEmpty();
+        assertThat(cache.blockingReads).isEmpty();
     }
 
     @Test
@@ -188,7 +187,7 @@ class SmallCacheTest {
 
         assertThat(storage().isEmpty(KeySpace.HINT, PARTITION)).isFalse();
         assertThat(storage().isEmpty(KeySpace.RETIRED, PARTITION)).isTrue();
-        assertThat(blockingReads).isEmpty();
+        assertThat(cache.blockingReads).isEmpty();
         fixture.remove(KeySpace.HINT, hinted, durability -> {});
         fixture.loops.settle();
         assertThat(storage().isEmpty(KeySpace.HINT, PARTITION)).isTrue();
@@ -218,40 +217,5 @@ class SmallCacheTest {
         }
 
         assertThat(result).isEqualTo(MerkleTrees.CheckResult.MATCHED);
-    }
-
-    private final class SmallCache implements DiskLatency {
-        @Override
-        public void onAccess(Access access, String path, long bytes) {}
-
-        @Override
-        public int cachedPages() {
-            return 2;
-        }
-
-        @Override
-        public boolean isCacheAlwaysSmall() {
-            return true;
-        }
-
-        @Override
-        public void onBlockingMiss(String path) {
-            blockingReads.add(path);
-        }
-
-        @Override
-        public long nowNanos() {
-            return 0;
-        }
-
-        @Override
-        public long completionNanos() {
-            return 0;
-        }
-
-        @Override
-        public long eventId() {
-            return 0;
-        }
     }
 }

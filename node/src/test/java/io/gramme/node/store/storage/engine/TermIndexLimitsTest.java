@@ -5,7 +5,6 @@ import static io.gramme.node.store.storage.engine.TermFixture.item;
 import static io.gramme.node.store.storage.engine.TermFixture.itemGroup;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.node.base.runtime.sim.DiskLatency;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.node.store.storage.ShardTermIndexes;
@@ -21,9 +20,8 @@ class TermIndexLimitsTest {
     private static final long DELTA_BYTES = EngineFixture.settings(1).deltaBytes();
     private static final String LARGE_VALUE = "{'a':'x','filler':'" + "f".repeat(5_000) + "'}";
 
-    private final List<String> blockingReads = new ArrayList<>();
+    private final ProbedCache cache = new ProbedCache();
     private TermFixture fixture = TermFixture.withSmallDeltas();
-    private long bytesRead;
 
     private boolean accepts(WriteKind kind) {
         Storage.ReserveOutcome outcome = fixture.storage().reserve(kind, 100);
@@ -142,13 +140,13 @@ class TermIndexLimitsTest {
     private void restartWithCache(int pages) {
         fixture.store.flush();
         fixture.store.close();
-        fixture.store.files.setLatency(new ProbedCache(pages));
+        fixture.store.files.setLatency(cache.withPages(pages));
         fixture.open(fixture.store.files);
         fixture.store.fillNameIndex();
         fixture.store.setBackgroundPaused(true);
         fixture.store.files.pageCache().evictAll();
-        blockingReads.clear();
-        bytesRead = 0;
+        cache.blockingReads.clear();
+        cache.bytesRead = 0;
     }
 
     private void putLargeItems() {
@@ -163,7 +161,7 @@ class TermIndexLimitsTest {
         restartWithCache(2);
         fixture.define(BY_A);
         fixture.finishWork();
-        assertThat(blockingReads).isEmpty();
+        assertThat(cache.blockingReads).isEmpty();
 
         fixture.store.setBackgroundPaused(false);
         restartWithCache(2);
@@ -176,7 +174,7 @@ class TermIndexLimitsTest {
         fixture.store.files.pageCache().evictAll();
         fixture.define();
         fixture.finishWork();
-        assertThat(blockingReads).isEmpty();
+        assertThat(cache.blockingReads).isEmpty();
     }
 
     @Test
@@ -197,7 +195,7 @@ class TermIndexLimitsTest {
                         () -> {});
         fixture.settle();
 
-        assertThat(blockingReads).isEmpty();
+        assertThat(cache.blockingReads).isEmpty();
         assertThat(fixture.findItems(BY_A, "x")).hasSize(57);
     }
 
@@ -206,56 +204,11 @@ class TermIndexLimitsTest {
         putLargeItems();
         restartWithCache(10_000);
         fixture.define(BY_A);
-        while (bytesRead == 0) {
+        while (cache.bytesRead == 0) {
             fixture.storage().prefetcher().read(() -> fixture.terms().work(32 << 10), step -> {});
             fixture.settle();
         }
         // Once by a reader thread, and once by the loop.
-        assertThat(bytesRead).isLessThan(2 * ((32 << 10) + 2L * LARGE_VALUE.length()));
-    }
-
-    /** A page cache that the store probes before every read. It counts the bytes read from the log. */
-    private final class ProbedCache implements DiskLatency {
-        private final int pages;
-
-        ProbedCache(int pages) {
-            this.pages = pages;
-        }
-
-        @Override
-        public void onAccess(Access access, String path, long bytes) {
-            bytesRead +=
-                    path.startsWith("log") && (access == Access.READ || access == Access.UNCACHED_READ) ? bytes : 0;
-        }
-
-        @Override
-        public int cachedPages() {
-            return pages;
-        }
-
-        @Override
-        public boolean isCacheAlwaysSmall() {
-            return true;
-        }
-
-        @Override
-        public void onBlockingMiss(String path) {
-            blockingReads.add(path);
-        }
-
-        @Override
-        public long nowNanos() {
-            return 0;
-        }
-
-        @Override
-        public long completionNanos() {
-            return 0;
-        }
-
-        @Override
-        public long eventId() {
-            return 0;
-        }
+        assertThat(cache.bytesRead).isLessThan(2 * ((32 << 10) + 2L * LARGE_VALUE.length()));
     }
 }
