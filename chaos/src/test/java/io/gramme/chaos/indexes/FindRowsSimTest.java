@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -58,18 +59,36 @@ class FindRowsSimTest {
     void readsAtMostFifteenCandidatesAtATime() {
         fixture.build("/n");
         fixture.putNumbers(0, 40);
-        Call<FindResult> call = fixture.sendAndPauseAfterScan(fixture.all(false), 100, 0);
-        cluster.run(Duration.ofMillis(5));
-        cluster.machine(1).pause();
-        cluster.machine(2).pause();
+
+        assertThat(readsInFlightAfterTheFirstRead()).isEqualTo(15);
+        assertThat(fixture.walk(fixture.all(false), 100)).isEqualTo(numberRows(0, 40));
+    }
+
+    @Test
+    void readsAndReturnsAboutOneMebibyteOfLargeValuesAtATime() {
+        fixture.build("/n");
+        IntStream.range(0, 20).forEach(n -> fixture.put(key("k" + n), "{\"n\":" + n + "}" + " ".repeat(100_000)));
+
+        assertThat(readsInFlightAfterTheFirstRead()).isEqualTo(10);
+        assertThat(rows(fixture.page(fixture.all(false), null, 100))).isEqualTo(numberRows(0, 11));
+        assertThat(fixture.walk(fixture.all(false), 100)).isEqualTo(numberRows(0, 20));
+    }
+
+    /** Pauses the peers as soon as a find reads its second key, and counts the reads that it starts meanwhile. */
+    private long readsInFlightAfterTheFirstRead() {
         List<ReplicaRead> reads = fixture.sent(ReplicaRead.class);
-
-        cluster.machine(0).resume();
+        LongSupplier keys =
+                () -> reads.stream().map(ReplicaRead::key).distinct().count();
+        Call<FindResult> call = fixture.send(fixture.all(false), null, 100);
+        cluster.simulation()
+                .loop()
+                .runUntil(Duration.ofSeconds(1), Duration.ofNanos(1_000), () -> keys.getAsLong() > 1);
+        List.of(1, 2).forEach(peer -> cluster.machine(peer).pause());
         cluster.run(Duration.ofMillis(50));
-
-        assertThat(reads.stream().map(ReplicaRead::key).distinct()).hasSize(15);
-        cluster.machine(1).resume();
-        assertThat(rows(fixture.pageOf(call))).isEqualTo(numberRows(0, 40));
+        long inFlight = keys.getAsLong() - 1;
+        List.of(1, 2).forEach(peer -> cluster.machine(peer).resume());
+        fixture.pageOf(call);
+        return inFlight;
     }
 
     @Test

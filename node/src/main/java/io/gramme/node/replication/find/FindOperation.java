@@ -5,6 +5,8 @@ import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.cluster.transport.FindMessage.ScanTerms;
 import io.gramme.node.replication.coordinator.Coordinator;
 import io.gramme.node.replication.coordinator.FindResult;
+import io.gramme.node.replication.coordinator.ListRequest.Detail;
+import io.gramme.node.replication.coordinator.ListResult.ListedKey;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.ReadResult;
@@ -59,6 +61,8 @@ final class FindOperation implements RequestTimer.Timed, TermRound.Listener {
     private int rounds;
     /** The candidates that gave no row. The more there are, the further the operation scans and reads ahead. */
     private int misses;
+    /** The size of the largest key read, which is the estimate for the reads in flight. Zero before the first. */
+    private long largestBytes;
 
     private boolean advancing;
     private boolean finished;
@@ -198,7 +202,8 @@ final class FindOperation implements RequestTimer.Timed, TermRound.Listener {
 
     /** At least one, even if overflow keys have filled the page, because only a decided candidate may be passed. */
     private int maxReads() {
-        return Math.max(1, Math.min(MAX_READS, page.missingRows() + misses));
+        int fitting = largestBytes == 0 ? 1 : (int) Math.min(MAX_READS, RowPage.MAX_BYTES / largestBytes);
+        return Math.max(1, Math.min(fitting, page.missingRows() + misses));
     }
 
     private void pass(Candidate candidate) {
@@ -247,6 +252,10 @@ final class FindOperation implements RequestTimer.Timed, TermRound.Listener {
             complete(failure);
             return;
         }
+        long bytes = result instanceof ReadResult.Found found
+                ? ListedKey.of(candidate.key, found.view(), Detail.VALUES).valueBytes()
+                : 1;
+        largestBytes = Math.max(largestBytes, bytes);
         boolean isIndexed = candidate.entry != null;
         byte[] reach = isIndexed ? scannedTo : page.remainder().end();
         if (!(result instanceof ReadResult.Found found && page.add(candidate.key, found.view(), reach))) {

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * and each callback runs exactly once.
  */
 public final class Finds {
-    /** Each find keeps many reads in flight and up to 8 MiB of values, so further ones wait. */
+    /** Each find holds a page of values, and as much again in its reads in flight, so further ones wait. */
     static final int MAX_RUNNING = 16;
 
     static final int MAX_WAITING = 256;

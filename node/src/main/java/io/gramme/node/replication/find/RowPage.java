@@ -3,7 +3,6 @@ package io.gramme.node.replication.find;
 import io.gramme.node.replication.coordinator.FindResult;
 import io.gramme.node.replication.coordinator.FindResult.Row;
 import io.gramme.node.replication.coordinator.ListRequest.Detail;
-import io.gramme.node.replication.coordinator.ListResult;
 import io.gramme.node.replication.coordinator.ListResult.ListedKey;
 import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.storage.NameRange;
@@ -25,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * Discarding a key whose term has changed since the scan would drop the busiest keys from a leaderboard. Pure.
  */
 final class RowPage {
+    /** A page ends with the row that reaches this size. It is small because a shard builds many pages at once. */
+    static final int MAX_BYTES = 1 << 20;
+
     private final FindRequest request;
     /** From the request's position to the end of the match. */
     private final NameRange range;
@@ -94,7 +96,7 @@ final class RowPage {
         while (true) {
             NavigableMap<byte[], Row> rows = ahead.isEmpty() ? placed : ahead;
             long otherBytes = valueBytes - bytesOf(rows.lastEntry().getValue());
-            if (placed.size() + ahead.size() <= request.limit() && otherBytes < ListResult.MAX_VALUE_BYTES) {
+            if (placed.size() + ahead.size() <= request.limit() && otherBytes < MAX_BYTES) {
                 return;
             }
             byte[] omitted = rows.pollLastEntry().getKey();
@@ -117,7 +119,7 @@ final class RowPage {
     }
 
     boolean isFull() {
-        return missingRows() <= 0 || (ahead.isEmpty() && valueBytes >= ListResult.MAX_VALUE_BYTES);
+        return missingRows() <= 0 || (ahead.isEmpty() && valueBytes >= MAX_BYTES);
     }
 
     FindResult.Page finish(Epoch epoch) {

@@ -1656,7 +1656,7 @@ paths:
         after percent-encoding. Without them, every indexed key matches.
 
         The find continues as long as the page has `next`, which you pass as `cursor` to any node. Such a page may be short
-        or even empty, because it also ends at about 8 MiB or after half the timeout.
+        or even empty, because it also ends at about 1 MiB or after half the timeout.
 
         A read of R owners confirms every row. Unless R owners of every partition have built the index and respond, the
         request fails; it never returns a partial page.

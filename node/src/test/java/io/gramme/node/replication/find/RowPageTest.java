@@ -3,7 +3,6 @@ package io.gramme.node.replication.find;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.replication.coordinator.FindResult;
-import io.gramme.node.replication.coordinator.ListResult;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.Dot;
@@ -96,7 +95,7 @@ class RowPageTest {
 
     /** A value of half the bytes of a page. */
     private static LiveView largeView() {
-        String json = "{\"n\":1}" + " ".repeat((int) ListResult.MAX_VALUE_BYTES / 2);
+        String json = "{\"n\":1}" + " ".repeat(RowPage.MAX_BYTES / 2);
         Sibling half =
                 new Sibling(new Dot(1, 1), 1, Content.value(ValueBytes.of(json), "text/plain", 1), null, List.of());
         return new LiveView(List.of(half), CausalContext.EMPTY);
