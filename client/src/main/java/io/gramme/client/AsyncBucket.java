@@ -481,6 +481,9 @@ public final class AsyncBucket<K, V> {
     }
 
     static <T> byte[] encodeKey(T key, Codec<T> codec) {
+        if (key instanceof String text && codec.getClass() == Codec.utf8().getClass()) {
+            return Paths.nameBytes(text);
+        }
         return codec instanceof StructuredCodec<T> structured ? structured.encodeKey(key) : codec.encode(key);
     }
 }

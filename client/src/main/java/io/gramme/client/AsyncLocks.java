@@ -165,6 +165,6 @@ public final class AsyncLocks {
     }
 
     private Key key(String name) {
-        return Key.of(bucket, requireNonNull(name, "the lock's name is null").getBytes(StandardCharsets.UTF_8));
+        return Key.of(bucket, Paths.nameBytes(requireNonNull(name, "the lock's name is null")));
     }
 }

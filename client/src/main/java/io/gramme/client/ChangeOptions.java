@@ -2,7 +2,6 @@ package io.gramme.client;
 
 import static java.util.Objects.requireNonNull;
 
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
@@ -41,7 +40,7 @@ public final class ChangeOptions {
 
     /** Calls {@link #withPrefix(byte[])} with the text encoded as UTF-8. */
     public ChangeOptions withPrefix(String prefix) {
-        return withPrefix(requireNonNull(prefix, "the prefix is null").getBytes(StandardCharsets.UTF_8));
+        return withPrefix(Paths.nameBytes(requireNonNull(prefix, "the prefix is null")));
     }
 
     /**

@@ -16,7 +16,6 @@ import io.gramme.common.text.TextDecoding;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -155,7 +154,7 @@ public final class GrammeClient implements AutoCloseable {
     }
 
     private static byte[] bucketBytes(String name) {
-        return requireNonNull(name, "the bucket's name is null").getBytes(StandardCharsets.UTF_8);
+        return Paths.nameBytes(requireNonNull(name, "the bucket's name is null"));
     }
 
     /** Creates an empty batch. */

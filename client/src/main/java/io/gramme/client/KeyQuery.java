@@ -1,6 +1,5 @@
 package io.gramme.client;
 
-import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +25,7 @@ public record KeyQuery(byte[] prefix, int limit, @Nullable String cursor) {
 
     /** Returns a copy that selects only keys with the given prefix, encoded as UTF-8. */
     public KeyQuery withPrefix(String text) {
-        return new KeyQuery(text.getBytes(StandardCharsets.UTF_8), limit, cursor);
+        return new KeyQuery(Paths.nameBytes(text), limit, cursor);
     }
 
     /** Returns a copy with the given maximum number of keys per page, from 1 to 1000. */

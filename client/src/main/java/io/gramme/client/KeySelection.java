@@ -2,7 +2,6 @@ package io.gramme.client;
 
 import static java.util.Objects.requireNonNull;
 
-import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +27,7 @@ public final class KeySelection {
 
     /** Calls {@link #prefix(byte[])} with the text encoded as UTF-8. */
     public static KeySelection prefix(String prefix) {
-        return prefix(requireNonNull(prefix, "the prefix is null").getBytes(StandardCharsets.UTF_8));
+        return prefix(Paths.nameBytes(requireNonNull(prefix, "the prefix is null")));
     }
 
     /**

@@ -43,6 +43,17 @@ final class Paths {
         return text.toString();
     }
 
+    /** Returns the UTF-8 bytes of a name. A lone surrogate would become {@code ?}, and so select another name. */
+    static byte[] nameBytes(String name) {
+        for (int i = 0; i < name.length(); i++) {
+            if (Character.isSurrogate(name.charAt(i)) && !Character.isSupplementaryCodePoint(name.codePointAt(i++))) {
+                throw new IllegalArgumentException("the name has half of a surrogate pair at index " + (i - 1)
+                        + ", which UTF-8 cannot encode; do not split a string within a character");
+            }
+        }
+        return name.getBytes(StandardCharsets.UTF_8);
+    }
+
     private static void append(StringBuilder path, byte[] segment) {
         for (byte b : segment) {
             char c = (char) (b & 0xff);

@@ -2,7 +2,6 @@ package io.gramme.client;
 
 import static java.util.Objects.requireNonNull;
 
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
@@ -163,7 +162,7 @@ public final class Range {
     }
 
     private static byte[] utf8(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
+        return Paths.nameBytes(text);
     }
 
     private static <S> byte[] encode(S value, Codec<S> codec) {
