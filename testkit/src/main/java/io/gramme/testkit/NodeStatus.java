@@ -35,9 +35,7 @@ record NodeStatus(String node, @Nullable RawAnswer readiness, JsonNode members) 
     }
 
     private static RawAnswer get(RealCluster cluster, RealNode node, String path) {
-        return cluster.client()
-                .exchange(node.admin(), RawRequest.of("GET", path, Map.of()), TIMEOUT)
-                .join();
+        return cluster.send(node.admin(), RawRequest.of("GET", path, Map.of()), TIMEOUT);
     }
 
     /** Returns why the node is not ready or considers an expected node unavailable; otherwise an empty string. */

@@ -1,11 +1,26 @@
 package io.gramme.testkit;
 
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.TreeMap;
 
 /** Renders settings with dotted names as a {@code gramme.yaml} file. */
 final class NodeYaml {
     private NodeYaml() {}
+
+    /** Returns the value of {@code auth.tokens} for one token with all permissions. */
+    static String tokens(String secret) {
+        try {
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.UTF_8));
+            return "[{name: testkit, hash: \"sha256:" + HexFormat.of().formatHex(hash)
+                    + "\", allow: [read, write, admin, backup]}]";
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
+    }
 
     /**
      * Returns the YAML text.

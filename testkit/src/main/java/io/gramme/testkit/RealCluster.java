@@ -6,6 +6,7 @@ import io.gramme.client.transport.RawAnswer;
 import io.gramme.client.transport.RawRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -20,6 +22,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A local Gramme cluster for tests. Each node is a separate process that a test can kill, pause and restart. All files
@@ -40,12 +43,14 @@ public final class RealCluster implements AutoCloseable {
     private final List<RealNode> nodes;
     private final FreePorts ports;
     private final List<RealNode> extraNodes = new CopyOnWriteArrayList<>();
+    private final @Nullable String token;
     private final GrammeClient client;
     private final Thread shutdownHook = new Thread(this::sendKillToAll, "testkit-last-resort");
     private boolean keepDirectory;
     private boolean closed;
 
-    private RealCluster(Path directory, List<RealNode> nodes, FreePorts ports) {
+    private RealCluster(Path directory, List<RealNode> nodes, FreePorts ports, @Nullable String token) {
+        this.token = token;
         this.directory = directory;
         this.nodes = List.copyOf(nodes);
         this.ports = ports;
@@ -68,6 +73,7 @@ public final class RealCluster implements AutoCloseable {
         private int nodeCount = 3;
         private List<String> jvmOptions = JVM_OPTIONS;
         private boolean strongKeys = true;
+        private @Nullable String token;
         private final Map<String, String> settings = new TreeMap<>();
 
         private Builder() {
@@ -85,6 +91,12 @@ public final class RealCluster implements AutoCloseable {
         /** Sets a setting, such as {@code replication.n}, on all nodes. */
         public Builder set(String key, String value) {
             settings.put(key, value);
+            return this;
+        }
+
+        /** Makes the nodes require this access token, which has all permissions. The cluster's clients send it. */
+        public Builder token(String secret) {
+            token = secret;
             return this;
         }
 
@@ -119,7 +131,7 @@ public final class RealCluster implements AutoCloseable {
                 for (int i = 1; i <= nodeCount; i++) {
                     created.add(node(i, directory, peers, ports));
                 }
-                return new RealCluster(directory, created, ports);
+                return new RealCluster(directory, created, ports, token);
             } catch (IOException e) {
                 throw new UncheckedIOException("cannot create the cluster's directory", e);
             }
@@ -142,6 +154,9 @@ public final class RealCluster implements AutoCloseable {
                             + ']');
             nodeSettings.put("cluster.bootstrapExpect", Integer.toString(nodeCount));
             nodeSettings.put("replication.n", Integer.toString(Math.min(3, nodeCount)));
+            if (token != null) {
+                nodeSettings.put("auth.tokens", NodeYaml.tokens(token));
+            }
             nodeSettings.putAll(settings);
             return new RealNode(number, nodeDirectory, ports, nodeSettings, jvmOptions);
         }
@@ -199,7 +214,7 @@ public final class RealCluster implements AutoCloseable {
 
     /** Returns a client builder that has all nodes as endpoints. */
     public GrammeClient.Builder clientBuilder() {
-        GrammeClient.Builder builder = GrammeClient.builder();
+        GrammeClient.Builder builder = GrammeClient.builder().token(token);
         nodes.forEach(node -> builder.endpoint(node.data().toString()));
         return builder;
     }
@@ -303,8 +318,7 @@ public final class RealCluster implements AutoCloseable {
         RawRequest enable = RawRequest.of("POST", "/v1/admin/cluster/strong", Map.of());
         Await.until("strong keys are not enabled", STARTUP_TIMEOUT, () -> {
             try {
-                RawAnswer response = client.exchange(running().get(0).admin(), enable, REQUEST_TIMEOUT)
-                        .join();
+                RawAnswer response = send(running().get(0).admin(), enable, REQUEST_TIMEOUT);
                 String body = new String(response.body(), StandardCharsets.UTF_8);
                 if (response.status() == 404
                         || NodeStatus.json(response).path("type").asText().endsWith("/older-members")) {
@@ -360,9 +374,7 @@ public final class RealCluster implements AutoCloseable {
 
     /** Fetches a JSON document from a node's admin port. */
     public JsonNode adminJson(RealNode node, String path) {
-        RawAnswer response = client.exchange(node.admin(), RawRequest.of("GET", path, Map.of()), REQUEST_TIMEOUT)
-                .join();
-        return NodeStatus.json(response);
+        return NodeStatus.json(send(node.admin(), RawRequest.of("GET", path, Map.of()), REQUEST_TIMEOUT));
     }
 
     /**
@@ -371,7 +383,16 @@ public final class RealCluster implements AutoCloseable {
      * @throws CompletionException if no response arrives within 20 s
      */
     public RawAnswer exchange(RealNode node, RawRequest request) {
-        return client.exchange(node.data(), request, REQUEST_TIMEOUT).join();
+        return send(node.data(), request, REQUEST_TIMEOUT);
+    }
+
+    RawAnswer send(URI address, RawRequest request, Duration timeout) {
+        Map<String, String> headers = new LinkedHashMap<>(request.headers());
+        if (token != null) {
+            headers.putIfAbsent("Authorization", "Bearer " + token);
+        }
+        RawRequest authorized = new RawRequest(request.method(), request.target(), headers, request.body());
+        return client.exchange(address, authorized, timeout).join();
     }
 
     /** Returns the owners of a key, in the order of its replica set. */
