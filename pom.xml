@@ -16,9 +16,9 @@
   </licenses>
 
   <!-- Allowed module dependencies: cli -> client -> ring (node in tests); node -> ring, gossip; chaos -> node, client,
-       ring, gossip; cli and chaos -> backup; testkit -> node, client; bench and chaos/system -> testkit; examples ->
-       client (testkit in tests); client/spring-boot-starter and client/kafka-connect -> client. dist has no code and
-       assembles the node, cli and backup jars. docker has only tests and depends on node.
+       ring, gossip; cli and chaos -> backup; testkit -> node, client; bench, chaos/system and client/conformance ->
+       testkit; examples -> client (testkit in tests); client/spring-boot-starter and client/kafka-connect -> client.
+       dist has no code and assembles the node, cli and backup jars. docker has only tests and depends on node.
        build has no code and checks sizes and names in all sources. -->
   <modules>
     <module>common</module>
@@ -36,6 +36,7 @@
     <module>dist</module>
     <module>chaos</module>
     <module>testkit</module>
+    <module>client/conformance</module>
     <module>chaos/system</module>
     <module>examples</module>
     <module>examples/spring-boot</module>
@@ -645,6 +646,7 @@
             <exclude>io/gramme/kafka/SystemTime*</exclude>
             <exclude>io/gramme/cli/**</exclude>
             <exclude>io/gramme/testkit/**</exclude>
+            <exclude>io/gramme/conformance/**</exclude>
             <exclude>io/gramme/examples/**</exclude>
             <exclude>io/gramme/bench/**</exclude>
             <exclude>io/gramme/chaos/system/**</exclude>

@@ -1,0 +1,111 @@
+package io.gramme.conformance;
+
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import javax.net.ServerSocketFactory;
+import org.jspecify.annotations.Nullable;
+
+/** One loopback port in front of each node, which records the requests of one case and applies its faults. Thread-safe. */
+final class FaultProxy implements AutoCloseable {
+    private static final int BACKLOG = 256;
+
+    final Nodes nodes;
+    final List<Fault> faults = new CopyOnWriteArrayList<>();
+    final List<Request> requests = new CopyOnWriteArrayList<>();
+    private final List<String> authorities = new ArrayList<>();
+    private final List<Closeable> resources = new ArrayList<>();
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private boolean closed;
+
+    /** @param refusing the number of ports, from the first, that refuse connections */
+    FaultProxy(Nodes nodes, ServerSocketFactory sockets, int refusing) throws IOException {
+        this.nodes = nodes;
+        InetAddress loopback = InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
+        for (int i = 0; i < nodes.addresses().size(); i++) {
+            int node = i;
+            if (node < refusing) {
+                // A socket that is bound without listening keeps other programs from taking the port.
+                Socket placeholder = closeLater(new Socket());
+                placeholder.bind(new InetSocketAddress(loopback, 0));
+                authorities.add("127.0.0.1:" + placeholder.getLocalPort());
+            } else {
+                ServerSocket listener = closeLater(sockets.createServerSocket(0, BACKLOG, loopback));
+                authorities.add("127.0.0.1:" + listener.getLocalPort());
+                threads.execute(() -> accept(node, listener));
+            }
+        }
+    }
+
+    List<String> authorities() {
+        return authorities;
+    }
+
+    private void accept(int node, ServerSocket listener) {
+        try {
+            while (true) {
+                Socket socket = listener.accept();
+                synchronized (this) {
+                    closeLater(socket);
+                    threads.execute(() -> serve(node, socket));
+                }
+            }
+        } catch (IOException e) {
+            // The case has ended.
+        }
+    }
+
+    private void serve(int node, Socket socket) {
+        try (socket) {
+            socket.setTcpNoDelay(true);
+            InputStream in = new BufferedInputStream(socket.getInputStream());
+            OutputStream out = new BufferedOutputStream(socket.getOutputStream());
+            while (true) {
+                new ProxyExchange(this, Request.read(node, in), out).run();
+            }
+        } catch (IOException | InterruptedException e) {
+            // The client, a fault or the end of the case has closed the connection.
+        }
+    }
+
+    /** Returns the first armed fault that applies. */
+    @Nullable
+    Fault claim(Request request, String line) {
+        for (Fault fault : faults) {
+            if (fault.claim(request, line)) {
+                return fault;
+            }
+        }
+        return null;
+    }
+
+    synchronized <T extends Closeable> T closeLater(T resource) throws IOException {
+        if (closed) {
+            resource.close();
+            throw new IOException("the proxy is closed");
+        }
+        resources.add(resource);
+        return resource;
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        closed = true;
+        threads.shutdownNow();
+        for (Closeable resource : resources) {
+            resource.close();
+        }
+    }
+}
