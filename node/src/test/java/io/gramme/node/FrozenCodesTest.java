@@ -35,6 +35,7 @@ class FrozenCodesTest {
             alive, suspect, dead, left
             alive, suspect, dead, left, unknown
             client, replica, cross_region
+            counter-changed, old-sequence, changes-lost, other-region
             disk full, hints full, too large, overloaded, stopped, unreadable
             disk_full, queue_full, compaction_behind
             equal, repaired, failed, postponed

@@ -59,6 +59,8 @@ public record FeatureLevel(int number, String release, long strongSince) {
     public static final int BACKUPS = 5;
     /** Secondary indexes: their definitions, entries and scans. */
     public static final int INDEXES = 5;
+    /** The result of a forwarded write names the cause of a conflict in a document. */
+    public static final int CONFLICT_CAUSES = 5;
 
     static final int MAX = 64;
     public static final int MAX_RELEASE_LENGTH = 64;

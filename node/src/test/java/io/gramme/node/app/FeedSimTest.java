@@ -4,6 +4,7 @@ import static io.gramme.node.replication.feed.FeedStart.Initial.COPY;
 import static io.gramme.node.replication.feed.FeedStart.Initial.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.node.replication.feed.FeedPage;
 import io.gramme.node.replication.feed.FeedSelection;
@@ -159,6 +160,7 @@ class FeedSimTest {
         fixture.run(Duration.ofSeconds(61));
 
         assertThat(consumer.reopen(fixture.nodes.get(1)).failure.reason()).isEqualTo(Reason.CURSOR_TOO_OLD);
+        assertThat(consumer.failure.cause()).isEqualTo(RequestFailure.Cause.CHANGES_LOST);
         assertThat(consumer.pages).hasSize(pagesBefore);
     }
 }

@@ -64,6 +64,7 @@ class RegionSurfaceSimTest {
             consumer.reopen(fixture.process(3 - issuer));
 
             assertThat(consumer.failure.reason()).isEqualTo(RequestFailure.Reason.CURSOR_TOO_OLD);
+            assertThat(consumer.failure.cause()).isEqualTo(RequestFailure.Cause.OTHER_REGION);
             assertThat(consumer.failure.detail())
                     .contains("issued in region " + (issuer == 0 ? "eu" : "us"), "from=start");
         }

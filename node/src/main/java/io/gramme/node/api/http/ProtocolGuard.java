@@ -279,7 +279,7 @@ final class ProtocolGuard extends ChannelDuplexHandler {
         byte[] body = Json.bytes((isRepeat ? problem.forRepeat() : problem).document("request", "", requestId));
         DefaultFullHttpResponse response = new DefaultFullHttpResponse(
                 HttpVersion.HTTP_1_1, HttpResponseStatus.BAD_REQUEST, Unpooled.wrappedBuffer(body));
-        response.headers().set(HttpHeaderNames.DATE, preprocessor.date());
+        preprocessor.addNodeHeaders(response.headers()::set);
         response.headers().set(HttpHeaderNames.CONTENT_TYPE, Headers.PROBLEM_JSON);
         response.headers().set(Headers.REQUEST_ID, requestId);
         response.headers().set(HttpHeaderNames.CONTENT_LENGTH, body.length);

@@ -2,9 +2,11 @@ package io.gramme.node.api.http;
 
 import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.HttpDate;
+import io.gramme.node.api.http.exchange.SinceHeader;
 import io.gramme.node.base.runtime.Clock;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -19,6 +21,7 @@ final class RequestPreprocessor {
     static final String NO_STORE = "no-store";
 
     private final HttpDate dates = new HttpDate();
+    private final SinceHeader since = new SinceHeader();
     private final Clock clock;
     private final CrossOrigin crossOrigin;
     private final Supplier<String> requestIds;
@@ -41,13 +44,17 @@ final class RequestPreprocessor {
         return clock.monotonicMillis();
     }
 
-    String date() {
-        return dates.format(clock.wallMillis());
+    /** Sets the headers that do not depend on the request. */
+    void addNodeHeaders(BiConsumer<CharSequence, CharSequence> headers) {
+        long nowMillis = clock.wallMillis();
+        headers.accept(HttpHeaders.DATE, dates.format(nowMillis));
+        headers.accept(Headers.API, Headers.API_LEVEL);
+        headers.accept(Headers.SINCE, since.format(nowMillis));
     }
 
     /** Sets the headers that every response has. */
     void addCommonHeaders(HttpServerRequest request) {
-        request.response().putHeader(HttpHeaders.DATE, date());
+        addNodeHeaders(request.response()::putHeader);
         String method = request.method().name();
         if (method.equals("GET") || method.equals("HEAD")) {
             request.response().putHeader(HttpHeaders.CACHE_CONTROL, cacheControl);

@@ -57,7 +57,8 @@ final class StreamSocket extends ChannelInboundHandlerAdapter implements StreamP
         ProtocolGuard.uninstall(pipeline);
         pipeline.addBefore(serverContext.name(), "stream", this);
         byte[] response = ("HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: " + Frame.PROTOCOL
-                        + "\r\n" + Headers.REQUEST_ID + ": " + requestId + "\r\n\r\n")
+                        + "\r\n" + Headers.API + ": " + Headers.API_LEVEL + "\r\n" + Headers.REQUEST_ID + ": "
+                        + requestId + "\r\n\r\n")
                 .getBytes(StandardCharsets.ISO_8859_1);
         send(response, response.length);
         session = sessionFactory.apply(this);

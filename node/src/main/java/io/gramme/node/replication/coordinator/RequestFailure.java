@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param etag the current ETag after a failed precondition, or {@code null}
  * @param retryAfterMillis the suggested retry delay, 0 for none
  * @param epoch the ring version that the request used, or {@link Epoch#NONE} if none was known
+ * @param cause distinguishes failures with one reason, or {@code null}
  */
 public record RequestFailure(
         Reason reason,
@@ -29,10 +30,26 @@ public record RequestFailure(
         @Nullable CausalContext context,
         @Nullable String etag,
         int retryAfterMillis,
-        Epoch epoch)
+        Epoch epoch,
+        @Nullable Cause cause)
         implements ReadResult, WriteResult, ListResult, SweepResult, StrongResult, FindResult {
     public RequestFailure {
         failed = List.copyOf(failed);
+    }
+
+    /** Creates a failure without a cause. */
+    public RequestFailure(
+            Reason reason,
+            int needed,
+            int received,
+            List<FailedNode> failed,
+            Outcome outcome,
+            String detail,
+            @Nullable CausalContext context,
+            @Nullable String etag,
+            int retryAfterMillis,
+            Epoch epoch) {
+        this(reason, needed, received, failed, outcome, detail, context, etag, retryAfterMillis, epoch, null);
     }
 
     /** Creates a failure without counts, context or ETag. */
@@ -42,7 +59,17 @@ public record RequestFailure(
 
     public RequestFailure withOutcome(Outcome newOutcome) {
         return new RequestFailure(
-                reason, needed, received, failed, newOutcome, detail, context, etag, retryAfterMillis, epoch);
+                reason, needed, received, failed, newOutcome, detail, context, etag, retryAfterMillis, epoch, cause);
+    }
+
+    public RequestFailure withCause(Cause newCause) {
+        return new RequestFailure(
+                reason, needed, received, failed, outcome, detail, context, etag, retryAfterMillis, epoch, newCause);
+    }
+
+    /** Whether a write's context does not cover the current versions. Its {@link #context} for a retry does. */
+    public boolean reportsStaleContext() {
+        return reason == Reason.CONFLICT && context != null;
     }
 
     /** Whether a read requires versions that no node has any more. Its {@link #context} for a retry is then empty. */
@@ -64,6 +91,25 @@ public record RequestFailure(
             String node, String reason, @Nullable String region) {
         public FailedNode(String node, String reason) {
             this(node, reason, null);
+        }
+    }
+
+    /** The cause of a {@link Reason#CONFLICT} or a {@link Reason#CURSOR_TOO_OLD}. */
+    public enum Cause {
+        COUNTER_CHANGED("counter-changed"),
+        OLD_SEQUENCE("old-sequence"),
+        CHANGES_LOST("changes-lost"),
+        OTHER_REGION("other-region");
+
+        private final String text;
+
+        Cause(String text) {
+            this.text = text;
+        }
+
+        /** The problem code in the API; must not change. */
+        public String text() {
+            return text;
         }
     }
 

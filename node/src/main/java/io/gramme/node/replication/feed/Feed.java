@@ -206,7 +206,8 @@ public final class Feed {
         if (loss != null && !closed) {
             ports.metrics().cursorTooOld();
             fail(RequestFailure.of(
-                    RequestFailure.Reason.CURSOR_TOO_OLD, Outcome.NONE, loss + "; start again with from=start"));
+                            RequestFailure.Reason.CURSOR_TOO_OLD, Outcome.NONE, loss + "; start again with from=start")
+                    .withCause(RequestFailure.Cause.CHANGES_LOST));
         }
         return closed;
     }

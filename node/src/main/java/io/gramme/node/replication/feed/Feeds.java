@@ -98,7 +98,8 @@ public final class Feeds {
                         + "start again with from=start"
                 : "the cursor was issued in region " + issuer.name() + localRegionText + "continue at a node of "
                         + issuer.name() + ", or start again with from=start";
-        return RequestFailure.of(Reason.CURSOR_TOO_OLD, Outcome.NONE, detail);
+        return RequestFailure.of(Reason.CURSOR_TOO_OLD, Outcome.NONE, detail)
+                .withCause(issuer == null ? RequestFailure.Cause.CHANGES_LOST : RequestFailure.Cause.OTHER_REGION);
     }
 
     static RequestFailure notHome(Ring ring) {

@@ -82,6 +82,9 @@ public final class DocumentEditor {
         WRONG_TYPE,
         COUNTER_OVERFLOW,
         TOO_LARGE,
+        /** The sender has already sent a higher number. */
+        OLD_SEQUENCE,
+        /** A counter has changed since the context was read. */
         CONFLICT
     }
 
@@ -136,7 +139,7 @@ public final class DocumentEditor {
             return PatchReceipts.isFor(existing, tag, digest)
                     ? new Duplicate(existing.dot())
                     : new Refused(
-                            Reason.CONFLICT,
+                            Reason.OLD_SEQUENCE,
                             "the sender has already sent a higher number than " + tag.number()
                                     + "; a sender must have one patch in flight at a time, with rising numbers");
         }

@@ -32,9 +32,11 @@ info:
     `/v1/locks`, `/v1/indexes`, `/v1/find`, `/v1/count`, `/v1/clear`, `/v1/changes`, `/v1/buckets` and `/v1/locate`, with the
     same behaviour and access tokens as the data port.
 
-    Every response carries `Gramme-Request-Id`. If a request has a `Gramme-Timing` header with any value, the response's
-    `Server-Timing` header breaks down the latency by replica. Nodes that export traces honour `traceparent` (W3C Trace
-    Context).
+    Every response carries `Gramme-Request-Id`, the API's level in `Gramme-Api` (1, since release 0.5.0), and a suggested
+    `Gramme-Since` for the next strong change. `docs/reference/client-rules.md` has the rules for a correct client.
+
+    If a request has a `Gramme-Timing` header with any value, the response's `Server-Timing` header breaks down the latency
+    by replica. Nodes that export traces honour `traceparent` (W3C Trace Context).
 
     Every error response is a problem document (RFC 9457). Its `type` ends in the name of a section of
     `docs/reference/problems/README.md`, and its `outcome` states whether a write may have been applied.
@@ -108,6 +110,7 @@ paths:
         - $ref: "#/components/parameters/idempotencyKey"
         - $ref: "#/components/parameters/writeRepeat"
         - $ref: "#/components/parameters/meta"
+        - $ref: "#/components/parameters/encoding"
       requestBody: {$ref: "#/components/requestBodies/Value"}
       responses:
         "200": {$ref: "#/components/responses/Value"}
@@ -176,14 +179,7 @@ paths:
         covers or, without a context, what a read at R returns. Of two concurrent writes of one field, the later timestamp
         wins. An owner of the key must be reachable.
 
-        To retry safely, send `Idempotency-Key` or `Gramme-Sequence`, and repeat it unchanged at any node. The patch then
-        counts once, provided that all attempts arrive within 60 seconds of the first, and that fewer than 1,024 receipts
-        accumulate on the key before its replicas meet. Each `Idempotency-Key` leaves a receipt for at least 90 seconds.
-        Add `Gramme-Repeat` to each retry, so that it fails with 409 `too-late` if its receipt may be gone.
-
-        For busy keys, use `Gramme-Sequence`, which leaves one receipt per sender. Choose a random name for each sender, give it
-        one patch in flight at a time, and raise its number for each patch. If the outcome of an attempt is unknown, repeat
-        the same number and then stop using that sender, even if the repeat succeeds.
+        To retry safely, follow rules 6 and 8 of `docs/reference/client-rules.md`.
       parameters:
         - $ref: "#/components/parameters/w"
         - $ref: "#/components/parameters/pw"
@@ -198,6 +194,7 @@ paths:
         - $ref: "#/components/parameters/writeRepeat"
         - $ref: "#/components/parameters/sequence"
         - $ref: "#/components/parameters/patchPrefer"
+        - $ref: "#/components/parameters/encoding"
       requestBody: {$ref: "#/components/requestBodies/Patch"}
       responses:
         "200": {$ref: "#/components/responses/Document"}
@@ -255,6 +252,7 @@ paths:
         - {name: If-None-Match, in: header, schema: {type: string}, description: "The response is 304 if the ETag is unchanged."}
         - $ref: "#/components/parameters/prefer"
         - $ref: "#/components/parameters/readAfter"
+        - $ref: "#/components/parameters/encoding"
       responses:
         "200": {$ref: "#/components/responses/Value"}
         "304": {description: Unchanged., headers: {ETag: {$ref: "#/components/headers/ETag"}, Gramme-Context: {$ref: "#/components/headers/Context"}, Gramme-Expires: {$ref: "#/components/headers/Expires"}, Gramme-Ttl: {$ref: "#/components/headers/Ttl"}}}
@@ -283,6 +281,8 @@ paths:
         - {path: /v1/kv/cart/session, headers: {If-Match: "*"}, status: 200}
         - {path: "/v1/kv/cart/%2E%2E", headers: {Accept: image/png}, status: 406, problem: not-acceptable}
         - {path: /v1/kv/cart/session, headers: {If-Match: '"0000000000000000"'}, status: 412, problem: precondition-failed}
+        - {path: "/v1/kv/cart/alice?encoding=base64", status: 300, contains: '"base64":"aGVsbG8="'}
+        - {path: "/v1/kv/cart/alice?encoding=hex", status: 400, problem: invalid-parameter}
     head:
       tags: [values]
       operationId: head
@@ -356,6 +356,7 @@ paths:
         - $ref: "#/components/parameters/idempotencyKey"
         - $ref: "#/components/parameters/writeRepeat"
         - $ref: "#/components/parameters/meta"
+        - $ref: "#/components/parameters/encoding"
       requestBody: {$ref: "#/components/requestBodies/Value"}
       responses:
         "200": {$ref: "#/components/responses/Value"}
@@ -410,6 +411,7 @@ paths:
         - $ref: "#/components/parameters/writeRepeat"
         - $ref: "#/components/parameters/sequence"
         - $ref: "#/components/parameters/patchPrefer"
+        - $ref: "#/components/parameters/encoding"
       requestBody: {$ref: "#/components/requestBodies/Patch"}
       responses:
         "200": {$ref: "#/components/responses/Document"}
@@ -452,6 +454,7 @@ paths:
         - {name: If-None-Match, in: header, schema: {type: string}, description: "The response is 304 if the ETag is unchanged."}
         - $ref: "#/components/parameters/prefer"
         - $ref: "#/components/parameters/readAfter"
+        - $ref: "#/components/parameters/encoding"
       responses:
         "200": {$ref: "#/components/responses/Value"}
         "304": {description: Unchanged., headers: {ETag: {$ref: "#/components/headers/ETag"}, Gramme-Context: {$ref: "#/components/headers/Context"}, Gramme-Expires: {$ref: "#/components/headers/Expires"}, Gramme-Ttl: {$ref: "#/components/headers/Ttl"}}}
@@ -551,6 +554,7 @@ paths:
         - {name: values, in: query, schema: {type: boolean, default: true}, description: "With `false`, each item has only `sort`."}
         - $ref: "#/components/parameters/r"
         - $ref: "#/components/parameters/timeout"
+        - $ref: "#/components/parameters/encoding"
       responses:
         "200":
           description: A page of items. If the range continues, `Link` has the URL of the next page.
@@ -576,6 +580,7 @@ paths:
         - {path: "/v1/items/chat/room7?from=b&to=a", status: 400, problem: invalid-parameter}
         - {path: "/v1/items/chat/room7?limit=1001", status: 400, problem: invalid-parameter}
         - {path: /v1/items/chat/room7, headers: {Accept: text/html}, status: 406, problem: not-acceptable}
+        - {path: "/v1/items/chat/room7?encoding=base64", status: 200, contains: '"base64":"aGVsbG8="'}
     head:
       tags: [collections]
       operationId: rangeHead
@@ -621,19 +626,21 @@ paths:
       summary: Lists the keys of a bucket, partition by partition.
       description: |
         Returns one page of keys. With `Accept: application/x-ndjson`, it streams all keys, one per line, and the last line
-        reports how the list ended. The work per page is bounded, so a page may be short or even empty; it has a `cursor` if
-        the list continues. `Gramme-Coverage: partial` (a trailer in an NDJSON response) means that fewer than R owners of
+        reports how the list ended. The work per page is bounded, so a page may be short or even empty; it has `next` (and
+        `cursor`, with the same value) if the list continues. `Gramme-Coverage: partial` (a trailer in an NDJSON response) means that fewer than R owners of
         some partition responded, so its keys are missing.
 
         The list is not sorted across partitions. To read data in order, use a collection.
       parameters:
         - {name: prefix, in: query, schema: {type: string}, description: "Lists only keys with this prefix, which may be any bytes, percent-encoded."}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}, description: The maximum number of keys. An NDJSON response is unlimited by default.}
-        - {name: cursor, in: query, schema: {type: string}, description: "The opaque cursor from the previous page. It is valid only for the same bucket, `prefix` and `items`."}
+        - {name: cursor, in: query, schema: {type: string}, description: "`next` of the previous page. It is valid only for the same bucket, `prefix` and `items`."}
         - {name: items, in: query, schema: {type: boolean}, description: "Lists items as well as plain keys. An item's entry has `sort` beside `key`, and `prefix` applies to its key."}
         - {name: values, in: query, schema: {type: boolean}, description: "Includes each key's siblings and context, as in the siblings document."}
         - $ref: "#/components/parameters/r"
         - $ref: "#/components/parameters/timeout"
+        - $ref: "#/components/parameters/encoding"
+        - $ref: "#/components/parameters/partial"
       responses:
         "200":
           description: Keys.
@@ -655,6 +662,7 @@ paths:
         - {path: "/v1/kv/chat?items=true&prefix=room7", status: 200, contains: '{"key":"room7","sort":"2026-03-01T10:00"}'}
         - {path: "/v1/kv/cart?cursor=AAAA", status: 400, problem: invalid-parameter}
         - {path: /v1/kv/cart, headers: {Accept: text/html}, status: 406, problem: not-acceptable}
+        - {path: "/v1/kv/cart?limit=1&partial=fail", status: 200, contains: '"next"'}
     head:
       tags: [values]
       operationId: listHead
@@ -883,6 +891,7 @@ paths:
         - {name: follow, in: query, schema: {type: boolean, default: true}, description: "With `false`, the response ends after the first cursor with `caughtUp`."}
         - {name: Accept, in: header, schema: {type: string}, description: "`text/event-stream` selects server-sent events, and anything else NDJSON."}
         - {name: Last-Event-ID, in: header, schema: {type: string}, description: "A cursor, which overrides `from` and `cursor`."}
+        - $ref: "#/components/parameters/encoding"
       responses:
         "200":
           description: The feed. Its headers ask proxies not to store, compress or buffer it.
@@ -908,7 +917,7 @@ paths:
         - {path: "/v1/changes/cart?cursor=${changes}&prefix=al", status: 400, problem: invalid-parameter}
         - {path: "/v1/changes/cart?cursor=${changes}&strong=true", status: 400, problem: invalid-parameter}
         - {path: "/v1/changes/cart?part=0/8", status: 400, problem: invalid-parameter}
-        - {path: "/v1/changes/cart?cursor=EF4hmkcBAAAAAQAAAAEAAACcQdB74mNfqA", status: 410, problem: cursor-too-old}
+        - {path: "/v1/changes/cart?cursor=EF4hmkcBAAAAAQAAAAEAAACcQdB74mNfqA", status: 410, problem: cursor-too-old, contains: '"code":"other-cluster"'}
   /v1/changes:
     get:
       tags: [changes]
@@ -964,7 +973,7 @@ paths:
       x-examples:
         - {path: "/v1/changes?from=start&follow=false", status: 200, type: application/x-ndjson, contains: '{"type":"value","bucket":"cart","key":"alice"'}
         - {path: "/v1/changes?prefix=al", status: 400, problem: invalid-parameter}
-        - {path: "/v1/changes?cursor=EF4hmkcBAAAAAQAAAAEAAACcQdB74mNfqA", status: 410, problem: cursor-too-old}
+        - {path: "/v1/changes?cursor=EF4hmkcBAAAAAQAAAAEAAACcQdB74mNfqA", status: 410, problem: cursor-too-old, contains: '"code":"other-cluster"'}
   /v1/strong/{bucket}/{key}:
     parameters:
       - $ref: "#/components/parameters/bucket"
@@ -978,15 +987,8 @@ paths:
         `If-Match`, or with `If-None-Match: *`, at most one succeeds. A put on a held lock fails with 409 `conflict`, and the
         content type `application/vnd.gramme.lock` is reserved.
 
-        **Retries.** A put, delete, add, acquire, renewal or release is applied at most once if the client follows these rules:
-
-        1. Before the first attempt, choose an `Idempotency-Key` and a `Gramme-Since`. Send both unchanged in every attempt.
-           Any `Gramme-Since` is safe; a recent `Gramme-Version` of any key avoids a `too-late`.
-        2. Add `Gramme-Repeat: true` to every attempt that follows one whose outcome is not known to be `none`.
-        3. After 409 `too-late` with the outcome `none`, start over with the response's `Gramme-Version` as `Gramme-Since`,
-           even if it is lower. With the outcome `unknown`, the change may or may not have been applied.
-        4. Once a second attempt has begun, ignore a refusal of the first. Only the refusal of a repeat, with the outcome
-           `none`, covers all attempts.
+        **Retries.** A put, delete, add, acquire, renewal or release is applied at most once if the client follows rule 9 of
+        `docs/reference/client-rules.md`.
 
         A key keeps a receipt for its last 8 changes, and for up to 256 of the last minute. A request with a receipt gets its
         first response again. Without `Gramme-Since`, a retry is recognised only while its receipt lasts. Every other error
@@ -1077,6 +1079,7 @@ paths:
         - {name: If-Match, in: header, schema: {type: string}, description: "The current ETag must be one of these; with `*`, the key must exist."}
         - {name: If-None-Match, in: header, schema: {type: string}, description: "The response is 304 if the ETag is unchanged."}
         - $ref: "#/components/parameters/prefer"
+        - $ref: "#/components/parameters/encoding"
       responses:
         "200":
           description: The stored value.
@@ -1157,9 +1160,11 @@ paths:
       parameters:
         - $ref: "#/components/parameters/strongPrefix"
         - $ref: "#/components/parameters/pageLimit"
-        - {name: cursor, in: query, schema: {type: string}, description: "`cursor` of the previous page. It is valid only for the same bucket and `prefix`."}
+        - {name: cursor, in: query, schema: {type: string}, description: "`next` of the previous page. It is valid only for the same bucket and `prefix`."}
         - {name: values, in: query, schema: {type: boolean}, description: "Includes each key's `etag`, and its value as the only element of `siblings`."}
         - $ref: "#/components/parameters/timeout"
+        - $ref: "#/components/parameters/encoding"
+        - $ref: "#/components/parameters/partial"
       responses:
         "200":
           description: Keys.
@@ -1339,6 +1344,7 @@ paths:
         - $ref: "#/components/parameters/pageLimit"
         - {name: cursor, in: query, schema: {type: string}, description: "`next` of the previous page. It is valid only for the same bucket and `prefix`."}
         - $ref: "#/components/parameters/timeout"
+        - $ref: "#/components/parameters/partial"
       responses:
         "200":
           description: Locks.
@@ -1375,7 +1381,7 @@ paths:
         also have the parameters and headers of the corresponding single request: `r`, `w`, `pw`, `regions`, `context`,
         `contentType`, `metadata`, `ttl`, `ifMatch`, `ifNoneMatch`, `siblings`, `force`, `idempotencyKey` and `repeat`. A put has one of `value`
         (JSON, stored verbatim), `text` and `base64`. With `sort` or `sortBase64`, the operation applies to an item, and its
-        result has the same field.
+        result has the same field. A get takes `readAfter`, and its result has `ttl` in place of `Gramme-Ttl`.
 
         A patch has the member `patch`, in the format `application/vnd.gramme.patch+json`, and may have `sequence` in place
         of `Gramme-Sequence`. Operations run concurrently, so each patch of a batch needs a sender of its own.
@@ -1396,6 +1402,7 @@ paths:
       parameters:
         - {name: Gramme-Repeat, in: header, schema: {type: boolean}, description: "Send it whenever an operation is a repeat, so that a failure of the whole batch has the outcome `unknown`. It is also the default for the `repeat` of operations with an `idempotencyKey`."}
         - $ref: "#/components/parameters/timeout"
+        - $ref: "#/components/parameters/encoding"
       requestBody:
         content:
           application/json: {schema: {type: object, required: [operations], properties: {operations: {type: array, maxItems: 1000, items: {type: object}}}}}
@@ -1417,6 +1424,7 @@ paths:
         - {path: /v1/batch, body: nonsense, status: 400, problem: invalid-parameter}
         - {path: /v1/batch, headers: {Accept: text/html}, body: "[]", status: 406, problem: not-acceptable}
         - {path: /v1/batch, repeat: 16777217, status: 413, problem: value-too-large}
+        - {path: "/v1/batch?encoding=base64", headers: {Content-Type: application/json}, body: '{"operations":[{"op":"get","bucket":"cart","key":"carol"}]}', status: 200, contains: '"base64":"aGk="'}
 
   /v1/buckets:
     get:
@@ -1671,6 +1679,7 @@ paths:
         - {name: values, in: query, schema: {type: boolean, default: true}, description: "With `false`, each row has only `key`, `sort` and `term`."}
         - $ref: "#/components/parameters/r"
         - $ref: "#/components/parameters/timeout"
+        - $ref: "#/components/parameters/encoding"
       responses:
         "200":
           description: A page of rows. If the find continues, `Link` has the URL of the next page.
@@ -2585,11 +2594,13 @@ components:
     clearLimit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 1000}, description: "The maximum number of deletes in this step, from 1 to 1000; 1000 by default."}
     fence: {name: Gramme-Fence, in: header, schema: {type: string}, description: "A fencing token. The write fails with 412 `fenced` if the key has accepted a write with a higher one. Writes without the header are not checked, and a key forgets its token when its tombstone is purged."}
     changeId: {name: Idempotency-Key, in: header, schema: {type: string}, description: Identifies the change across retries.}
-    since: {name: Gramme-Since, in: header, schema: {type: string}, description: A version that the client fixes before the first attempt and repeats unchanged.}
+    since: {name: Gramme-Since, in: header, schema: {type: string}, description: "The `Gramme-Since` of a recent response, unchanged in all attempts."}
     repeat: {name: Gramme-Repeat, in: header, schema: {type: boolean}, description: "`true` marks an attempt that follows one with an unknown outcome, and requires `Idempotency-Key`. `false` declares that no library resends this attempt."}
     leaseTtl: {name: ttl, in: query, schema: {type: string, default: 10s}, description: "The length of the lease, with its unit, from `1s` to `24h`; `10s` by default."}
     leaseToken: {name: token, in: query, required: true, schema: {type: string}, description: The fencing token of the lease.}
     strongPrefix: {name: prefix, in: query, schema: {type: string}, description: "Lists only names with this prefix, which may be any bytes, percent-encoded."}
+    encoding: {name: encoding, in: query, schema: {type: string, enum: [auto, base64]}, description: "With `base64`, each of the `siblings` in the response has its exact bytes in `base64`, never `value` or `text`."}
+    partial: {name: partial, in: query, schema: {type: string, enum: [allow, fail]}, description: "With `fail`, a page that would omit keys fails with 503 `not-enough-replicas`."}
     pageLimit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}, description: The maximum number of entries in the page.}
   headers:
     Version: {schema: {type: string}, description: "The version of a strong key, which grows with every change."}
@@ -2698,7 +2709,7 @@ components:
     Lines: {type: string, description: One JSON document per line.}
     Siblings:
       type: object
-      required: [context, siblings]
+      required: [siblings]
       properties:
         bucket: {type: string}
         bucketBase64: {type: string}
@@ -2706,7 +2717,7 @@ components:
         keyBase64: {type: string}
         sort: {type: string, description: Present for an item. Replaced by `sortBase64` if the sort key is not valid UTF-8.}
         sortBase64: {type: string}
-        context: {type: string}
+        context: {type: string, description: Absent for a strong key.}
         siblings: &siblings
           type: array
           items:
@@ -2729,8 +2740,19 @@ components:
       properties:
         bucket: {type: string}
         bucketBase64: {type: string}
-        keys: {type: array, items: {type: object}}
-        cursor: {type: string, description: Present if the list continues.}
+        keys: {type: array, items: {$ref: "#/components/schemas/ListedKey"}}
+        next: {type: string, description: The cursor of the next page. Absent at the end of the list.}
+        cursor: {type: string, description: The same as `next`.}
+    ListedKey:
+      type: object
+      properties:
+        key: {type: string, description: Replaced by `keyBase64` if the key is not valid UTF-8.}
+        keyBase64: {type: string}
+        sort: {type: string, description: Present for an item; replaced by `sortBase64` if it is not valid UTF-8.}
+        sortBase64: {type: string}
+        context: {type: string}
+        siblings: *siblings
+        etag: {type: string}
     Lock:
       type: object
       required: [owner, token]
@@ -3186,12 +3208,13 @@ components:
       required: [type, title, status, detail, instance, op, outcome, retryable, requestId]
       properties:
         type: {type: string, format: uri}
-        code: {type: string, description: "Distinguishes causes of one type that need different remedies: `no-voter-majority` for `quorum-timeout`, and `client-certificate-required` for `unauthorized`. Absent otherwise. Later releases may add codes."}
+        code: {type: string, description: "Distinguishes causes of one type that need different remedies; the description of the type lists them. Later releases may add codes."}
         title: {type: string}
         status: {type: integer}
         detail: {type: string}
         instance: {type: string}
         op: {type: string}
+        holder: {type: string, description: "For `lock-held`, the `owner` of the lease, if the access token may read the bucket."}
         required: {type: integer}
         received: {type: integer}
         failed: {type: array, items: {type: object, properties: {node: {type: string}, reason: {type: string}, region: {type: string, description: "The node's region, if that is not the local one. `required` and `received` then count regions."}}}}

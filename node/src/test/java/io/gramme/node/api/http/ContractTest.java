@@ -130,6 +130,8 @@ class ContractTest {
         String description = operation.name() + " " + path + " answers " + response.status() + " " + response.text();
         assertThat(response.status()).as(description).isEqualTo(example.get("status"));
         assertThat(response.header("Gramme-Request-Id")).as(description).isNotEmpty();
+        assertThat(response.header("Gramme-Api")).as(description).isEqualTo("1");
+        assertThat(response.header("Gramme-Since")).as(description).matches("[0-9]+");
         if (example.containsKey("problem")) {
             assertThat(response.header("Content-Type")).as(description).isEqualTo("application/problem+json");
             assertThat(response.problemType()).as(description).isEqualTo(example.get("problem"));

@@ -68,6 +68,7 @@ class HttpFuzzIT {
             http.write(request);
             Response response = http.read(isHead(request));
             String description = "seed " + seed + ", " + response.status() + " for " + excerpt(request);
+            assertThat(response.header("Gramme-Api")).as(description).isEqualTo("1");
             assertThat(response.header("Gramme-Request-Id")).as(description).matches("[0-9a-f]{16}");
             if (response.status() >= 400 && !isHead(request)) {
                 assertThat(response.header("Content-Type")).as(description).isEqualTo("application/problem+json");

@@ -21,7 +21,7 @@ class StreamRouteTest {
         assertThat(response.status()).isEqualTo(http.status());
         assertThat(response.body()).isEqualTo(http.body());
         Set<String> names = new HashSet<>(http.headers().keySet());
-        names.removeAll(Set.of("date", "content-length", "cache-control"));
+        names.removeAll(Set.of("date", "content-length", "cache-control", "gramme-api", "gramme-since"));
         Set<String> received = new HashSet<>();
         response.fields().forEach((name, value) -> received.add(name.toLowerCase(java.util.Locale.ROOT)));
         assertThat(received).isEqualTo(names);

@@ -250,7 +250,7 @@ final class DocumentHistory {
             recordIf(Event.PATCH_WITH_CONTEXT, read != null);
             recordIf(Event.PATCH_AFTER_FULL_READ, afterReadOfAll);
         } else if (result instanceof Refused refused && !enabledEvents.contains(Event.COLLISION)) {
-            assertThat(refused.reason()).isEqualTo(Reason.CONFLICT);
+            assertThat(refused.reason()).isIn(Reason.CONFLICT, Reason.OLD_SEQUENCE);
             assertThat(read).isNotNull();
             // A doubled or folded increment changes a counter's shares, but not its value.
             if (!occurredEvents.contains(Event.RETRY) && !occurredEvents.contains(Event.FOLD)) {

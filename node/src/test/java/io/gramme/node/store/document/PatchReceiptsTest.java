@@ -137,7 +137,7 @@ class PatchReceiptsTest {
         a.patch(INCREMENT, sequence(1, 1)).patch(INCREMENT, sequence(1, 2));
 
         assertThat(a.assertRefused(edit(INCREMENT_PATCH, null, sequence(1, 1))).reason())
-                .isEqualTo(Reason.CONFLICT);
+                .isEqualTo(Reason.OLD_SEQUENCE);
     }
 
     @Test

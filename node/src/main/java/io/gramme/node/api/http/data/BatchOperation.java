@@ -20,6 +20,7 @@ import io.gramme.node.replication.coordinator.StrongCommand;
 import io.gramme.node.replication.coordinator.StrongRequest;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteRequest.RetryStatus;
+import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.EncodedContexts;
 import io.gramme.node.store.causality.RequestId;
@@ -49,8 +50,11 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Action act
     /** An operation that cannot run. */
     record Invalid(Problem problem) implements Action {}
 
-    /** A read with its quorum and regions; {@code null} stands for the default. */
-    record Read(@Nullable Integer r, @Nullable RegionQuorum regions) implements Action {}
+    /** A read with its quorum, regions and required versions; {@code null} stands for the default. */
+    record Read(
+            @Nullable Integer r,
+            @Nullable RegionQuorum regions,
+            @Nullable CausalContext readAfter) implements Action {}
 
     record Write(
             Mutation mutation,
@@ -93,6 +97,7 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Action act
             "pw",
             "regions",
             "context",
+            "readAfter",
             "siblings",
             "force",
             "patch",
@@ -219,7 +224,12 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Action act
             Integer r = query.number("r", 1, DataServices.MAX_QUORUM);
             RegionQuorum regions = query.regions();
             check(query.problem());
-            return new Read(r, regions);
+            ContextHeader readAfter = ContextHeader.ofList(batch.contexts, key, optionalText(json, "readAfter"));
+            check(readAfter.problem());
+            return new Read(r, regions, readAfter.context());
+        } else if (json.has("readAfter")) {
+            throw new InvalidException(
+                    Problem.invalidParameter("op " + name + " does not take the member readAfter; only op get does"));
         }
         ContextHeader context = ContextHeader.of(batch.contexts, key, optionalText(json, "context"));
         ConditionalHeaders conditions =

@@ -55,7 +55,7 @@ public final class BatchRoutes {
     private static final long MAX_RESULT_BYTES = 32L << 20;
 
     private static final int MAX_CONCURRENT = 16;
-    private static final Set<String> PARAMETERS = Set.of("timeout");
+    private static final Set<String> PARAMETERS = Set.of("timeout", "encoding");
 
     private final DataServices services;
 
@@ -71,6 +71,7 @@ public final class BatchRoutes {
         }
         Query query = new Query(exchange.query(), PARAMETERS);
         int budgetMillis = services.budgetMillis(query);
+        exchange.selectEncoding(query);
         String contentType = exchange.header(HttpHeaders.CONTENT_TYPE);
         boolean isJsonLines = contentType != null && contentType.startsWith(JsonLines.TYPE);
         List<String> offered = isJsonLines
@@ -138,6 +139,7 @@ public final class BatchRoutes {
         private final Set<Key> keysInFlight = new HashSet<>();
         private final long deadlineNanos;
         private long resultBytes;
+        private long highestVersion;
         private int nextIndex;
         private int running;
         private boolean advancing;
@@ -240,7 +242,7 @@ public final class BatchRoutes {
                         null,
                         remainingMillis(),
                         false,
-                        null,
+                        get.readAfter(),
                         exchange.requestId(),
                         phases[index],
                         get.regions());
@@ -279,6 +281,7 @@ public final class BatchRoutes {
 
         private void complete(int index, Key key, ObjectNode result) {
             results[index] = result;
+            highestVersion = Math.max(highestVersion, result.path("version").asLong());
             recordMetrics(phases[index], key, result);
             keysInFlight.remove(key);
             running--;
@@ -313,8 +316,13 @@ public final class BatchRoutes {
         }
 
         private ObjectNode valueDocument(Key key, LiveView view) {
-            ObjectNode json = services.responses().document(key, view);
+            ObjectNode json = services.responses().document(key, view, exchange.encoding());
             json.put("etag", view.etag());
+            long ttlMillis =
+                    RemainingTtl.millis(view.siblings(), services.buckets().settings(key.bucket()), services.clock());
+            if (ttlMillis > 0) {
+                json.put("ttl", ttlMillis + "ms");
+            }
             json.put("op", "get");
             json.put("status", view.siblings().size() == 1 ? 200 : 300);
             view.siblings()
@@ -419,6 +427,7 @@ public final class BatchRoutes {
         }
 
         private void respond() {
+            exchange.suggestSince(highestVersion);
             if (responseType.equals(JsonLines.TYPE)) {
                 Buffer body = Buffer.buffer();
                 for (ObjectNode result : results) {

@@ -138,7 +138,7 @@ public final class BucketRoutes {
             return Problem.of(409, "older-members", needsUpgrade.reason());
         }
         return result instanceof BucketEditor.Refused refused
-                ? Problem.of(409, "conflict", refused.reason())
+                ? Problem.of(409, "conflict", refused.reason()).withCode("bucket-settings")
                 : Problem.of(
                         507,
                         "disk-full",

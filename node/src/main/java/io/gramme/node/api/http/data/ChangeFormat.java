@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.node.api.http.exchange.Json;
 import io.gramme.node.api.http.exchange.JsonLines;
+import io.gramme.node.api.http.exchange.ValueEncoding;
 import io.gramme.node.replication.coordinator.Leases;
 import io.gramme.node.replication.feed.Change;
 import io.gramme.node.replication.feed.FeedCursor;
@@ -35,13 +36,17 @@ public final class ChangeFormat {
     /** The differences between the feed of a bucket and that of the cluster. */
     private sealed interface Scope {}
 
-    private record OfBucket(ValueResponses values) implements Scope {}
+    private record OfBucket(ValueResponses values, ValueEncoding encoding) implements Scope {}
 
     private record OfCluster(ClusterId cluster, LongSupplier wallMillis, SiblingsJson siblings) implements Scope {}
 
     /** @param accept the request's {@code Accept} header; server-sent events are used only if it names them */
-    static ChangeFormat ofBucket(ValueResponses values, Function<FeedCursor, String> cursors, @Nullable String accept) {
-        return new ChangeFormat(new OfBucket(values), cursors, accept);
+    static ChangeFormat ofBucket(
+            ValueResponses values,
+            ValueEncoding encoding,
+            Function<FeedCursor, String> cursors,
+            @Nullable String accept) {
+        return new ChangeFormat(new OfBucket(values, encoding), cursors, accept);
     }
 
     /** The format of the cluster's feed. Backups store its events, which therefore have no context, ETag or tag. */
@@ -73,7 +78,7 @@ public final class ChangeFormat {
                 if (scope instanceof OfCluster cluster) {
                     writeChange(out, change, cluster);
                 } else {
-                    writeChange(out, change, ((OfBucket) scope).values());
+                    writeChange(out, change, (OfBucket) scope);
                 }
             }
             if (page.endsInitialCopy()) {
@@ -93,14 +98,14 @@ public final class ChangeFormat {
         });
     }
 
-    private void writeChange(JsonGenerator out, Change change, ValueResponses values) throws IOException {
+    private void writeChange(JsonGenerator out, Change change, OfBucket bucket) throws IOException {
         LiveView view = change.view();
         boolean hasValue = change.kind() == Change.Kind.VALUE;
         beginEvent(out, hasValue ? "value" : "deleted");
         writeKey(out, change.key());
         if (hasValue) {
             out.writeStringField("etag", Objects.requireNonNull(view).etag());
-            values.writeSiblings(out, change.key(), view);
+            bucket.values().writeSiblings(out, change.key(), view, bucket.encoding());
         } else {
             out.writeStringField("reason", change.kind().text());
         }

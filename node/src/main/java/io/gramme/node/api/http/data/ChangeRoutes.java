@@ -27,7 +27,7 @@ public final class ChangeRoutes {
     public static final String PATH = CLUSTER_PATH + "/";
 
     private static final Set<String> PARAMETERS =
-            Set.of("from", "cursor", "prefix", "part", "heartbeat", "follow", "strong");
+            Set.of("from", "cursor", "prefix", "part", "heartbeat", "follow", "strong", "encoding");
     private static final Set<String> CLUSTER_PARAMETERS = Set.of("from", "cursor", "part", "heartbeat", "follow");
     private static final Set<String> BINARY_PARAMETERS = Set.of("prefix");
     private static final Pattern PART = Pattern.compile("(\\d{1,9})/(\\d{1,9})");
@@ -83,6 +83,7 @@ public final class ChangeRoutes {
         Long heartbeat = query.millis("heartbeat", MIN_HEARTBEAT_MILLIS, MAX_HEARTBEAT_MILLIS);
         boolean follow = !query.has("follow") || query.flag("follow");
         boolean strong = query.flag("strong");
+        exchange.selectEncoding(query);
         Problem problem =
                 query.problem() != null ? query.problem() : PageParameters.checkKeyPrefix(query.bytes("prefix"));
         if (problem != null) {
@@ -100,7 +101,7 @@ public final class ChangeRoutes {
             ChangeFormat format = bucket == null
                     ? ChangeFormat.ofCluster(
                             ring.shape().cluster(), services.clock()::wallMillis, cursors::encode, accept)
-                    : ChangeFormat.ofBucket(services.responses(), cursors::encode, accept);
+                    : ChangeFormat.ofBucket(services.responses(), exchange.encoding(), cursors::encode, accept);
             int heartbeatMillis = heartbeat == null ? DEFAULT_HEARTBEAT_MILLIS : heartbeat.intValue();
             new ChangeResponse(services, exchange, format, backlog, follow)
                     .open(feeds, new FeedRequest(selection, start, heartbeatMillis));
@@ -165,9 +166,10 @@ public final class ChangeRoutes {
         }
         if (cursors.isOfAnotherCluster(text)) {
             return Problem.of(
-                    410,
-                    "cursor-too-old",
-                    "the cursor was issued by another cluster; check the address, or start again with from=start");
+                            410,
+                            "cursor-too-old",
+                            "the cursor was issued by another cluster; check the address, or start again with from=start")
+                    .withCode("other-cluster");
         }
         return Problem.invalidParameter(name + " was not issued for this bucket, prefix and part, or was issued with"
                 + " another value of strong, or was altered, or"

@@ -11,6 +11,7 @@ import io.gramme.node.api.http.exchange.KvPath;
 import io.gramme.node.api.http.exchange.PercentEncoding;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.Query;
+import io.gramme.node.api.http.exchange.ValueEncoding;
 import io.gramme.node.base.config.GrammeConfig.Permission;
 import io.gramme.node.cluster.indexes.ShardIndexes;
 import io.gramme.node.replication.coordinator.FindResult;
@@ -38,8 +39,9 @@ public final class FindRoutes {
 
     private static final String ROUTE = PATH + "{bucket}/{name}";
     private static final Set<String> PARAMETERS =
-            Set.of("eq", "prefix", "from", "to", "reverse", "limit", "cursor", "values", "r", "timeout");
-    private static final List<String> LINKED_OPTIONS = List.of("reverse", "values", "r", "timeout", "limit");
+            Set.of("eq", "prefix", "from", "to", "reverse", "limit", "cursor", "values", "r", "timeout", "encoding");
+    private static final List<String> LINKED_OPTIONS =
+            List.of("reverse", "values", "r", "timeout", "limit", "encoding");
     private static final List<String> OFFERED_TYPES = List.of(Headers.JSON.toString());
 
     /** Leaves room for the longest path and cursor, so that a find cannot fail on a later page for its length. */
@@ -79,6 +81,7 @@ public final class FindRoutes {
             return;
         }
         Query query = new Query(exchange.query(), PARAMETERS);
+        exchange.selectEncoding(query);
         FindRequest request = parse(query, index, exchange.requestId());
         String condition = encode(query, FindCondition.PARAMETERS);
         if (condition.length() > MAX_CONDITION_BYTES) {
@@ -143,7 +146,7 @@ public final class FindRoutes {
         ObjectNode json = Json.object();
         Json.putBytes(json, "bucket", match.index().bucket());
         json.put("index", name);
-        json.set("rows", Json.streamed(out -> writeRows(out, page.rows())));
+        json.set("rows", Json.streamed(out -> writeRows(out, page.rows(), exchange.encoding())));
         byte[] next = page.next();
         if (next != null) {
             String cursor = cursors.encode(match, next);
@@ -156,7 +159,7 @@ public final class FindRoutes {
         exchange.json(200, json);
     }
 
-    private void writeRows(JsonGenerator out, List<FindResult.Row> rows) throws IOException {
+    private void writeRows(JsonGenerator out, List<FindResult.Row> rows, ValueEncoding encoding) throws IOException {
         out.writeStartArray();
         for (FindResult.Row row : rows) {
             out.writeStartObject();
@@ -172,7 +175,7 @@ public final class FindRoutes {
             out.writeEndArray();
             LiveView view = row.listed().view();
             if (view != null) {
-                services.responses().writeVersions(out, row.listed().key(), view);
+                services.responses().writeVersions(out, row.listed().key(), view, encoding);
             }
             out.writeEndObject();
         }

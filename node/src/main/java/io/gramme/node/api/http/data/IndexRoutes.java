@@ -177,7 +177,7 @@ public final class IndexRoutes {
         if (result instanceof ShardIndexes.NeedsUpgrade needsUpgrade) {
             return Problem.of(409, "older-members", needsUpgrade.reason());
         } else if (result instanceof ShardIndexes.Refused refused) {
-            return Problem.of(409, "conflict", refused.reason());
+            return Problem.of(409, "conflict", refused.reason()).withCode("index-definition");
         } else if (result instanceof ShardIndexes.NoSuchIndex) {
             return noSuchIndex(indexes, index.bucket(), index.name());
         }

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * writes to {@link KvWrites}.
  */
 public final class KvRoutes {
-    private static final Set<String> READ_PARAMETERS = Set.of("r", "pr", "regions", "timeout", "sibling", "consistent");
+    private static final Set<String> READ_PARAMETERS =
+            Set.of("r", "pr", "regions", "timeout", "sibling", "consistent", "encoding");
 
     private final DataServices services;
     private final KvWrites writes;
@@ -134,6 +135,7 @@ public final class KvRoutes {
         boolean consistent = query.flag("consistent");
         RegionQuorum regions = regionsOf(exchange, query);
         Dot sibling = siblingOf(query);
+        exchange.selectEncoding(query);
         if (query.has("sibling") && sibling == null) {
             exchange.problem(Problem.invalidParameter("sibling is not a valid sibling tag"));
             return;

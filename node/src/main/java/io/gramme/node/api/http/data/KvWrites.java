@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
 /** Serves PUT, PATCH, DELETE and POST of values. */
 final class KvWrites {
     private static final Set<String> PUT_PARAMETERS =
-            Set.of("w", "pw", "regions", "timeout", "ttl", "returnbody", "siblings", "oversize");
+            Set.of("w", "pw", "regions", "timeout", "ttl", "returnbody", "siblings", "oversize", "encoding");
     private static final Set<String> PATCH_PARAMETERS =
-            Set.of("w", "pw", "regions", "timeout", "ttl", "returnbody", "siblings");
+            Set.of("w", "pw", "regions", "timeout", "ttl", "returnbody", "siblings", "encoding");
     private static final Set<String> POST_PARAMETERS = Set.of("w", "pw", "regions", "timeout", "ttl");
     private static final Set<String> DELETE_PARAMETERS = Set.of("w", "pw", "regions", "timeout", "force");
 
@@ -160,6 +160,7 @@ final class KvWrites {
     }
 
     private WriteOptions parseOptions(HttpExchange exchange, Key key, Query query) {
+        exchange.selectEncoding(query);
         ContextHeader context =
                 ContextHeader.of(services.responses().contexts(), key, exchange.header(Headers.CONTEXT));
         ConditionalHeaders conditions = ConditionalHeaders.ofWrite(

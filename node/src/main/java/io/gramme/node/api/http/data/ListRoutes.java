@@ -12,6 +12,7 @@ import io.gramme.node.api.http.exchange.PercentEncoding;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.Query;
 import io.gramme.node.api.http.exchange.RepeatHeader;
+import io.gramme.node.api.http.exchange.ValueEncoding;
 import io.gramme.node.base.config.GrammeConfig.Permission;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.replication.coordinator.Leases;
@@ -21,6 +22,7 @@ import io.gramme.node.replication.coordinator.ListRequest.Detail;
 import io.gramme.node.replication.coordinator.ListResult;
 import io.gramme.node.replication.coordinator.ListResult.ListedKey;
 import io.gramme.node.replication.coordinator.ListResult.Page;
+import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.Selection;
 import io.gramme.node.store.causality.Content;
@@ -35,15 +37,16 @@ import org.jspecify.annotations.Nullable;
  * {@code GET /v1/kv/{bucket}}, {@code /v1/strong/{bucket}} and {@code /v1/locks/{bucket}}: lists a bucket's keys, as
  * one page or as a stream of JSON lines. Keys come partition by partition, so their order is effectively random. The
  * work per page is bounded, so a page may be short, or empty with a cursor. If some partitions could not be read, the
- * coverage is {@code partial}.
+ * coverage is {@code partial}, or the page fails if the request has {@code partial=fail}.
  */
 final class ListRoutes {
     static final String COVERAGE = "Gramme-Coverage";
 
     private static final Set<String> PARAMETERS =
-            Set.of("prefix", "limit", "cursor", "values", "items", "r", "timeout");
-    private static final Set<String> STRONG_PARAMETERS = Set.of("prefix", "limit", "cursor", "values", "timeout");
-    private static final Set<String> LOCK_PARAMETERS = Set.of("prefix", "limit", "cursor", "timeout");
+            Set.of("prefix", "limit", "cursor", "values", "items", "r", "timeout", "partial", "encoding");
+    private static final Set<String> STRONG_PARAMETERS =
+            Set.of("prefix", "limit", "cursor", "values", "timeout", "partial", "encoding");
+    private static final Set<String> LOCK_PARAMETERS = Set.of("prefix", "limit", "cursor", "timeout", "partial");
     private static final List<String> PAGE_TYPES = List.of(Headers.JSON.toString());
     private static final List<String> PAGE_AND_STREAM_TYPES = List.of(Headers.JSON.toString(), JsonLines.TYPE);
 
@@ -89,13 +92,14 @@ final class ListRoutes {
     void listLocks(HttpExchange exchange, byte[] bucket) {
         Query query = PageParameters.query(exchange, LOCK_PARAMETERS);
         Selection.OfBucket selection = Selection.OfBucket.ofStrong(bucket, query.bytes("prefix"));
+        boolean mustBeFull = mustBeFull(query);
         PageParameters parameters = PageParameters.ofBucket(services, cursors, query, selection);
         if (StrongCalls.rejectIfInvalid(exchange, parameters.problem(), StrongOptions.checkNoContext(exchange))) {
             return;
         }
         ListRequest request =
                 parameters.request(exchange, PageParameters.DEFAULT_LIMIT, Detail.VALUES, new RequestTimeline());
-        respondPage(exchange, request, (json, page) -> {
+        respondPage(exchange, request, mustBeFull, (json, page) -> {
             ArrayNode locks = json.putArray("locks");
             for (ListedKey listed : page.keys()) {
                 LiveView view = listed.view();
@@ -105,13 +109,14 @@ final class ListRoutes {
                 }
             }
             if (page.next() != null) {
-                json.put("next", putNextLink(exchange, request, "", page.next()));
+                json.put("next", putNextLink(exchange, request, mustBeFull ? "&partial=fail" : "", page.next()));
             }
         });
     }
 
     private void list(HttpExchange exchange, Query query, Selection.OfBucket selection) {
         Detail detail = query.flag("values") ? Detail.VALUES : Detail.NAMES;
+        boolean mustBeFull = mustBeFull(query);
         PageParameters parameters = PageParameters.ofBucket(services, cursors, query, selection);
         List<String> offered = exchange.canStream() ? PAGE_AND_STREAM_TYPES : PAGE_TYPES;
         String type = Negotiation.best(exchange.header(HttpHeaders.ACCEPT), offered);
@@ -124,30 +129,49 @@ final class ListRoutes {
             ListRequest request =
                     parameters.request(exchange, PageParameters.DEFAULT_LIMIT, detail, new RequestTimeline());
             if (type.equals(JsonLines.TYPE) && !exchange.isHead()) {
-                new Stream(exchange, request, parameters.limit()).requestPage(request.from());
+                new Stream(exchange, request, parameters.limit(), mustBeFull).requestPage(request.from());
             } else {
-                respondKeys(exchange, selection, request);
+                respondKeys(exchange, selection, request, mustBeFull);
             }
         }
     }
 
-    private void respondKeys(HttpExchange exchange, Selection.OfBucket selection, ListRequest request) {
-        respondPage(exchange, request, (json, page) -> {
+    private static boolean mustBeFull(Query query) {
+        return query.selects("partial", "allow", "fail");
+    }
+
+    private static ListResult checkCoverage(ListResult result, boolean mustBeFull) {
+        if (mustBeFull && result instanceof Page page && page.omissions() > 0) {
+            return RequestFailure.of(
+                    RequestFailure.Reason.NOT_ENOUGH_REPLICAS,
+                    Outcome.NONE,
+                    "the page would omit keys, because too few of their owners responded; retry with the same cursor, or accept the omissions with partial=allow");
+        }
+        return result;
+    }
+
+    private void respondKeys(
+            HttpExchange exchange, Selection.OfBucket selection, ListRequest request, boolean mustBeFull) {
+        respondPage(exchange, request, mustBeFull, (json, page) -> {
             ArrayNode keys = json.putArray("keys");
-            page.keys().forEach(listed -> keys.add(document(listed)));
+            page.keys().forEach(listed -> keys.add(document(listed, exchange.encoding())));
             if (page.next() != null) {
                 String flags = (request.detail() == Detail.VALUES ? "&values=true" : "")
-                        + (selection.items() ? "&items=true" : "");
-                json.put("cursor", putNextLink(exchange, request, flags, page.next()));
+                        + (selection.items() ? "&items=true" : "")
+                        + (mustBeFull ? "&partial=fail" : "");
+                String cursor = putNextLink(exchange, request, flags, page.next());
+                json.put("cursor", cursor).put("next", cursor);
             }
         });
     }
 
     /** @param entryWriter adds the page's entries and its cursor to the response */
-    private void respondPage(HttpExchange exchange, ListRequest request, BiConsumer<ObjectNode, Page> entryWriter) {
+    private void respondPage(
+            HttpExchange exchange, ListRequest request, boolean mustBeFull, BiConsumer<ObjectNode, Page> entryWriter) {
         byte[] bucket = request.selection().bucket();
         exchange.timing().markDispatched(bucket, null);
-        services.coordinator().list(request, exchange.withErrorResponse(result -> {
+        services.coordinator().list(request, exchange.withErrorResponse(listed -> {
+            ListResult result = checkCoverage(listed, mustBeFull);
             if (result instanceof Page page) {
                 exchange.setEpoch(page.epoch());
                 exchange.setHeader(COVERAGE, page.omissions() == 0 ? "full" : "partial");
@@ -169,18 +193,19 @@ final class ListRoutes {
         byte[] prefix = ((Selection.OfBucket) request.selection()).prefix();
         String query = (prefix.length == 0 ? "" : "prefix=" + PercentEncoding.segment(prefix) + "&") + "limit="
                 + request.limit() + flags + "&cursor=" + cursor;
-        exchange.setHeader("Link", "<" + exchange.path() + "?" + query + ">; rel=\"next\"");
+        exchange.setHeader(
+                "Link", "<" + exchange.path() + "?" + exchange.encoding().linkParameter() + query + ">; rel=\"next\"");
         return cursor;
     }
 
-    private ObjectNode document(ListedKey listed) {
+    private ObjectNode document(ListedKey listed, ValueEncoding encoding) {
         LiveView view = listed.view();
         if (view == null) {
             ObjectNode json = Json.object();
             Json.putKey(json, listed.key());
             return json;
         }
-        ObjectNode json = services.responses().document(listed.key(), view);
+        ObjectNode json = services.responses().document(listed.key(), view, encoding);
         json.remove(List.of("bucket", "bucketBase64"));
         json.put("etag", view.etag());
         return json;
@@ -191,15 +216,17 @@ final class ListRoutes {
         private final HttpExchange exchange;
         private final ListRequest request;
         private final @Nullable Integer limit;
+        private final boolean mustBeFull;
         private @Nullable JsonLines lines;
         private int keysSent;
         private int unreadPartitions;
 
         /** @param limit the total number of keys, or {@code null} for all */
-        Stream(HttpExchange exchange, ListRequest request, @Nullable Integer limit) {
+        Stream(HttpExchange exchange, ListRequest request, @Nullable Integer limit, boolean mustBeFull) {
             this.exchange = exchange;
             this.request = request;
             this.limit = limit;
+            this.mustBeFull = mustBeFull;
         }
 
         void requestPage(ListPosition from) {
@@ -209,7 +236,7 @@ final class ListRoutes {
             services.coordinator()
                     .list(
                             request.forPage(from, pageLimit, request.budgetMillis()),
-                            exchange.withErrorResponse(result -> onPage(from, result)));
+                            exchange.withErrorResponse(result -> onPage(from, checkCoverage(result, mustBeFull))));
         }
 
         private void onPage(ListPosition from, ListResult result) {
@@ -234,7 +261,7 @@ final class ListRoutes {
                 lines = output;
             }
             for (ListedKey listed : page.keys()) {
-                output.write(document(listed));
+                output.write(document(listed, exchange.encoding()));
             }
             keysSent += page.keys().size();
             unreadPartitions += page.omissions();
@@ -253,7 +280,8 @@ final class ListRoutes {
             json.put("end", next == null);
             json.put("count", keysSent);
             if (next != null) {
-                json.put("cursor", cursors.encode(request.selection(), next));
+                String cursor = cursors.encode(request.selection(), next);
+                json.put("cursor", cursor).put("next", cursor);
             }
             return json;
         }

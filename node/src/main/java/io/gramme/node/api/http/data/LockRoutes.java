@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.node.api.http.exchange.AccessControl;
 import io.gramme.node.api.http.exchange.Durations;
 import io.gramme.node.api.http.exchange.Etags;
-import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.Json;
 import io.gramme.node.api.http.exchange.KvPath;
@@ -140,7 +139,7 @@ final class LockRoutes {
             return;
         }
         exchange.setHeader(HttpHeaders.ETAG, ValueResponses.etag(read.view(), false));
-        exchange.setHeader(Headers.VERSION, Long.toString(lease.dot().counter()));
+        StrongCalls.putVersion(exchange, lease.dot().counter());
         if (isUnchanged(exchange, read)) {
             exchange.empty(304);
         } else {

@@ -39,9 +39,11 @@ record PageParameters(
 
     private static final Set<String> BINARY_PARAMETERS = Collections.unmodifiableSet(new HashSet<>(BOUNDS));
 
-    /** Parses a query whose bounds may hold any bytes. */
+    /** Parses a query whose bounds may hold any bytes, and applies its {@code encoding} to the exchange. */
     static Query query(HttpExchange exchange, Set<String> allowedNames) {
-        return new Query(exchange.query(), allowedNames, BINARY_PARAMETERS);
+        Query query = new Query(exchange.query(), allowedNames, BINARY_PARAMETERS);
+        exchange.selectEncoding(query);
+        return query;
     }
 
     static PageParameters ofBucket(

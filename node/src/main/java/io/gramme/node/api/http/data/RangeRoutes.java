@@ -9,6 +9,7 @@ import io.gramme.node.api.http.exchange.Json;
 import io.gramme.node.api.http.exchange.PercentEncoding;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.Query;
+import io.gramme.node.api.http.exchange.ValueEncoding;
 import io.gramme.node.base.config.GrammeConfig.Permission;
 import io.gramme.node.replication.coordinator.ListPosition;
 import io.gramme.node.replication.coordinator.ListRequest;
@@ -29,7 +30,7 @@ import java.util.Set;
  */
 final class RangeRoutes {
     private static final Set<String> PARAMETERS =
-            Set.of("prefix", "from", "to", "reverse", "limit", "cursor", "values", "r", "timeout");
+            Set.of("prefix", "from", "to", "reverse", "limit", "cursor", "values", "r", "timeout", "encoding");
     private static final List<String> OFFERED_TYPES = List.of(Headers.JSON.toString());
 
     private final DataServices services;
@@ -75,36 +76,37 @@ final class RangeRoutes {
                 return;
             }
             Page page = (Page) result;
-            ObjectNode json = document(collection, page);
+            ObjectNode json = document(collection, page, exchange.encoding());
             ListPosition next = page.next();
             if (next != null) {
                 String cursor = cursors.encode(request.selection(), next);
                 json.put("next", cursor);
                 exchange.setHeader(
                         "Link",
-                        "<" + exchange.path() + "?" + nextPageQuery(query, request) + cursor + ">; rel=\"next\"");
+                        "<" + exchange.path() + "?" + exchange.encoding().linkParameter()
+                                + nextPageQuery(query, request) + cursor + ">; rel=\"next\"");
             }
             exchange.setEpoch(page.epoch());
             exchange.json(200, json);
         }));
     }
 
-    private ObjectNode document(Key collection, Page page) {
+    private ObjectNode document(Key collection, Page page, ValueEncoding encoding) {
         ObjectNode json = Json.object();
         Json.putBytes(json, "bucket", collection.bucket());
         Json.putKey(json, collection);
-        json.set("items", Json.streamed(out -> writeItems(out, page)));
+        json.set("items", Json.streamed(out -> writeItems(out, page, encoding)));
         return json;
     }
 
-    private void writeItems(JsonGenerator out, Page page) throws IOException {
+    private void writeItems(JsonGenerator out, Page page, ValueEncoding encoding) throws IOException {
         out.writeStartArray();
         for (ListedKey listed : page.keys()) {
             out.writeStartObject();
             Json.writeBytes(out, "sort", listed.key().sort());
             LiveView view = listed.view();
             if (view != null) {
-                services.responses().writeVersions(out, listed.key(), view);
+                services.responses().writeVersions(out, listed.key(), view, encoding);
             }
             out.writeEndObject();
         }

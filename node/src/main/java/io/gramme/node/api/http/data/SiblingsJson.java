@@ -3,7 +3,7 @@ package io.gramme.node.api.http.data;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.SerializableString;
 import com.fasterxml.jackson.core.io.SerializedString;
-import io.gramme.node.api.http.exchange.Json;
+import io.gramme.node.api.http.exchange.ValueEncoding;
 import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.Sibling;
@@ -37,6 +37,10 @@ final class SiblingsJson {
     }
 
     void write(JsonGenerator out, LiveView view) throws IOException {
+        write(out, view, ValueEncoding.AUTO);
+    }
+
+    void write(JsonGenerator out, LiveView view, ValueEncoding encoding) throws IOException {
         out.writeStartArray();
         // Without tags, only the order shows which sibling wins if the bucket later becomes an lww or merge bucket.
         List<Sibling> ordered = includeTags || view.siblings().size() < 2
@@ -48,13 +52,13 @@ final class SiblingsJson {
                 out.writeFieldName(TAG);
                 out.writeString(SiblingTag.encode(sibling.dot()));
             }
-            write(out, sibling.content());
+            write(out, sibling.content(), encoding);
             out.writeEndObject();
         }
         out.writeEndArray();
     }
 
-    private void write(JsonGenerator out, Content content) throws IOException {
+    private void write(JsonGenerator out, Content content, ValueEncoding encoding) throws IOException {
         if (!content.contentType().isEmpty()) {
             out.writeFieldName(CONTENT_TYPE);
             out.writeString(content.contentType());
@@ -78,7 +82,7 @@ final class SiblingsJson {
             }
             out.writeEndObject();
         }
-        Json.writeValue(out, content.contentType(), content.value().toByteArray());
+        encoding.write(out, content.contentType(), content.value().toByteArray());
     }
 
     /** Caches the last result, because neighbouring items were often written in the same second. */

@@ -102,7 +102,7 @@ final class StrongCalls {
     void change(HttpExchange exchange, StrongRequest request, Consumer<StrongResult.Applied> onApplied) {
         services.coordinator().execute(request, exchange.withErrorResponse(result -> {
             if (result instanceof StrongResult.Applied applied) {
-                exchange.setHeader(Headers.VERSION, Long.toString(applied.version()));
+                putVersion(exchange, applied.version());
                 StrongCommand.Kind kind = request.command().kind();
                 if (kind != StrongCommand.Kind.DELETE && kind != StrongCommand.Kind.RELEASE) {
                     exchange.setHeader(HttpHeaders.ETAG, '"' + applied.etag() + '"');
@@ -114,6 +114,11 @@ final class StrongCalls {
                 StrongFailure.of(request.command(), result, mayRead).send(exchange);
             }
         }));
+    }
+
+    static void putVersion(HttpExchange exchange, long version) {
+        exchange.setHeader(Headers.VERSION, Long.toString(version));
+        exchange.suggestSince(version);
     }
 
     static StrongRequest request(

@@ -11,6 +11,7 @@ import io.gramme.node.replication.coordinator.StrongResult;
 import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.Sibling;
 import io.vertx.core.http.HttpHeaders;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,12 @@ record StrongFailure(
             };
             Problem problem = Problem.of(status, refused.reason().text(), detail(command, refused, mayRead))
                     .withOutcome(Outcome.NONE);
+            if (refused.reason() == StrongResult.Refusal.CONFLICT) {
+                problem = problem.withCode(command.kind() == StrongCommand.Kind.ACQUIRE ? "not-a-lock" : "key-is-lock");
+            } else if (refused.reason() == StrongResult.Refusal.LOCK_HELD && mayRead && isLease(current)) {
+                problem = problem.withHolder(
+                        Leases.owner(Objects.requireNonNull(current).content()));
+            }
             return current == null
                     ? new StrongFailure(problem, null, null)
                     : new StrongFailure(
@@ -81,6 +88,11 @@ record StrongFailure(
         };
     }
 
+    /** A repeat gets its first refusal again, although the key may hold something else by then. */
+    private static boolean isLease(@Nullable Sibling current) {
+        return current != null && Leases.isLease(current.content());
+    }
+
     private static String holderSuffix(@Nullable Sibling lease) {
         String owner = lease == null ? "" : Leases.owner(lease.content());
         return owner.isEmpty() ? "" : " by " + owner;
@@ -95,7 +107,11 @@ record StrongFailure(
             exchange.setHeader(HttpHeaders.ETAG, '"' + etag + '"');
         }
         if (version != null) {
-            exchange.setHeader(Headers.VERSION, version.toString());
+            StrongCalls.putVersion(exchange, version);
+            if (problem.type().equals("too-late") && exchange.canStream()) {
+                // The proposer's own choice holds even if its clock and this node's are far apart.
+                exchange.setHeader(Headers.SINCE, version.toString());
+            }
         }
         exchange.problem(problem);
     }

@@ -1,7 +1,6 @@
 package io.gramme.node.api.http.data;
 
 import io.gramme.node.api.http.exchange.AccessControl;
-import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.KvPath;
 import io.gramme.node.api.http.exchange.Problem;
@@ -22,7 +21,7 @@ final class StrongRoutes {
     private static final String ROUTE = "/v1/strong";
     private static final CharSequence TEXT_PLAIN = HttpHeaders.createOptimized("text/plain");
 
-    private static final Set<String> READ_PARAMETERS = Set.of("timeout", "settle");
+    private static final Set<String> READ_PARAMETERS = Set.of("timeout", "settle", "encoding");
     private static final Set<String> PUT_PARAMETERS = Set.of("timeout", "ttl");
     private static final Set<String> DELETE_PARAMETERS = Set.of("timeout");
     private static final Set<String> ADD_PARAMETERS = Set.of("timeout", "ttl", "add");
@@ -73,6 +72,7 @@ final class StrongRoutes {
         Query query = new Query(exchange.query(), READ_PARAMETERS);
         int budgetMillis = services.budgetMillis(query);
         boolean settle = query.flag("settle");
+        exchange.selectEncoding(query);
         if (StrongCalls.rejectIfInvalid(exchange, query.problem(), StrongOptions.checkNoContext(exchange))
                 || (settle && !AccessControl.permits(exchange, Permission.WRITE, key.bucket()))) {
             return;
@@ -93,7 +93,7 @@ final class StrongRoutes {
         if (value == null) {
             ReadResponses.respondAbsent(exchange, ReadResponses.NOT_FOUND);
         } else {
-            exchange.setHeader(Headers.VERSION, Long.toString(value.dot().counter()));
+            StrongCalls.putVersion(exchange, value.dot().counter());
             reads.respondFound(exchange, key, read.view());
         }
     }

@@ -7,6 +7,7 @@ import io.gramme.node.api.http.exchange.HttpDate;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.HttpText;
 import io.gramme.node.api.http.exchange.Json;
+import io.gramme.node.api.http.exchange.ValueEncoding;
 import io.gramme.node.replication.coordinator.AchievedQuorum;
 import io.gramme.node.replication.coordinator.AchievedRegions;
 import io.gramme.node.store.causality.CausalContext;
@@ -81,7 +82,7 @@ public final class ValueResponses {
         exchange.setHeader(HttpHeaders.LAST_MODIFIED, lastModified(view));
         if (asDocument) {
             int status = accepted == Representation.DOCUMENT ? 200 : 300;
-            exchange.json(status, Headers.SIBLINGS_JSON, document(key, view));
+            exchange.json(status, Headers.SIBLINGS_JSON, document(key, view, exchange.encoding()));
         } else {
             Sibling only = view.siblings().get(0);
             respondRaw(exchange, only);
@@ -138,30 +139,30 @@ public final class ValueResponses {
     }
 
     /** Builds the siblings document. */
-    ObjectNode document(Key key, LiveView view) {
+    ObjectNode document(Key key, LiveView view, ValueEncoding encoding) {
         ObjectNode json = Json.object();
         Json.putBytes(json, "bucket", key.bucket());
         Json.putKey(json, key);
         if (!key.isStrong()) {
             json.put("context", contexts.encode(key, view.context()));
         }
-        json.set("siblings", Json.streamed(out -> siblings.write(out, view)));
+        json.set("siblings", Json.streamed(out -> siblings.write(out, view, encoding)));
         return json;
     }
 
     /** Writes the members of an item in the page of a range, apart from its sort key. */
-    void writeVersions(JsonGenerator out, Key key, LiveView view) throws IOException {
-        writeSiblings(out, key, view);
+    void writeVersions(JsonGenerator out, Key key, LiveView view, ValueEncoding encoding) throws IOException {
+        writeSiblings(out, key, view, encoding);
         out.writeStringField("etag", view.etag());
     }
 
     /** Writes the members {@code context}, which a strong key lacks, and {@code siblings}. */
-    void writeSiblings(JsonGenerator out, Key key, LiveView view) throws IOException {
+    void writeSiblings(JsonGenerator out, Key key, LiveView view, ValueEncoding encoding) throws IOException {
         if (!key.isStrong()) {
             out.writeStringField("context", contexts.encode(key, view.context()));
         }
         out.writeFieldName("siblings");
-        siblings.write(out, view);
+        siblings.write(out, view, encoding);
     }
 
     /** The representation that the client accepts. */

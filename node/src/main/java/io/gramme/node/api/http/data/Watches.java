@@ -217,6 +217,7 @@ public final class Watches {
                 return;
             }
             closed = true;
+            exchange.suggestSince(0);
             activeWatches -= seconds > 0 ? 1 : 0;
             if (timer != null) {
                 timer.cancel();

@@ -6,6 +6,10 @@ import io.vertx.core.http.HttpHeaders;
 public final class Headers {
     public static final CharSequence CONTEXT = HttpHeaders.createOptimized("Gramme-Context");
     public static final CharSequence REQUEST_ID = HttpHeaders.createOptimized("Gramme-Request-Id");
+    /** The level of the API, which rises with each addition that a client may have to detect. */
+    public static final CharSequence API = HttpHeaders.createOptimized("Gramme-Api");
+
+    public static final CharSequence API_LEVEL = HttpHeaders.createOptimized("1");
     /** The name of the responding node. */
     public static final CharSequence NODE = HttpHeaders.createOptimized("Gramme-Node");
 

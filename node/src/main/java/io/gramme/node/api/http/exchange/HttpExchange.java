@@ -43,6 +43,7 @@ public final class HttpExchange {
     private @Nullable String query;
     private boolean responded;
     private boolean streamRecorded;
+    private ValueEncoding encoding = ValueEncoding.AUTO;
     private final TimedRequest timing;
 
     public HttpExchange(HttpServerRequest request, String requestId, HttpMetrics metrics, Clock clock) {
@@ -280,6 +281,22 @@ public final class HttpExchange {
         if (HttpText.isFieldValue(value)) {
             call.setHeader(name, value);
         }
+    }
+
+    /** Updates the suggested {@code Gramme-Since} after a wait, or for a version in the response (otherwise 0). */
+    public void suggestSince(long version) {
+        if (isHttp() && !responded && !call.isFinished()) {
+            call.setHeader(Headers.SINCE, Long.toString(SinceHeader.suggestion(clock.wallMillis(), version)));
+        }
+    }
+
+    /** Applies the parameter {@code encoding}. An invalid one is recorded in the query. */
+    public void selectEncoding(Query parameters) {
+        encoding = ValueEncoding.of(parameters);
+    }
+
+    public ValueEncoding encoding() {
+        return encoding;
     }
 
     /** Sets the ring version reported in the response. By default it is the newest known version. */

@@ -194,7 +194,7 @@ public final class Json {
         }
     }
 
-    private static void writeBase64(JsonGenerator out, String name, byte[] bytes) throws IOException {
+    static void writeBase64(JsonGenerator out, String name, byte[] bytes) throws IOException {
         byte[] encoded = Base64.getEncoder().encode(bytes);
         out.writeFieldName(name);
         out.writeRawUTF8String(encoded, 0, encoded.length);

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param failure the coordinator's failure, or {@code null} if the request never reached the coordinator
  * @param outcome the outcome of the change over all of its attempts, or {@code null} if the problem concerns only this
  *     attempt
+ * @param holder the owner of the lease that caused {@code lock-held}, or {@code null}
  */
 public record Problem(
         int status,
@@ -24,14 +25,15 @@ public record Problem(
         @Nullable String code,
         String detail,
         @Nullable RequestFailure failure,
-        @Nullable Outcome outcome) {
+        @Nullable Outcome outcome,
+        @Nullable String holder) {
     /** The prefix of every problem type's URI. */
     public static final String TYPE_BASE = "https://gramme.io/problems/";
 
     private static final String VERSIONS_LOST = "versions-lost";
 
     public static Problem of(int status, String type, String detail) {
-        return new Problem(status, type, null, detail, null, null);
+        return new Problem(status, type, null, detail, null, null, null);
     }
 
     /** Returns the error for requests that arrive before the node has a ring. */
@@ -50,13 +52,24 @@ public record Problem(
     /** Converts a coordinator's failure. */
     public static Problem of(RequestFailure failure) {
         String type = failure.reason().text();
-        String code = failure.reportsLostVersions() ? VERSIONS_LOST : null;
-        return new Problem(status(failure.reason()), type, code, failure.detail(), failure, null);
+        return new Problem(status(failure.reason()), type, codeOf(failure), failure.detail(), failure, null, null);
+    }
+
+    private static @Nullable String codeOf(RequestFailure failure) {
+        RequestFailure.Cause cause = failure.cause();
+        if (cause != null) {
+            return cause.text();
+        }
+        return failure.reportsLostVersions() ? VERSIONS_LOST : failure.reportsStaleContext() ? "stale-context" : null;
+    }
+
+    public Problem withHolder(String owner) {
+        return new Problem(status, type, code, detail, failure, outcome, owner);
     }
 
     /** Returns this problem with a code, which the page of its type must document. */
     public Problem withCode(String newCode) {
-        return new Problem(status, type, newCode, detail, failure, outcome);
+        return new Problem(status, type, newCode, detail, failure, outcome, holder);
     }
 
     /** Returns this problem with the outcome {@code unknown}, for a change that may have taken effect. */
@@ -66,7 +79,7 @@ public record Problem(
 
     /** Returns this problem with an outcome that covers all attempts of the change. */
     public Problem withOutcome(Outcome overallOutcome) {
-        return new Problem(status, type, code, detail, failure, overallOutcome);
+        return new Problem(status, type, code, detail, failure, overallOutcome, holder);
     }
 
     /**
@@ -135,6 +148,9 @@ public record Problem(
         json.put("detail", detail);
         json.put("instance", instance);
         json.put("op", operation);
+        if (holder != null) {
+            json.put("holder", holder);
+        }
         RequestFailure requestFailure = failure;
         if (requestFailure != null && requestFailure.needed() > 0) {
             json.put("required", requestFailure.needed());

@@ -164,6 +164,15 @@ public final class Query {
         return regions;
     }
 
+    /** Whether a parameter with two values has the one that is not its default. Any third records an error. */
+    public boolean selects(String name, String defaultValue, String alternative) {
+        String text = values.getOrDefault(name, defaultValue);
+        if (!text.equalsIgnoreCase(defaultValue) && !text.equalsIgnoreCase(alternative)) {
+            recordError(name + "=" + text + " is neither " + defaultValue + " nor " + alternative);
+        }
+        return text.equalsIgnoreCase(alternative);
+    }
+
     /** Returns a boolean parsed by {@link Units#parseBoolean}. A bare name is true; an absent one is false. */
     public boolean flag(String name) {
         String text = values.get(name);

@@ -5,6 +5,7 @@ import io.gramme.node.replication.coordinator.AchievedQuorum;
 import io.gramme.node.replication.coordinator.AchievedRegions;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.RequestFailure.Cause;
 import io.gramme.node.replication.coordinator.RequestFailure.FailedNode;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.node.replication.coordinator.WriteResult;
@@ -26,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The wire format of a forwarded write's result. The first byte is the format version. Version 2 adds the regions that
- * were reached or failed, so it occurs only in a cluster of several.
+ * were reached or failed, so it occurs only in a cluster of several. From feature level 5, a failure
+ * may end with its cause.
  */
 public final class ForwardReplyCodec {
     private static final int VERSION = 1;
@@ -104,6 +106,10 @@ public final class ForwardReplyCodec {
         sink.text(failure.etag() == null ? "" : failure.etag());
         sink.varint(failure.retryAfterMillis());
         epoch(failure.epoch(), sink);
+        Cause cause = failure.cause();
+        if (cause != null) {
+            sink.text(toWireName(cause.text()));
+        }
     }
 
     /** A detail may quote a client's text. A character takes at most three bytes. */
@@ -190,7 +196,7 @@ public final class ForwardReplyCodec {
         CausalContext context = source.fixed8() == 0 ? null : ContextCodec.read(source);
         String etag = source.text(MAX_TEXT_BYTES);
         int retryMillis = (int) source.varint(Integer.MAX_VALUE);
-        return new RequestFailure(
+        RequestFailure failure = new RequestFailure(
                 reason,
                 needed,
                 received,
@@ -201,6 +207,7 @@ public final class ForwardReplyCodec {
                 emptyAsNull(etag),
                 retryMillis,
                 epoch(source));
+        return source.remaining() == 0 ? failure : failure.withCause(readConstant(Cause.values(), Cause::text, source));
     }
 
     /** Converts an API name to its wire form, for example quorum-failed to QUORUM_FAILED. */

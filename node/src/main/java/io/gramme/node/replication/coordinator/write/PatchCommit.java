@@ -308,13 +308,7 @@ final class PatchCommit {
                         .nextTimestamp(wallMillis, editor.timestampFloor())
                         .hlc());
         if (result instanceof DocumentEditor.Refused refused) {
-            Reason reason = switch (refused.reason()) {
-                case WRONG_TYPE -> Reason.WRONG_TYPE;
-                case COUNTER_OVERFLOW -> Reason.COUNTER_OVERFLOW;
-                case TOO_LARGE -> Reason.DOCUMENT_TOO_LARGE;
-                case CONFLICT -> Reason.CONFLICT;
-            };
-            patch.respond(Failures.refused(reason, refused.detail(), 0, route));
+            patch.respond(WriteConditions.failureOf(refused, route));
         } else if (result instanceof DocumentEditor.Duplicate duplicate) {
             metrics().retryRecognised();
             patch.isDuplicate = true;

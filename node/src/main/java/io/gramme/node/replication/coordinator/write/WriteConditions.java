@@ -4,6 +4,7 @@ import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.Preconditions;
 import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.RequestFailure.Cause;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.quorum.Route;
@@ -14,6 +15,8 @@ import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.RetiredRequest;
 import io.gramme.node.store.causality.Sibling;
+import io.gramme.node.store.document.DocumentEditor;
+import io.gramme.ring.FeatureLevel;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +43,22 @@ final class WriteConditions {
         String detail = "a delete needs the Gramme-Context from a read of the key; use force=true to delete the"
                 + " current versions";
         return Failures.refused(Reason.CONTEXT_REQUIRED, detail, 0, route);
+    }
+
+    /** Converts a document's refusal. Members of an older release cannot decode a cause. */
+    static RequestFailure failureOf(DocumentEditor.Refused refused, Route route) {
+        Reason reason = switch (refused.reason()) {
+            case WRONG_TYPE -> Reason.WRONG_TYPE;
+            case COUNTER_OVERFLOW -> Reason.COUNTER_OVERFLOW;
+            case TOO_LARGE -> Reason.DOCUMENT_TOO_LARGE;
+            case CONFLICT, OLD_SEQUENCE -> Reason.CONFLICT;
+        };
+        RequestFailure failure = Failures.refused(reason, refused.detail(), 0, route);
+        if (reason != Reason.CONFLICT || !route.ring().level().allows(FeatureLevel.CONFLICT_CAUSES)) {
+            return failure;
+        }
+        return failure.withCause(
+                refused.reason() == DocumentEditor.Reason.OLD_SEQUENCE ? Cause.OLD_SEQUENCE : Cause.COUNTER_CHANGED);
     }
 
     /** Whether the write needs a quorum read first. */

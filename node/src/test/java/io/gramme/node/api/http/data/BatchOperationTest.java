@@ -97,7 +97,7 @@ class BatchOperationTest {
 
     @Test
     void validatesTheReadQuorum() throws VerbatimJson.MalformedException {
-        assertThat(parse("get", "'r':2")).isEqualTo(new BatchOperation.Read(2, null));
+        assertThat(parse("get", "'r':2")).isEqualTo(new BatchOperation.Read(2, null, null));
         assertThat(problem("get", "'r':'2'")).extracting(Problem::type).isEqualTo("invalid-parameter");
     }
 
