@@ -291,6 +291,8 @@ paths:
         "200": {$ref: "#/components/responses/Value"}
         "304": {description: Unchanged.}
         "404": {description: Nothing is stored under this key.}
+        "503": {description: Temporarily unavailable.}
+        "504": {description: Timed out.}
         "300": {$ref: "#/components/responses/Siblings"}
       x-examples:
         - {path: /v1/kv/cart/session, status: 200}
@@ -489,6 +491,8 @@ paths:
         "200": {$ref: "#/components/responses/Value"}
         "304": {description: Unchanged.}
         "404": {description: Nothing is stored under this sort key.}
+        "503": {description: Temporarily unavailable.}
+        "504": {description: Timed out.}
         "300": {$ref: "#/components/responses/Siblings"}
       x-examples:
         - {path: "/v1/items/chat/room7/2026-03-01T10:00", status: 200}
@@ -585,7 +589,7 @@ paths:
       tags: [collections]
       operationId: rangeHead
       summary: Same as GET, without the body.
-      responses: {"200": {description: Same as GET.}}
+      responses: {"200": {description: Same as GET.}, "503": {description: Temporarily unavailable.}, "504": {description: Timed out.}}
       x-examples:
         - {path: /v1/items/chat/room7, status: 200}
 
@@ -655,6 +659,7 @@ paths:
         "406": {$ref: "#/components/responses/Problem"}
         "414": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/Problem"}
       x-examples:
         - {path: "/v1/kv/cart?limit=1", status: 200, type: application/json, contains: '"cursor"'}
         - {path: "/v1/kv/cart?prefix=al&values=true", status: 200, contains: '"siblings"'}
@@ -669,6 +674,8 @@ paths:
       summary: Same as GET of a page, without the body.
       responses:
         "200": {description: Same as GET.}
+        "503": {description: Temporarily unavailable.}
+        "504": {description: Timed out.}
       x-examples:
         - {path: /v1/kv/cart, status: 200}
 
@@ -708,7 +715,7 @@ paths:
       tags: [values]
       operationId: countBucketHead
       summary: Same as GET, without the body.
-      responses: {"200": {description: Same as GET.}}
+      responses: {"200": {description: Same as GET.}, "503": {description: Temporarily unavailable.}, "504": {description: Timed out.}}
       x-examples:
         - {path: /v1/count/chat, status: 200}
   /v1/count/{bucket}/{key}:
@@ -745,7 +752,7 @@ paths:
       tags: [collections]
       operationId: countItemsHead
       summary: Same as GET, without the body.
-      responses: {"200": {description: Same as GET.}}
+      responses: {"200": {description: Same as GET.}, "503": {description: Temporarily unavailable.}, "504": {description: Timed out.}}
       x-examples:
         - {path: /v1/count/chat/room7, status: 200}
 
@@ -1111,7 +1118,7 @@ paths:
       tags: [strong]
       operationId: headStrong
       summary: Same as GET, without the body.
-      responses: {"200": {description: Same as GET.}, "404": {description: Nothing is stored under this key.}}
+      responses: {"200": {description: Same as GET.}, "404": {description: Nothing is stored under this key.}, "503": {description: Temporarily unavailable.}, "504": {description: Timed out.}}
       x-examples:
         - {path: /v1/strong/names/alice, status: 200}
         - {path: /v1/strong/names/no-such-key, status: 404}
@@ -1180,6 +1187,7 @@ paths:
         "409": {$ref: "#/components/responses/Problem"}
         "414": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/Problem"}
       x-elsewhere: {statuses: ["409"], test: ContractTest}
       x-examples:
         - {path: "/v1/strong/stock?values=true", status: 200, contains: '"key":"lamp"'}
@@ -1190,7 +1198,7 @@ paths:
       tags: [strong]
       operationId: listStrongHead
       summary: Same as GET of a page, without the body.
-      responses: {"200": {description: Same as GET.}}
+      responses: {"200": {description: Same as GET.}, "503": {description: Temporarily unavailable.}, "504": {description: Timed out.}}
       x-examples:
         - {path: /v1/strong/stock, status: 200}
 
@@ -1297,7 +1305,7 @@ paths:
       tags: [locks]
       operationId: headLock
       summary: Same as GET, without the body.
-      responses: {"200": {description: The lock is held.}, "404": {description: The lock is not held.}}
+      responses: {"200": {description: The lock is held.}, "404": {description: The lock is not held.}, "503": {description: Temporarily unavailable.}, "504": {description: Timed out.}}
       x-examples:
         - {path: /v1/locks/jobs/nightly, status: 200}
         - {path: /v1/locks/jobs/weekly, status: 404}
@@ -1357,6 +1365,7 @@ paths:
         "409": {$ref: "#/components/responses/Problem"}
         "414": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/Problem"}
       x-elsewhere: {statuses: ["409"], test: ContractTest}
       x-examples:
         - {path: /v1/locks/jobs, status: 200, contains: '"locks":[]'}
@@ -1365,7 +1374,7 @@ paths:
       tags: [locks]
       operationId: listLocksHead
       summary: Same as GET, without the body.
-      responses: {"200": {description: Same as GET.}}
+      responses: {"200": {description: Same as GET.}, "503": {description: Temporarily unavailable.}, "504": {description: Timed out.}}
       x-examples:
         - {path: /v1/locks/jobs, status: 200}
 
@@ -1600,9 +1609,11 @@ paths:
       tags: [indexes]
       operationId: indexHead
       summary: Same as GET, without the body.
-      responses: {"200": {description: Same as GET.}}
+      responses: {"200": {description: Same as GET.}, "400": {description: The name is invalid.}, "404": {description: There is no such index.}}
       x-examples:
         - {path: /v1/indexes/users/by-city, status: 200}
+        - {path: /v1/indexes/users/no-such-index, status: 404}
+        - {path: /v1/indexes/users/-, status: 400}
     delete:
       tags: [indexes]
       operationId: dropIndex
@@ -1708,9 +1719,10 @@ paths:
       tags: [indexes]
       operationId: findHead
       summary: Same as GET, without the body.
-      responses: {"200": {description: Same as GET.}}
+      responses: {"200": {description: Same as GET.}, "404": {description: There is no such index.}, "503": {description: Temporarily unavailable.}, "504": {description: Timed out.}}
       x-examples:
         - {path: /v1/find/users/by-city, status: 200}
+        - {path: /v1/find/users/no-such-index, status: 404}
 
   /v1/locate/{bucket}/{key}:
     parameters:
@@ -1798,7 +1810,7 @@ paths:
       tags: [health]
       operationId: live
       summary: Checks that the event loop is running. This is the only check that should make a supervisor restart the process. It also responds while the store opens and when the port is at its connection limit.
-      responses: {"200": {description: The node is live.}}
+      responses: {"200": {description: The node is live.}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /health/live, status: 200}]
   /health/ready:
     parameters: [{$ref: "#/components/parameters/node"}]
@@ -1806,7 +1818,7 @@ paths:
       tags: [health]
       operationId: ready
       summary: "Checks that this node can serve requests: its store is open, it has a ring and the bucket settings, and it is not draining. A restarted member also waits for connections to and from the live members, and a replacement waits for its data. Once ready, a node stays ready when other nodes fail."
-      responses: {"200": {description: Ready.}, "503": {description: "Not ready. `status` is `starting` while the store opens and `not ready` afterwards. `waitingFor` gives the reasons, and `codes` identifies each for programs."}}
+      responses: {"200": {description: Ready.}, "503": {description: "Not ready. `status` is `starting` while the store opens and `not ready` afterwards. `waitingFor` gives the reasons, and `codes` identifies each for programs."}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /health/ready, status: 200}]
   /health/cluster:
     parameters: [{$ref: "#/components/parameters/node"}]
@@ -1814,7 +1826,7 @@ paths:
       tags: [health]
       operationId: clusterHealth
       summary: Counts the healthy partitions, the degraded ones and those without a quorum, and lists each node's problems with their start time and remedy.
-      responses: {"200": {description: Every partition has a quorum., content: {application/json: {schema: {$ref: "#/components/schemas/ClusterHealth"}}}}, "503": {description: Some partitions have no quorum., content: {application/json: {schema: {$ref: "#/components/schemas/ClusterHealth"}}}}}
+      responses: {"200": {description: Every partition has a quorum., content: {application/json: {schema: {$ref: "#/components/schemas/ClusterHealth"}}}}, "503": {description: Some partitions have no quorum., content: {application/json: {schema: {$ref: "#/components/schemas/ClusterHealth"}}}}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /health/cluster, status: 200}]
   /version:
     parameters: [{$ref: "#/components/parameters/node"}]
@@ -1822,7 +1834,7 @@ paths:
       tags: [health]
       operationId: version
       summary: Returns the software version.
-      responses: {"200": {description: "The product name, its version and the Java version."}}
+      responses: {"200": {description: "The product name, its version and the Java version."}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /version, status: 200, contains: gramme}]
   /metrics:
     parameters: [{$ref: "#/components/parameters/node"}]
@@ -1830,7 +1842,7 @@ paths:
       tags: [health]
       operationId: metrics
       summary: Returns metrics in the Prometheus text format. Any valid token is accepted.
-      responses: {"200": {description: Metrics., content: {text/plain: {schema: {type: string}}}}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}}
+      responses: {"200": {description: Metrics., content: {text/plain: {schema: {type: string}}}}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /metrics, status: 200, contains: gramme_}]
   /ui:
     get:
@@ -1862,7 +1874,7 @@ paths:
       tags: [health]
       operationId: openapi
       summary: Returns this OpenAPI document.
-      responses: {"200": {description: OpenAPI 3.1., content: {application/yaml: {schema: {type: string}}}}}
+      responses: {"200": {description: OpenAPI 3.1., content: {application/yaml: {schema: {type: object}}}}}
       x-examples: [{path: /openapi.yaml, status: 200, contains: "openapi: 3.1.0"}]
   /v1/admin/cluster:
     parameters: [{$ref: "#/components/parameters/node"}]
@@ -1870,7 +1882,7 @@ paths:
       tags: [operations]
       operationId: cluster
       summary: Returns this node's view of the cluster.
-      responses: {"200": {description: "Epoch, feature level, `strongKeys`, N, R, W, health, members."}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}}
+      responses: {"200": {description: "Epoch, feature level, `strongKeys`, N, R, W, health, members."}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /v1/admin/cluster, status: 200, contains: '"healthy"'}]
   /v1/admin/cluster/strong:
     parameters: [{$ref: "#/components/parameters/node"}]
@@ -1878,7 +1890,7 @@ paths:
       tags: [operations]
       operationId: enableStrongKeys
       summary: Enables strong keys and locks, which need feature level 4. This cannot be undone. From then on, a partition moves only while a majority of its owners is up.
-      responses: {"200": {description: "`epoch` and `strongKeys`. Returned once this node uses the new ring, or if strong keys were already enabled. Other nodes may need a moment to learn the ring."}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "504": {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {description: "`epoch` and `strongKeys`. Returned once this node uses the new ring, or if strong keys were already enabled. Other nodes may need a moment to learn the ring."}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "504": {$ref: "#/components/responses/Problem"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-elsewhere: {statuses: ["409"], test: EnableStrongKeysTest}
       x-examples: [{path: /v1/admin/cluster/strong, status: 200, contains: '"strongKeys":true'}]
   /v1/admin/members:
@@ -1887,7 +1899,7 @@ paths:
       tags: [operations]
       operationId: members
       summary: Lists the ring members.
-      responses: {"200": {description: Members.}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}}
+      responses: {"200": {description: Members.}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /v1/admin/members, status: 200}]
   /v1/admin/members/{id}:
     parameters: [{name: id, in: path, required: true, schema: {type: string}, description: The member's name or id.}, {$ref: "#/components/parameters/node"}]
@@ -1895,7 +1907,7 @@ paths:
       tags: [operations]
       operationId: member
       summary: Returns one ring member.
-      responses: {"200": {description: The member.}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}}
+      responses: {"200": {description: The member.}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}, "400": {$ref: "#/components/responses/Problem"}}
       x-examples:
         - {path: /v1/admin/members/n1, status: 200}
         - {path: /v1/admin/members/n99, status: 404, problem: no-such-member}
@@ -1905,7 +1917,7 @@ paths:
       tags: [operations]
       operationId: adminRing
       summary: Same as /v1/ring.
-      responses: {"200": {description: The ring.}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}}
+      responses: {"200": {description: The ring.}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /v1/admin/ring, status: 200}]
   /v1/admin/hints:
     parameters: [{$ref: "#/components/parameters/node"}]
@@ -1913,7 +1925,7 @@ paths:
       tags: [operations]
       operationId: hints
       summary: Reports the hints that this node stores for other nodes.
-      responses: {"200": {description: Hints by target.}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {description: Hints by target.}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /v1/admin/hints, status: 200, contains: '"pending"'}]
   /v1/admin/explain/{bucket}/{key}:
     parameters:
@@ -1929,7 +1941,7 @@ paths:
         - {name: strong, in: query, description: Explains the strong key or lock of this name., schema: {type: boolean}}
         - $ref: "#/components/parameters/timeout"
       x-elsewhere: {statuses: ["409"], test: EnableStrongKeysTest}
-      responses: {"200": {description: "The key's state on every owner and fallback. With several regions, each has its `region`, and those of a region that is cut off are `silent`. For a strong key, an owner also has `promise` and `voting`, and a record has `ballot`, `heldAs` (`vote` or `copy`), `version`, `fence`, the number of `receipts`, and their `horizon`. For a document, `siblings` has only its JSON value or a tombstone, and `document` counts the record's entries by kind."}, "409": {$ref: "#/components/responses/Problem"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "414": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}}
+      responses: {"200": {description: "The key's state on every owner and fallback. With several regions, each has its `region`, and those of a region that is cut off are `silent`. For a strong key, an owner also has `promise` and `voting`, and a record has `ballot`, `heldAs` (`vote` or `copy`), `version`, `fence`, the number of `receipts`, and their `horizon`. For a document, `siblings` has only its JSON value or a tombstone, and `document` counts the record's entries by kind."}, "409": {$ref: "#/components/responses/Problem"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "414": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples:
         - {path: /v1/admin/explain/cart/alice, status: 200, contains: '"agreement"'}
         - {path: "/v1/admin/explain/chat/room9?sort=1", status: 200, contains: '"sort":"1"'}
@@ -1942,7 +1954,7 @@ paths:
       tags: [operations]
       operationId: config
       summary: Returns the effective settings and the source of each. Secrets are hidden.
-      responses: {"200": {description: Settings.}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {description: Settings.}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /v1/admin/config, status: 200, contains: replication.n}]
   /v1/admin/log:
     parameters: [{$ref: "#/components/parameters/node"}]
@@ -1950,7 +1962,7 @@ paths:
       tags: [operations]
       operationId: log
       summary: Returns this node's most recent log lines at level info or above, oldest first. Requires the admin permission.
-      responses: {"200": {description: Lines., content: {application/json: {schema: {type: object, required: [lines], properties: {lines: {type: array, items: {type: string}}}}}}}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {description: Lines., content: {application/json: {schema: {type: object, required: [lines], properties: {lines: {type: array, items: {type: string}}}}}}}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /v1/admin/log, status: 200, contains: '"lines"'}]
   /v1/admin/threads:
     parameters: [{$ref: "#/components/parameters/node"}]
@@ -1958,7 +1970,7 @@ paths:
       tags: [operations]
       operationId: threads
       summary: Returns a thread dump of this node. Requires the admin permission.
-      responses: {"200": {description: Threads., content: {application/json: {schema: {type: object, required: [threads], properties: {threads: {type: array, items: {$ref: "#/components/schemas/NodeThread"}}}}}}}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {description: Threads., content: {application/json: {schema: {type: object, required: [threads], properties: {threads: {type: array, items: {$ref: "#/components/schemas/NodeThread"}}}}}}}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /v1/admin/threads, status: 200, contains: '"stack"'}]
   /v1/admin/snapshot:
     parameters: [{$ref: "#/components/parameters/node"}]
@@ -1967,7 +1979,7 @@ paths:
       operationId: snapshot
       summary: Starts a task that takes this node's part of a snapshot. `gramme snapshot create` calls it on every node.
       requestBody: {content: {application/json: {schema: {type: object, properties: {name: {type: string, pattern: "^[A-Za-z0-9][A-Za-z0-9.-]{0,63}$"}}}}}}
-      responses: {"202": {$ref: "#/components/responses/Accepted"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}}
+      responses: {"202": {$ref: "#/components/responses/Accepted"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples:
         - {path: /v1/admin/snapshot, body: '{"name":"example"}', status: 202, save: {task: Location}}
         - {path: /v1/admin/snapshot, body: '{"name":"../../etc"}', status: 400, problem: invalid-parameter}
@@ -1976,7 +1988,7 @@ paths:
       tags: [operations]
       operationId: snapshots
       summary: Lists the snapshots on this node's disk, with instructions to restore them.
-      responses: {"200": {description: Snapshots.}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {description: Snapshots.}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /v1/admin/snapshot, status: 200, contains: restore}]
   /v1/admin/snapshot/{name}:
     parameters: [{$ref: "#/components/parameters/node"}, {name: name, in: path, required: true, schema: {type: string, pattern: "^[A-Za-z0-9][A-Za-z0-9.-]{0,63}$"}}]
@@ -2006,7 +2018,7 @@ paths:
       tags: [operations]
       operationId: compact
       summary: Starts a task that flushes the index and reclaims dead space.
-      responses: {"202": {$ref: "#/components/responses/Accepted"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}}
+      responses: {"202": {$ref: "#/components/responses/Accepted"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples:
         - {path: /v1/admin/compact, status: 202}
         - {path: /v1/admin/compact, body: "7", status: 400, problem: invalid-parameter}
@@ -2018,7 +2030,7 @@ paths:
       operationId: loglevel
       summary: Sets this node's log level until it restarts.
       requestBody: {content: {application/json: {schema: {type: object, required: [level], properties: {level: {type: string, enum: [error, warn, info, debug, trace]}, logger: {type: string, description: "The logger's name, or `root` for all loggers. Defaults to the node's own logger."}}}}}}
-      responses: {"202": {$ref: "#/components/responses/Accepted"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}}
+      responses: {"202": {$ref: "#/components/responses/Accepted"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples:
         - {path: /v1/admin/loglevel, body: '{"level":"warn"}', status: 202}
         - {path: /v1/admin/loglevel, body: '{"level":"loud"}', status: 400, problem: invalid-parameter}
@@ -2029,7 +2041,7 @@ paths:
       tags: [operations]
       operationId: tokens
       summary: Lists the access tokens that are not revoked, including those in this node's configuration. Secrets are never returned.
-      responses: {"200": {description: Tokens., content: {application/json: {schema: {type: object, required: [tokens], properties: {tokens: {type: array, items: {$ref: "#/components/schemas/Token"}}}}}}}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {description: Tokens., content: {application/json: {schema: {type: object, required: [tokens], properties: {tokens: {type: array, items: {$ref: "#/components/schemas/Token"}}}}}}}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /v1/admin/tokens, status: 200, contains: '"tokens"'}]
     post:
       tags: [operations]
@@ -2037,7 +2049,7 @@ paths:
       summary: Creates an access token and responds once all live nodes have it. The first token must allow admin on all buckets.
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/TokenWish"}}}}
       x-elsewhere: {statuses: ["201"], test: TokenRouteTest}
-      responses: {"201": {description: The new token. Its secret is returned only once., content: {application/json: {schema: {$ref: "#/components/schemas/MadeToken"}}}}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}}
+      responses: {"201": {description: The new token. Its secret is returned only once., content: {application/json: {schema: {$ref: "#/components/schemas/MadeToken"}}}}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples:
         - {path: /v1/admin/tokens, body: '{"name":"app","allow":["read","write"]}', status: 409, problem: no-admin-left}
         - {path: /v1/admin/tokens, body: '{"name":"app"}', status: 400, problem: invalid-parameter}
@@ -2061,7 +2073,7 @@ paths:
       operationId: backup
       summary: Returns the state of continuous backups. Needs the read or the backup permission.
       x-elsewhere: {statuses: ["409"], test: BackupRouteTest}
-      responses: {"200": {$ref: "#/components/responses/BackupStatus"}, "401": {$ref: "#/components/responses/Unauthorized"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "429": {$ref: "#/components/responses/RateLimited"}, "503": {$ref: "#/components/responses/Unavailable"}}
+      responses: {"200": {$ref: "#/components/responses/BackupStatus"}, "401": {$ref: "#/components/responses/Unauthorized"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "429": {$ref: "#/components/responses/RateLimited"}, "503": {$ref: "#/components/responses/Unavailable"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples:
         - {path: /v1/admin/backup, status: 200, contains: '"state":"off"'}
     put:
@@ -2070,7 +2082,7 @@ paths:
       summary: Turns backups on. An agent must run as well.
       requestBody: {required: true, content: {application/json: {schema: {type: object, required: [location], properties: {location: {type: string, maxLength: 1000}}}}}}
       x-elsewhere: {statuses: ["409"], test: BackupRouteTest}
-      responses: {"200": {$ref: "#/components/responses/BackupStatus"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}, "429": {$ref: "#/components/responses/RateLimited"}, "503": {$ref: "#/components/responses/Unavailable"}, "507": {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {$ref: "#/components/responses/BackupStatus"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}, "429": {$ref: "#/components/responses/RateLimited"}, "503": {$ref: "#/components/responses/Unavailable"}, "507": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples:
         - {path: /v1/admin/backup, body: '{"location":"/mnt/backup"}', status: 200, contains: '"state":"on"'}
         - {path: /v1/admin/backup, body: '{}', status: 400, problem: invalid-parameter}
@@ -2080,7 +2092,7 @@ paths:
       operationId: stopBackup
       summary: Stops backups, which ends their alarms and makes the agents idle. Nothing is deleted.
       x-elsewhere: {statuses: ["409"], test: BackupRouteTest}
-      responses: {"200": {$ref: "#/components/responses/BackupStatus"}, "401": {$ref: "#/components/responses/Unauthorized"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "429": {$ref: "#/components/responses/RateLimited"}, "503": {$ref: "#/components/responses/Unavailable"}, "507": {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {$ref: "#/components/responses/BackupStatus"}, "401": {$ref: "#/components/responses/Unauthorized"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "429": {$ref: "#/components/responses/RateLimited"}, "503": {$ref: "#/components/responses/Unavailable"}, "507": {$ref: "#/components/responses/Problem"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples:
         - {path: /v1/admin/backup, status: 200, contains: '"state":"stopped"'}
   /v1/admin/backup/source:
@@ -2090,7 +2102,7 @@ paths:
       operationId: backupSource
       summary: Returns what an agent stores besides the change feed. Needs the backup permission. A node that may be outdated responds with 503.
       x-elsewhere: {statuses: ["409"], test: BackupRouteTest}
-      responses: {"200": {description: The bucket settings and access tokens., content: {application/json: {schema: {$ref: "#/components/schemas/BackupSource"}}}}, "401": {$ref: "#/components/responses/Unauthorized"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "429": {$ref: "#/components/responses/RateLimited"}, "503": {$ref: "#/components/responses/Unavailable"}}
+      responses: {"200": {description: The bucket settings and access tokens., content: {application/json: {schema: {$ref: "#/components/schemas/BackupSource"}}}}, "401": {$ref: "#/components/responses/Unauthorized"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "429": {$ref: "#/components/responses/RateLimited"}, "503": {$ref: "#/components/responses/Unavailable"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples:
         - {path: /v1/admin/backup/source, status: 200, contains: '"tokens"'}
   /v1/admin/backup/progress:
@@ -2101,7 +2113,7 @@ paths:
       summary: Records an agent's progress. It turns backups on unless they were stopped. Needs the backup permission, and is not audited.
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/BackupProgress"}}}}
       x-elsewhere: {statuses: ["409"], test: BackupRouteTest}
-      responses: {"200": {$ref: "#/components/responses/BackupStatus"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}, "429": {$ref: "#/components/responses/RateLimited"}, "503": {$ref: "#/components/responses/Unavailable"}, "507": {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {$ref: "#/components/responses/BackupStatus"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}, "429": {$ref: "#/components/responses/RateLimited"}, "503": {$ref: "#/components/responses/Unavailable"}, "507": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples:
         - {path: /v1/admin/backup/progress, body: '{"location":"/mnt/backup","copied":0.25}', status: 200, contains: '"copied":0.25'}
         - {path: /v1/admin/backup/progress, body: '{}', status: 400, problem: invalid-parameter}
@@ -2114,7 +2126,7 @@ paths:
       summary: Records damaged objects for 24 hours, or until an empty list arrives. Needs the backup permission.
       requestBody: {required: true, content: {application/json: {schema: {type: object, required: [damaged], properties: {damaged: {type: array, maxItems: 20, items: {type: string, maxLength: 200}}, detail: {type: string}}}}}}
       x-elsewhere: {statuses: ["409"], test: BackupRouteTest}
-      responses: {"200": {$ref: "#/components/responses/BackupStatus"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}, "429": {$ref: "#/components/responses/RateLimited"}, "503": {$ref: "#/components/responses/Unavailable"}, "507": {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {$ref: "#/components/responses/BackupStatus"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}, "429": {$ref: "#/components/responses/RateLimited"}, "503": {$ref: "#/components/responses/Unavailable"}, "507": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples:
         - {path: /v1/admin/backup/verification, body: '{"damaged":[]}', status: 200}
         - {path: /v1/admin/backup/verification, body: '{}', status: 400, problem: invalid-parameter}
@@ -2127,7 +2139,7 @@ paths:
       summary: Merges any cluster's access tokens into this cluster's. Revocations on either side hold. Refused if no permanent admin token would remain.
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/BackupTokens"}}}}
       x-elsewhere: {statuses: ["409"], test: BackupTokensTest}
-      responses: {"200": {description: What the merge changed., content: {application/json: {schema: {$ref: "#/components/schemas/MergedTokens"}}}}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "429": {$ref: "#/components/responses/RateLimited"}, "503": {$ref: "#/components/responses/Unavailable"}, "507": {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {description: What the merge changed., content: {application/json: {schema: {$ref: "#/components/schemas/MergedTokens"}}}}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "429": {$ref: "#/components/responses/RateLimited"}, "503": {$ref: "#/components/responses/Unavailable"}, "507": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples:
         - {path: /v1/admin/backup/tokens, body: '{"encoded":"AQAAAAA="}', status: 200, contains: '"added":[]'}
         - {path: /v1/admin/backup/tokens, body: '{}', status: 400, problem: invalid-parameter}
@@ -2138,7 +2150,7 @@ paths:
       operationId: audit
       summary: Returns this node's latest 1,000 audit events, oldest first.
       parameters: [{name: since, in: query, schema: {type: string}, description: "The period to look back, such as `1d`."}]
-      responses: {"200": {description: Audit events., content: {application/json: {schema: {type: object, required: [events], properties: {events: {type: array, items: {$ref: "#/components/schemas/AuditEvent"}}}}}}}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {description: Audit events., content: {application/json: {schema: {type: object, required: [events], properties: {events: {type: array, items: {$ref: "#/components/schemas/AuditEvent"}}}}}}}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples:
         - {path: "/v1/admin/audit?since=1h", status: 200, contains: '"node loglevel warn"'}
         - {path: "/v1/admin/audit?since=yesterday", status: 400, problem: invalid-parameter}
@@ -2150,7 +2162,7 @@ paths:
       summary: Lists the slowest client requests and log fsyncs on this node in the last hour, slowest first. The node keeps the slowest few of each minute.
       parameters:
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 50}, description: The maximum number of entries in each list.}
-      responses: {"200": {description: Slow requests and fsyncs., content: {application/json: {schema: {$ref: "#/components/schemas/Slow"}}}}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {description: Slow requests and fsyncs., content: {application/json: {schema: {$ref: "#/components/schemas/Slow"}}}}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples:
         - {path: "/v1/admin/slow?limit=3", status: 200, contains: '"longest"'}
         - {path: "/v1/admin/slow?limit=many", status: 400, problem: invalid-parameter}
@@ -2163,7 +2175,7 @@ paths:
       parameters:
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 50}, description: The maximum number of entries in each list.}
         - {name: by, in: query, schema: {type: string, enum: [requests, reads, writes, bytes], default: requests}, description: "The count to sort by, highest first."}
-      responses: {"200": {description: Keys., content: {application/json: {schema: {$ref: "#/components/schemas/Top"}}}}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {description: Keys., content: {application/json: {schema: {$ref: "#/components/schemas/Top"}}}}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples:
         - {path: "/v1/admin/top/keys?limit=3&by=writes", status: 200, contains: '"keys"'}
         - {path: "/v1/admin/top/keys?by=name", status: 400, problem: invalid-parameter}
@@ -2176,7 +2188,7 @@ paths:
       parameters:
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 50}, description: The maximum number of entries in each list.}
         - {name: by, in: query, schema: {type: string, enum: [requests, reads, writes, bytes], default: requests}, description: "The count to sort by, highest first."}
-      responses: {"200": {description: Buckets., content: {application/json: {schema: {$ref: "#/components/schemas/Top"}}}}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {description: Buckets., content: {application/json: {schema: {$ref: "#/components/schemas/Top"}}}}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples:
         - {path: /v1/admin/top/buckets, status: 200, contains: '"buckets"'}
         - {path: "/v1/admin/top/buckets?limit=0", status: 400, problem: invalid-parameter}
@@ -2186,7 +2198,7 @@ paths:
       tags: [operations]
       operationId: objectives
       summary: Compares each bucket's service level on this node with its objectives, and reports the remaining error budgets. Covers the time since the node started, up to 30 days.
-      responses: {"200": {description: Two entries per bucket., content: {application/json: {schema: {$ref: "#/components/schemas/Objectives"}}}}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {description: Two entries per bucket., content: {application/json: {schema: {$ref: "#/components/schemas/Objectives"}}}}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples:
         - {path: /v1/admin/objectives, status: 200, contains: '"objectives"'}
         - {path: "/v1/admin/objectives?bucket=x", status: 400, problem: invalid-parameter}
@@ -2197,7 +2209,7 @@ paths:
       operationId: events
       summary: "Lists the cluster events that this node has observed, oldest first. With `Accept: text/event-stream`, it streams new events too."
       parameters: [{name: after, in: query, schema: {type: integer, minimum: 0}, description: "Returns only events after this sequence number, which keeps rising across restarts. `Last-Event-ID` has the same effect."}]
-      responses: {"200": {description: Events.}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}}
+      responses: {"200": {description: Events.}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples:
         - {path: /v1/admin/events, status: 200, contains: '"sequence"'}
         - {path: "/v1/admin/events?after=x", status: 400, problem: invalid-parameter}
@@ -2207,7 +2219,7 @@ paths:
       tags: [operations]
       operationId: drain
       summary: Stops accepting client requests, as a task that ends once the node holds no data for other nodes. The node continues to serve as a replica.
-      responses: {"202": {$ref: "#/components/responses/Accepted"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}}
+      responses: {"202": {$ref: "#/components/responses/Accepted"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /v1/admin/drain, status: 202}]
   /v1/admin/undrain:
     parameters: [{$ref: "#/components/parameters/node"}]
@@ -2215,7 +2227,7 @@ paths:
       tags: [operations]
       operationId: undrain
       summary: Resumes accepting client requests.
-      responses: {"202": {$ref: "#/components/responses/Accepted"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}}
+      responses: {"202": {$ref: "#/components/responses/Accepted"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /v1/admin/undrain, status: 202}]
   /v1/admin/tasks:
     parameters: [{$ref: "#/components/parameters/node"}]
@@ -2223,7 +2235,7 @@ paths:
       tags: [operations]
       operationId: tasks
       summary: Lists running and finished tasks.
-      responses: {"200": {description: Tasks.}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {description: Tasks.}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /v1/admin/tasks, status: 200, contains: '"tasks"'}]
   /v1/admin/tasks/{id}:
     parameters: [{name: id, in: path, required: true, schema: {type: string}}, {$ref: "#/components/parameters/node"}]
@@ -2231,7 +2243,7 @@ paths:
       tags: [operations]
       operationId: task
       summary: Returns a task's progress.
-      responses: {"200": {$ref: "#/components/responses/Accepted"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {$ref: "#/components/responses/Accepted"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}, "400": {$ref: "#/components/responses/Problem"}}
       x-examples:
         - {path: "${task}", status: 200, contains: snapshot}
         - {path: /v1/admin/tasks/none, status: 404, problem: no-such-task}
@@ -2240,7 +2252,7 @@ paths:
       operationId: cancelTask
       summary: Requests the cancellation of a task.
       x-elsewhere: {statuses: ["202"], test: TasksTest}
-      responses: {"202": {$ref: "#/components/responses/Accepted"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}}
+      responses: {"202": {$ref: "#/components/responses/Accepted"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "400": {$ref: "#/components/responses/Problem"}}
       x-examples:
         - {path: /v1/admin/tasks/none, status: 404, problem: no-such-task}
         - {path: "${task}", waits: done, status: 409, problem: conflict}
@@ -2279,7 +2291,7 @@ paths:
       tags: [operations]
       operationId: plan
       summary: Returns the plan staged on this node and the moves that it causes.
-      responses: {"200": {$ref: "#/components/responses/Plan"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {$ref: "#/components/responses/Plan"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "400": {$ref: "#/components/responses/Problem"}}
       x-elsewhere: {statuses: ["404", "409"], test: PlanServiceSimTest}
       x-examples:
         - {path: /v1/admin/plan, status: 200, contains: '"moves"'}
@@ -2288,7 +2300,7 @@ paths:
       operationId: clearPlan
       summary: Discards the staged plan. With `cancel=true`, cancels the moves in progress instead.
       parameters: [{name: cancel, in: query, schema: {type: boolean}}]
-      responses: {"200": {description: "The new epoch, in which the moves are cancelled."}, "204": {description: The staged plan was discarded.}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "504": {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {description: "The new epoch, in which the moves are cancelled."}, "204": {description: The staged plan was discarded.}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "504": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-elsewhere: {statuses: ["200", "409"], test: PlanServiceSimTest}
       x-examples:
         - {path: "/v1/admin/plan?cancel=maybe", status: 400, problem: invalid-parameter}
@@ -2352,7 +2364,7 @@ paths:
       operationId: planRegionAdd
       summary: Adds a new region to the staged plan, with all live nodes that have not joined the ring and have this `node.region`. The region serves once it has received all data.
       requestBody: {content: {application/json: {schema: {type: object, required: [region], additionalProperties: false, properties: {region: {type: string}, n: {type: integer, minimum: 1, maximum: 7, description: "The region's replication factor; by default, that of the home region."}}}}}}
-      responses: {"200": {$ref: "#/components/responses/Plan"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {$ref: "#/components/responses/Plan"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-elsewhere: {statuses: ["200"], test: RegionPlansSimTest}
       x-examples:
         - {path: /v1/admin/plan/region/add, body: '{"region":"us","n":3}', status: 409, problem: no-nodes}
@@ -2408,7 +2420,7 @@ paths:
       tags: [operations]
       operationId: allowBootstrap
       summary: Lets an initial member without a ring bootstrap a new, empty cluster, although it has belonged to one before or `bootstrap.auto` is off. The permission lasts until the process ends.
-      responses: {"200": {description: The node bootstraps as soon as enough initial members may.}, "401": {$ref: "#/components/responses/Unauthorized"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {description: The node bootstraps as soon as enough initial members may.}, "401": {$ref: "#/components/responses/Unauthorized"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-elsewhere: {statuses: ["200"], test: LostDataDirectoryIT}
       x-examples: [{path: /v1/admin/bootstrap, status: 409, problem: cannot-bootstrap}]
   /v1/admin/upgrade:
@@ -2417,13 +2429,13 @@ paths:
       tags: [operations]
       operationId: featureLevel
       summary: Returns the cluster's feature level, the highest level possible now, the highest level that this release supports, and the nodes that prevent an increase.
-      responses: {"200": {description: "`level`, `possible`, `newest`, `heldBackBy`."}, "401": {$ref: "#/components/responses/Unauthorized"}, "403": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}}
+      responses: {"200": {description: "`level`, `possible`, `newest`, `heldBackBy`."}, "401": {$ref: "#/components/responses/Unauthorized"}, "403": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /v1/admin/upgrade, status: 200, contains: '"heldBackBy":[]'}]
     post:
       tags: [operations]
       operationId: raiseFeatureLevel
       summary: Raises the feature level to the highest that all nodes support. Nodes on older releases can then no longer take part.
-      responses: {"200": {description: "Same as GET. Returned once the new level is decided, or if it was already in effect."}, "401": {$ref: "#/components/responses/Unauthorized"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "504": {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {description: "Same as GET. Returned once the new level is decided, or if it was already in effect."}, "401": {$ref: "#/components/responses/Unauthorized"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "504": {$ref: "#/components/responses/Problem"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-elsewhere: {statuses: ["409"], test: LevelSimTest}
       x-examples: [{path: /v1/admin/upgrade, status: 200, contains: '"level":5'}]
   /v1/admin/regions:
@@ -2479,6 +2491,8 @@ paths:
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Problem"}
         "429": {$ref: "#/components/responses/RateLimited"}
+        "400": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
       x-examples: [{path: /v1/admin/regions, status: 200, contains: '"local":"default"'}]
   /v1/admin/transfers:
     parameters: [{$ref: "#/components/parameters/node"}]
@@ -2486,7 +2500,7 @@ paths:
       tags: [operations]
       operationId: transfers
       summary: Lists the partitions that are moving to this node or have moved away from it.
-      responses: {"200": {description: "`incoming` partitions with their `copiedPercent`, `retired` partitions, and the `bytesPerSecond` and `etaSeconds` of the last 30 seconds."}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {description: "`incoming` partitions with their `copiedPercent`, `retired` partitions, and the `bytesPerSecond` and `etaSeconds` of the last 30 seconds."}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /v1/admin/transfers, status: 200, contains: '"incoming"'}]
   /v1/admin/throttle:
     parameters: [{$ref: "#/components/parameters/node"}]
@@ -2494,14 +2508,14 @@ paths:
       tags: [operations]
       operationId: throttle
       summary: Returns this node's limit on the rate of transfers, repair and other background work.
-      responses: {"200": {$ref: "#/components/responses/Throttle"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {$ref: "#/components/responses/Throttle"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /v1/admin/throttle, status: 200, contains: '"configuredBytesPerSecond"'}]
     put:
       tags: [operations]
       operationId: setThrottle
       summary: Replaces `repair.throttle` on this node until it restarts.
       requestBody: {content: {application/json: {schema: {type: object, required: [rate], properties: {rate: {type: string, description: "From `64KiB/s` to `10GiB/s`."}}}}}}
-      responses: {"200": {$ref: "#/components/responses/Throttle"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {$ref: "#/components/responses/Throttle"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples:
         - {path: /v1/admin/throttle, body: '{"rate":"32MiB/s"}', status: 200, contains: '"limitBytesPerSecond":33554432'}
         - {path: /v1/admin/throttle, body: '{"rate":"fast"}', status: 400, problem: invalid-parameter}
@@ -2510,7 +2524,7 @@ paths:
       tags: [operations]
       operationId: resetThrottle
       summary: Returns this node to its configured `repair.throttle`.
-      responses: {"200": {$ref: "#/components/responses/Throttle"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {$ref: "#/components/responses/Throttle"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /v1/admin/throttle, status: 200, contains: '"limitBytesPerSecond":134217728'}]
   /v1/admin/repairs:
     parameters: [{$ref: "#/components/parameters/node"}]
@@ -2518,7 +2532,7 @@ paths:
       tags: [operations]
       operationId: repairs
       summary: Reports the progress of anti-entropy for each pair of owners, and the background budget.
-      responses: {"200": {description: Rounds and budget.}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {description: Rounds and budget.}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /v1/admin/repairs, status: 200, contains: '"pairs"'}]
   /v1/admin/repair:
     parameters: [{$ref: "#/components/parameters/node"}]
@@ -2527,7 +2541,7 @@ paths:
       operationId: repair
       summary: Starts a task that runs an anti-entropy round with the other owners, for one partition or for all partitions of this node. It also asks the other regions to push those partitions, without waiting for them.
       parameters: [{name: partition, in: query, schema: {type: integer}}]
-      responses: {"202": {$ref: "#/components/responses/Accepted"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}}
+      responses: {"202": {$ref: "#/components/responses/Accepted"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}, "404": {$ref: "#/components/responses/Problem"}}
       x-elsewhere: {statuses: ["409"], test: StatusTableTest}
       x-examples:
         - {path: "/v1/admin/repair?partition=1", status: 202}

@@ -102,6 +102,16 @@ class ContractTest {
             }
         }
         for (Operation operation : operations()) {
+            if (takesTargetNode(operation)) {
+                String path = samplePath(operation.path) + "?node=";
+                Set<String> covered = coveredStatuses.get(operation.name());
+                covered.add(replay(operation, Map.of("path", path, "status", 400, "problem", "invalid-parameter")));
+                covered.add(
+                        replay(operation, Map.of("path", path + "absent", "status", 404, "problem", "no-such-member")));
+                assertThat(map(operation.body.get("responses")))
+                        .as(operation.name())
+                        .containsKeys("400", "404");
+            }
             Set<String> missing =
                     new TreeSet<>(map(operation.body.get("responses")).keySet());
             missing.removeAll(coveredStatuses.get(operation.name()));
@@ -112,6 +122,13 @@ class ContractTest {
                     .as("documented and without an example: %s", operation.name())
                     .isEmpty();
         }
+    }
+
+    private boolean takesTargetNode(Operation operation) {
+        Map<String, Object> node = Map.of("$ref", "#/components/parameters/node");
+        return list(map(map(document.get("paths")).get(operation.path)).get("parameters"))
+                        .contains(node)
+                || list(operation.body.get("parameters")).contains(node);
     }
 
     private String replay(Operation operation, Map<String, Object> example) {
