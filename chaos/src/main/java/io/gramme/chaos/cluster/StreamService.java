@@ -66,6 +66,7 @@ final class StreamService {
                 ports.clock(),
                 loop.timers(),
                 ports.randomness().fork("http"),
+                ports.readMemory(),
                 node.recentRequests(0),
                 Tracer.OFF);
         DataApi api = new DataApi(

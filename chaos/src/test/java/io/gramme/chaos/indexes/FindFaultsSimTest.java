@@ -186,6 +186,26 @@ class FindFaultsSimTest {
     }
 
     @Test
+    void aFindQueriesTheRemainingOwnerIfAnotherIsLate() throws IOException {
+        startWithRows(ClusterShape.of(3));
+        for (int late : new int[] {1, 2}) {
+            cluster.machine(late).pause();
+            List<Call<FindResult>> calls = IntStream.range(0, 8)
+                    .mapToObj(i -> fixture.send(fixture.equalTo("7"), null, 5))
+                    .toList();
+
+            // Less than the timeout of the paused owner, which would also lead to the other one.
+            cluster.run(Duration.ofMillis(300));
+
+            assertThat(calls).allMatch(Call::isDone);
+            assertThat(calls)
+                    .allSatisfy(call -> assertThat(rows(fixture.pageOf(call))).containsExactly("k7=7"));
+            cluster.machine(late).resume();
+            cluster.run(Duration.ofSeconds(5));
+        }
+    }
+
+    @Test
     void sixteenFindsRunAndFurtherOnesWaitUpToALimit() throws IOException {
         startWithRows(ClusterShape.of(3));
         cluster.machine(1).pause();

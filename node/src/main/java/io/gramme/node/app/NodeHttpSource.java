@@ -25,6 +25,7 @@ import io.gramme.node.api.http.admin.UpgradeRoutes;
 import io.gramme.node.api.http.audit.AuditEvent;
 import io.gramme.node.api.http.audit.AuditTrail;
 import io.gramme.node.api.http.exchange.HttpSettings;
+import io.gramme.node.base.admission.ReadMemory;
 import io.gramme.node.base.background.Tasks;
 import io.gramme.node.base.config.GrammeConfig;
 import io.gramme.node.base.metrics.ClusterHealthSample;
@@ -106,6 +107,11 @@ final class NodeHttpSource implements HttpAssembly.ComponentSource {
                 node.tokens(shard),
                 node.recentRequests(shard),
                 node.shards.get(shard).tracer());
+    }
+
+    @Override
+    public ReadMemory readMemory() {
+        return node.ports.readMemory();
     }
 
     @Override

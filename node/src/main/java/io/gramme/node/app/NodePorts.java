@@ -1,5 +1,6 @@
 package io.gramme.node.app;
 
+import io.gramme.node.base.admission.ReadMemory;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.FatalHandler;
 import io.gramme.node.base.runtime.Files;
@@ -31,6 +32,7 @@ import java.util.function.UnaryOperator;
  * @param admin computes plans and large admin responses, which would delay the control loop
  * @param runStores opens the store of sorted runs in a directory
  * @param engineSizes adjusts the configured engine sizes; the simulator shrinks them
+ * @param readMemory limits the values that all shards hold for clients' reads
  * @param spans receives the spans of traced requests; {@link SpanSink#NONE} if tracing is off
  * @param supportedLevel the highest supported feature level; the simulator lowers it to model an older release
  */
@@ -49,6 +51,7 @@ public record NodePorts(
         NodeMetrics metrics,
         FatalHandler fatal,
         UnaryOperator<EngineSettings> engineSizes,
+        ReadMemory readMemory,
         FeatureLevel supportedLevel,
         SpanSink spans) {
     public NodePorts {

@@ -422,6 +422,7 @@ final class NodeProcess {
                 NodeMetrics.of(metrics),
                 NodeProcess::onFatal,
                 sizes -> sizes.scaledToMemory(memory.heapBytes(), memory.directBytes()),
+                memory.newReadMemory(),
                 FeatureLevel.SUPPORTED,
                 traces == null ? SpanSink.NONE : traces.spans());
     }

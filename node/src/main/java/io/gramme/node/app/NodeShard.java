@@ -158,6 +158,7 @@ final class NodeShard {
                         buckets,
                         randomness.fork("coordinator"),
                         gate,
+                        ports.readMemory(),
                         ports.metrics().coordinator(),
                         clocks::wallMillis,
                         recentRequests,

@@ -5,6 +5,7 @@ import io.gramme.node.api.http.HttpAssembly;
 import io.gramme.node.api.http.admin.AdminServices;
 import io.gramme.node.api.http.admin.OperatorRoutes;
 import io.gramme.node.api.http.exchange.HttpSettings;
+import io.gramme.node.base.admission.ReadMemory;
 import io.gramme.node.base.config.ConfigLoader;
 import io.gramme.node.base.config.ConfigResult;
 import io.gramme.node.base.config.ConfigSources;
@@ -191,6 +192,10 @@ public final class SimNodes {
 
     public Node node(int node) {
         return started.get(node).process().node;
+    }
+
+    public ReadMemory readMemory(int node) {
+        return process(node).ports.readMemory();
     }
 
     /** Whether a node would pass its readiness check. */

@@ -26,6 +26,7 @@ import io.gramme.node.api.http.exchange.HttpSettings;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.RequestIds;
 import io.gramme.node.api.http.stream.Streams;
+import io.gramme.node.base.admission.ReadMemory;
 import io.gramme.node.base.background.Tasks;
 import io.gramme.node.base.metrics.HttpMetrics;
 import io.gramme.node.base.requests.RecentRequests;
@@ -125,6 +126,9 @@ public final class HttpAssembly {
         /** Returns the control loop's view of the access tokens. */
         Supplier<AccessTokenTable> tokens();
 
+        /** Returns the node's memory for reads. Thread-safe. */
+        ReadMemory readMemory();
+
         /** Returns the audit log. Thread-safe. */
         AuditLog audit();
 
@@ -185,7 +189,7 @@ public final class HttpAssembly {
                 if (readyApi == null) {
                     rejectWhileStarting(request, metrics, randomness);
                 } else {
-                    readyApi.handle(new HttpCall(request));
+                    readyApi.handle(new HttpCall(request, source.readMemory()));
                 }
             }
         };
@@ -215,6 +219,7 @@ public final class HttpAssembly {
                 staticServices.clock(),
                 timers,
                 randomness,
+                source.readMemory(),
                 components.recentRequests(),
                 components.tracer());
         DataApi api = new DataApi(

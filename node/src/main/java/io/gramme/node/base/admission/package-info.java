@@ -5,6 +5,7 @@
  * <p>Invariant: every admitted request is released exactly once.
  *
  * <p>Thread rule: each shard has one {@link io.gramme.node.base.admission.AdmissionGate}, confined to its event loop.
+ * All shards share one {@link io.gramme.node.base.admission.ReadMemory}.
  */
 @NullMarked
 package io.gramme.node.base.admission;

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator;
 
+import io.gramme.node.base.admission.ReadMemory;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.ring.ReplicaSet;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param clearOptions the quorum of a clear's deletes, or {@code null} for any other list. The page then covers the
  *     owners and regions of that quorum, and includes {@linkplain ListResult.ListedKey#isDeleted deleted keys} that
  *     some of them still hold
+ * @param memory counts the page's values, and those read ahead; {@link Coordinator#list} sets and releases it
  */
 public record ListRequest(
         Selection selection,
@@ -25,7 +27,8 @@ public record ListRequest(
         int budgetMillis,
         String requestId,
         RequestTimeline timeline,
-        WriteRequest.@Nullable Options clearOptions) {
+        WriteRequest.@Nullable Options clearOptions,
+        ReadMemory.Hold memory) {
     /** The R that denotes a majority of each replica set, whatever its size and the PR of the bucket or node. */
     public static final int MAJORITY = -1;
 
@@ -39,7 +42,7 @@ public record ListRequest(
             int budgetMillis,
             String requestId,
             RequestTimeline timeline) {
-        this(selection, from, limit, detail, r, budgetMillis, requestId, timeline, null);
+        this(selection, from, limit, detail, r, budgetMillis, requestId, timeline, null, ReadMemory.unlimited());
     }
 
     /** What a page holds for each key. */
@@ -62,7 +65,8 @@ public record ListRequest(
                 newBudgetMillis,
                 requestId,
                 new RequestTimeline(),
-                clearOptions);
+                clearOptions,
+                memory);
     }
 
     public boolean needsMajority() {
@@ -75,10 +79,16 @@ public record ListRequest(
     }
 
     public ListRequest withBudget(int millis) {
-        return new ListRequest(selection, from, limit, detail, r, millis, requestId, timeline, clearOptions);
+        return new ListRequest(selection, from, limit, detail, r, millis, requestId, timeline, clearOptions, memory);
+    }
+
+    public ListRequest withMemory(ReadMemory.Hold hold) {
+        return new ListRequest(
+                selection, from, limit, detail, r, budgetMillis, requestId, timeline, clearOptions, hold);
     }
 
     public ListRequest forClear(WriteRequest.Options deleteOptions) {
-        return new ListRequest(selection, from, limit, detail, r, budgetMillis, requestId, timeline, deleteOptions);
+        return new ListRequest(
+                selection, from, limit, detail, r, budgetMillis, requestId, timeline, deleteOptions, memory);
     }
 }

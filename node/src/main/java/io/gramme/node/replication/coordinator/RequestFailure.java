@@ -57,6 +57,16 @@ public record RequestFailure(
         return new RequestFailure(reason, 0, 0, List.of(), outcome, detail, null, null, 0, Epoch.NONE);
     }
 
+    /** The refusal of a read whose value the node has no room to keep. */
+    public static RequestFailure readMemoryFull() {
+        String detail = "this node's memory for reads of large values is full; retry, or read fewer of them at once";
+        return of(Reason.OVERLOADED, Outcome.NONE, detail);
+    }
+
+    public boolean isOverload() {
+        return reason == Reason.OVERLOADED;
+    }
+
     public RequestFailure withOutcome(Outcome newOutcome) {
         return new RequestFailure(
                 reason, needed, received, failed, newOutcome, detail, context, etag, retryAfterMillis, epoch, cause);

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.find;
 
+import io.gramme.node.base.admission.ReadMemory;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.cluster.transport.FindMessage.ScanTerms;
@@ -49,6 +50,7 @@ final class FindOperation implements RequestTimer.Timed, TermRound.Listener {
     private final IndexSpec index;
     private final Consumer<FindResult> onResult;
     private final RowPage page;
+    private final ReadMemory.Hold memory;
     private final int salt;
     private final long softDeadlineNanos;
     private final long deadlineNanos;
@@ -64,6 +66,7 @@ final class FindOperation implements RequestTimer.Timed, TermRound.Listener {
     /** The size of the largest key read, which is the estimate for the reads in flight. Zero before the first. */
     private long largestBytes;
 
+    private boolean hasAdvanced;
     private boolean advancing;
     private boolean finished;
 
@@ -93,6 +96,7 @@ final class FindOperation implements RequestTimer.Timed, TermRound.Listener {
         this.index = request.match().index();
         this.onResult = onResult;
         this.page = new RowPage(request);
+        this.memory = shard.ports.readMemory().hold(request.requestId());
         this.salt = shard.ports.randomness().nextInt(Integer.MAX_VALUE) * 2;
         this.softDeadlineNanos = shard.nowNanos() + request.budgetMillis() * 500_000L;
         this.deadlineNanos = shard.nowNanos() + request.budgetMillis() * 1_000_000L;
@@ -208,6 +212,7 @@ final class FindOperation implements RequestTimer.Timed, TermRound.Listener {
 
     private void pass(Candidate candidate) {
         if (candidate.entry != null) {
+            hasAdvanced = true;
             boolean isLast = reading.isEmpty() && unread.isEmpty();
             page.advanceTo(isLast ? scannedTo : page.remainder().after(candidate.entry));
             if (mustEnd()) {
@@ -249,7 +254,7 @@ final class FindOperation implements RequestTimer.Timed, TermRound.Listener {
         if (finished) {
             return;
         } else if (result instanceof RequestFailure failure) {
-            complete(failure);
+            complete(failure.isOverload() && hasAdvanced ? page.finish(ring().epoch()) : failure);
             return;
         }
         long bytes = result instanceof ReadResult.Found found
@@ -258,7 +263,9 @@ final class FindOperation implements RequestTimer.Timed, TermRound.Listener {
         largestBytes = Math.max(largestBytes, bytes);
         boolean isIndexed = candidate.entry != null;
         byte[] reach = isIndexed ? scannedTo : page.remainder().end();
-        if (!(result instanceof ReadResult.Found found && page.add(candidate.key, found.view(), reach))) {
+        if (result instanceof ReadResult.Found found && page.add(candidate.key, found.view(), reach)) {
+            memory.add(request.values() ? bytes : 0);
+        } else {
             misses++;
         }
         candidate.decided = true;
@@ -269,5 +276,6 @@ final class FindOperation implements RequestTimer.Timed, TermRound.Listener {
         finished = true;
         round = null;
         onResult.accept(result);
+        memory.release();
     }
 }

@@ -161,6 +161,7 @@ final class StrongHandler {
                         job,
                         toProposal(request),
                         outcome -> onResult.accept(toResult(request, outcome)))
+                .chargedTo(request.requestId())
                 .start(route);
     }
 

@@ -1,12 +1,14 @@
 package io.gramme.node.replication.strong;
 
 import io.gramme.common.time.Backoff;
+import io.gramme.node.base.admission.ReadMemory;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.requests.RequestTimeline.ReplicaAction;
 import io.gramme.node.cluster.transport.ForwardMessage.ForwardReply;
 import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.StrongMessage.Propose;
 import io.gramme.node.replication.coordinator.Outcome;
+import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.StrongResult;
 import io.gramme.node.replication.coordinator.quorum.Route;
 import io.gramme.node.replication.coordinator.shard.PeerFailure;
@@ -17,6 +19,7 @@ import io.gramme.node.replication.strong.ProposalOutcome.Decided;
 import io.gramme.node.replication.strong.ProposalOutcome.Undecided;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.MalformedRecordException;
+import io.gramme.node.store.causality.Sibling;
 import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
@@ -64,6 +67,7 @@ final class StrongOperation implements RequestTimer.Timed {
     /** Whether an attempt of this operation may have been applied, or may still be. */
     private boolean mayBeApplied;
 
+    private ReadMemory.@Nullable Hold memory;
     private boolean ended;
 
     /**
@@ -87,6 +91,23 @@ final class StrongOperation implements RequestTimer.Timed {
         this.proposal = proposal;
         this.onEnd = onEnd;
         this.startNanos = dependencies.shard().nowNanos();
+    }
+
+    /** Counts a client's read in the node's memory for reads. Call before the start. */
+    StrongOperation chargedTo(String requestId) {
+        if (proposal.command().isGet() && !proposal.command().isForFeed()) {
+            memory = dependencies.shard().ports.readMemory().hold(requestId);
+        }
+        return this;
+    }
+
+    /** Returns {@code false} after failing the read, if there is no room for its value. */
+    private boolean tryKeep(long valueBytes) {
+        boolean kept = memory == null || memory.tryAdd(valueBytes);
+        if (!kept) {
+            end(new Decided(RequestFailure.readMemoryFull()));
+        }
+        return kept;
     }
 
     void start(Route route) {
@@ -114,6 +135,9 @@ final class StrongOperation implements RequestTimer.Timed {
                                         dependencies.shard().ports.clock().wallMillis())
                         <= 0) {
             return false;
+        }
+        if (!tryKeep(record.valueBytes())) {
+            return true;
         }
         proposer.confirm(route, job.key, record, failure -> {
             if (failure == null && proposal.command().isForFeed()) {
@@ -325,6 +349,10 @@ final class StrongOperation implements RequestTimer.Timed {
     }
 
     private void onDecided(Decided decided) {
+        Sibling value = decided.result() instanceof StrongResult.Read read ? read.value() : null;
+        if (value != null && !tryKeep(value.content().value().length())) {
+            return;
+        }
         if (!(decided.result() instanceof StrongResult.OutsideReceiptWindow tooLate)) {
             end(decided);
         } else if (job.choosesSince && !mayBeApplied) {
@@ -351,6 +379,9 @@ final class StrongOperation implements RequestTimer.Timed {
             giveUp();
         } else if (!ended && attempt != null) {
             attempt.onTick();
+        }
+        if (ended && memory != null) {
+            memory.release();
         }
         return !ended;
     }

@@ -154,6 +154,15 @@ public record KeyRecord(
         return false;
     }
 
+    /** The total size of the siblings' values. */
+    public long valueBytes() {
+        long bytes = 0;
+        for (Sibling sibling : siblings) {
+            bytes += sibling.content().value().length();
+        }
+        return bytes;
+    }
+
     /** Whether no version holds a value, expired or not. */
     public boolean hasOnlyTombstones() {
         for (int i = 0; i < siblings.size(); i++) {

@@ -4,6 +4,7 @@ import io.gramme.node.app.LoopPorts;
 import io.gramme.node.app.Node;
 import io.gramme.node.app.NodeMetrics;
 import io.gramme.node.app.NodePorts;
+import io.gramme.node.base.admission.ReadMemory;
 import io.gramme.node.base.config.ConfigLoader;
 import io.gramme.node.base.config.ConfigResult;
 import io.gramme.node.base.config.ConfigSources;
@@ -54,6 +55,9 @@ public record NodeLauncher(
         NodeMetrics metrics,
         SpanSink spans)
         implements NodeProgram<NodeLauncher.Launched> {
+    /** As with a heap of 512 MiB. */
+    public static final long READ_MEMORY_BYTES = 64L << 20;
+
     /**
      * The settings of the node's transport.
      *
@@ -125,6 +129,7 @@ public record NodeLauncher(
                 metrics,
                 process.fatalHandler(),
                 adjustEngineSettings,
+                new ReadMemory(READ_MEMORY_BYTES),
                 maxLevel,
                 spans);
         Node node = Node.open(config, ports);

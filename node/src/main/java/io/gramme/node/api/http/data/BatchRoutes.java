@@ -33,7 +33,6 @@ import io.gramme.node.store.causality.Sibling;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -51,8 +50,6 @@ public final class BatchRoutes {
 
     private static final int MAX_OPERATIONS = 1_000;
     public static final int MAX_BODY_BYTES = 16 << 20;
-    /** Once the results exceed this size, further reads are rejected, which bounds the response's memory. */
-    private static final long MAX_RESULT_BYTES = 32L << 20;
 
     private static final int MAX_CONCURRENT = 16;
     private static final Set<String> PARAMETERS = Set.of("timeout", "encoding");
@@ -138,7 +135,7 @@ public final class BatchRoutes {
         private final RequestTimeline[] phases;
         private final Set<Key> keysInFlight = new HashSet<>();
         private final long deadlineNanos;
-        private long resultBytes;
+        private final BatchMemory memory;
         private long highestVersion;
         private int nextIndex;
         private int running;
@@ -154,6 +151,7 @@ public final class BatchRoutes {
                     services.clock().wallMillis(),
                     exchange.header(Headers.REPEAT),
                     exchange.copyRisk());
+            this.memory = new BatchMemory(services.readMemory(), exchange.requestId());
             this.results = new ObjectNode[operations.size()];
             this.phases = new RequestTimeline[operations.size()];
             this.deadlineNanos = services.clock().monotonicNanos() + budgetMillis * 1_000_000L;
@@ -174,6 +172,7 @@ public final class BatchRoutes {
             advancing = false;
             if (nextIndex == operations.size() && running == 0) {
                 respond();
+                memory.release();
             }
         }
 
@@ -231,10 +230,9 @@ public final class BatchRoutes {
         }
 
         private void dispatch(int index, BatchOperation operation, Key key) {
-            if (operation.name().equals("get") && resultBytes > MAX_RESULT_BYTES) {
-                String detail =
-                        "the earlier results of this batch already exceed 32 MiB; read this key in another batch";
-                complete(index, key, failureDocument(operation, Problem.of(413, "response-too-large", detail)));
+            Problem refusal = operation.name().equals("get") ? memory.refusalToStart() : null;
+            if (refusal != null) {
+                complete(index, key, failureDocument(operation, refusal));
             } else if (operation.action() instanceof BatchOperation.Read get) {
                 ReadRequest request = new ReadRequest(
                         key,
@@ -246,10 +244,10 @@ public final class BatchRoutes {
                         exchange.requestId(),
                         phases[index],
                         get.regions());
-                execute(index, request, result -> readDocument(operation, key, result));
+                execute(index, operation, request, result -> readDocument(operation, key, result));
             } else if (operation.action() instanceof BatchOperation.Write write) {
                 WriteRequest request = write.request(key, remainingMillis(), exchange.requestId(), phases[index]);
-                execute(index, request, result -> writeDocument(operation, key, result));
+                execute(index, operation, request, result -> writeDocument(operation, key, result));
             } else if (services.clock().monotonicNanos() - deadlineNanos >= 0) {
                 // Starting a change without time to finish it would only make its outcome unknown.
                 String detail = "the batch's timeout expired before this operation started; send it in another batch";
@@ -263,16 +261,19 @@ public final class BatchRoutes {
                         remainingMillis(),
                         exchange.requestId(),
                         phases[index]);
-                execute(index, request, result -> strongDocument(operation, request, result));
+                execute(index, operation, request, result -> strongDocument(operation, request, result));
             }
         }
 
-        private <R> void execute(int index, KeyRequest<R> request, Function<R, ObjectNode> toDocument) {
-            services.coordinator()
-                    .execute(
-                            request,
-                            exchange.withErrorResponse(
-                                    result -> complete(index, request.key(), toDocument.apply(result))));
+        private <R> void execute(
+                int index, BatchOperation operation, KeyRequest<R> request, Function<R, ObjectNode> toDocument) {
+            services.coordinator().execute(request, exchange.withErrorResponse(result -> {
+                Problem refusal = memory.keep(result);
+                complete(
+                        index,
+                        request.key(),
+                        refusal == null ? toDocument.apply(result) : failureDocument(operation, refusal));
+            }));
         }
 
         private int remainingMillis() {
@@ -325,8 +326,6 @@ public final class BatchRoutes {
             }
             json.put("op", "get");
             json.put("status", view.siblings().size() == 1 ? 200 : 300);
-            view.siblings()
-                    .forEach(sibling -> resultBytes += sibling.content().value().length());
             return json;
         }
 
@@ -429,12 +428,13 @@ public final class BatchRoutes {
         private void respond() {
             exchange.suggestSince(highestVersion);
             if (responseType.equals(JsonLines.TYPE)) {
-                Buffer body = Buffer.buffer();
-                for (ObjectNode result : results) {
-                    body.appendBuffer(JsonLines.line(result));
-                }
                 exchange.setHeader(HttpHeaders.CONTENT_TYPE, JsonLines.TYPE);
-                exchange.send(200, body.getBytes());
+                exchange.send(200, Json.writeSequence(out -> {
+                    for (ObjectNode result : results) {
+                        out.writeTree(result);
+                        out.writeRaw('\n');
+                    }
+                }));
                 return;
             }
             ArrayNode array = Json.array();

@@ -12,6 +12,7 @@ import io.gramme.node.api.http.exchange.KvPath;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.RequestHead;
 import io.gramme.node.api.http.exchange.RequestIds;
+import io.gramme.node.base.admission.ReadMemory;
 import io.gramme.node.base.metrics.HttpMetrics;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.replication.coordinator.RequestFailure;
@@ -103,6 +104,10 @@ public final class DataApi {
     /** Sets the handler of change feeds. */
     public void setChangeRoutes(ChangeRoutes routes) {
         changeHandler = routes::handle;
+    }
+
+    public ReadMemory readMemory() {
+        return services.readMemory();
     }
 
     private HttpExchange newExchange(Call call) {

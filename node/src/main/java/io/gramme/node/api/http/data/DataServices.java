@@ -4,6 +4,7 @@ import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.HttpSettings;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.Query;
+import io.gramme.node.base.admission.ReadMemory;
 import io.gramme.node.base.requests.RecentRequests;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Randomness;
@@ -43,6 +44,7 @@ public record DataServices(
         Clock clock,
         Timers timers,
         Randomness randomness,
+        ReadMemory readMemory,
         RecentRequests recentRequests,
         Tracer tracer) {
     /** The largest R, W, PR or PW that a request may name. The coordinator checks the value against N. */

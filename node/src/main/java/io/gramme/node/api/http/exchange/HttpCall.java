@@ -1,6 +1,8 @@
 package io.gramme.node.api.http.exchange;
 
+import io.gramme.node.base.admission.ReadMemory;
 import io.netty.buffer.Unpooled;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
@@ -14,8 +16,12 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/** A request that arrived on one of this node's HTTP connections. */
-public record HttpCall(HttpServerRequest request) implements Call {
+/**
+ * A request that arrived on one of this node's HTTP connections.
+ *
+ * @param memory counts the unsent response, or {@code null} if it is not a response of the data routes
+ */
+public record HttpCall(HttpServerRequest request, @Nullable ReadMemory memory) implements Call {
     /** How long an oversized body is still read after the response has been sent. */
     private static final long LINGER_MILLIS = 2_000;
 
@@ -126,7 +132,19 @@ public record HttpCall(HttpServerRequest request) implements Call {
         if (body == null) {
             response().end();
         } else {
-            response().end(BufferInternal.buffer(Unpooled.wrappedBuffer(EventSourceErrors.convert(request, body))));
+            Future<Void> write = response()
+                    .end(BufferInternal.buffer(Unpooled.wrappedBuffer(EventSourceErrors.convert(request, body))));
+            if (body.length > ReadMemory.SMALL_BYTES) {
+                countUntilSent(write, body.length);
+            }
+        }
+    }
+
+    /** Counts a write in the node's memory for reads until the operating system has accepted it, or it has failed. */
+    void countUntilSent(Future<Void> write, int bytes) {
+        if (memory != null && !write.isComplete()) {
+            memory.addUnsent(bytes);
+            write.onComplete(done -> memory.addUnsent(-bytes));
         }
     }
 

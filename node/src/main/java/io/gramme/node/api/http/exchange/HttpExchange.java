@@ -47,7 +47,7 @@ public final class HttpExchange {
     private final TimedRequest timing;
 
     public HttpExchange(HttpServerRequest request, String requestId, HttpMetrics metrics, Clock clock) {
-        this(new HttpCall(request), requestId, metrics, clock);
+        this(new HttpCall(request, null), requestId, metrics, clock);
     }
 
     public HttpExchange(Call call, String requestId, HttpMetrics metrics, Clock clock) {
@@ -203,8 +203,12 @@ public final class HttpExchange {
 
     /** Returns the underlying HTTP request, for features that only HTTP supports; see {@link #canStream}. */
     public HttpServerRequest request() {
+        return httpCall().request();
+    }
+
+    HttpCall httpCall() {
         if (call instanceof HttpCall httpCall) {
-            return httpCall.request();
+            return httpCall;
         }
         throw new IllegalStateException("this request did not come by HTTP");
     }

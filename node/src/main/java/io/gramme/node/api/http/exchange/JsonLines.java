@@ -42,7 +42,7 @@ public final class JsonLines {
         if (!exchange.isFinished()) {
             Buffer line = line(document);
             exchange.caller().charge(line.length());
-            response.write(line);
+            exchange.httpCall().countUntilSent(response.write(line), line.length());
         }
     }
 

@@ -75,9 +75,15 @@ public final class StreamSession {
     private void updateUnsentBytes(long bytes) {
         if (bytes != unsentBytes) {
             streams.addUnsentBytes(bytes - unsentBytes);
+            streams.api().readMemory().addUnsent(backlog(bytes) - backlog(unsentBytes));
             unsentBytes = bytes;
             lastOutputTick = streams.ticks();
         }
+    }
+
+    /** Less output does not count in the node's memory for reads, because no event reports when it has been sent. */
+    private static long backlog(long bytes) {
+        return bytes > FULL_BYTES ? bytes : 0;
     }
 
     /** Processes received bytes. The caller may reuse the array after the call. */

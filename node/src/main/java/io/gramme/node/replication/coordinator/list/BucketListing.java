@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Builds one page of a bucket's keys from the name index. Each partition has a <em>section</em> of plain keys and, if
  * requested, a section of items. The page takes the sections in order, and reads ahead while they are sparse. A section
- * that lacks a quorum is counted and left out, except that a clear's page ends before it.
+ * that lacks a quorum is counted and left out, except that a clear's page ends before it. Every page ends before a
+ * section that this node is too busy to read.
  *
  * <p>If too few owners have filled their name index, the rest of that section comes from a {@link HashListing}, which
  * skips the keys that were already listed by name. No key is therefore lost or repeated when the order changes.
@@ -219,7 +220,7 @@ public final class BucketListing {
             valueBytes += page.keys().stream().mapToLong(ListedKey::valueBytes).sum();
             omissions += page.omissions();
             next = page.next();
-        } else if (request.clearOptions() != null) {
+        } else if (request.clearOptions() != null || ((RequestFailure) result).isOverload()) {
             finished = true;
             onListed.accept(sectionsVisited == 0 ? result : new Page(results, section.from, omissions, ring.epoch()));
             return;

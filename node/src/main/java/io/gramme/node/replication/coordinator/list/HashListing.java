@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator.list;
 
+import io.gramme.node.base.admission.ReadMemory;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.cluster.buckets.RegionQuorum;
@@ -121,7 +122,7 @@ final class HashListing {
 
     private boolean step() {
         startReads();
-        if (scanFinished) {
+        if (scanFinished || finished) {
             return false;
         }
         startScans();
@@ -272,10 +273,12 @@ final class HashListing {
     }
 
     private void startReads() {
-        if (valueBytes > ListResult.MAX_VALUE_BYTES) {
+        if (valueBytes > ListResult.MAX_VALUE_BYTES
+                || (valueBytes > ReadMemory.SMALL_BYTES
+                        && !shard.ports.readMemory().hasRoomFor(request.requestId()))) {
             truncatePage();
         }
-        while (readsInFlight < MAX_CONCURRENT_READS && !pendingReads.isEmpty()) {
+        while (!finished && readsInFlight < MAX_CONCURRENT_READS && !pendingReads.isEmpty()) {
             int index = pendingReads.removeFirst();
             ListedKey listed = results.get(index);
             long remainingMillis = (deadlineNanos - shard.nowNanos()) / 1_000_000;
@@ -323,12 +326,17 @@ final class HashListing {
 
     private void onRead(int index, ReadResult result) {
         ListedKey listed = results.get(index);
-        if (result instanceof RequestFailure || listed == null) {
+        if (result instanceof RequestFailure failure && failure.isOverload() && !finished) {
+            finished = true;
+            onListed.accept(failure);
+        } else if (result instanceof RequestFailure || listed == null) {
             omit(index);
         } else {
             ListedKey read = ListedKey.ofRead(listed.key(), result, request);
             results.set(index, read);
-            valueBytes += read == null ? 0 : read.valueBytes();
+            long bytes = read == null ? 0 : read.valueBytes();
+            valueBytes += bytes;
+            request.memory().add(bytes);
         }
     }
 

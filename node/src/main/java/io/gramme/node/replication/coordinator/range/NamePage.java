@@ -1,6 +1,7 @@
 package io.gramme.node.replication.coordinator.range;
 
 import io.gramme.common.bytes.ByteSink;
+import io.gramme.node.base.admission.ReadMemory;
 import io.gramme.node.cluster.transport.WireLimits;
 import io.gramme.node.store.causality.ByteSource;
 import io.gramme.node.store.causality.MalformedRecordException;
@@ -43,6 +44,21 @@ record NamePage(List<Entry> entries, byte[] position) {
      * @param record the record in wire format; {@code null} if it was not requested or is unreadable
      */
     record Entry(byte[] name, long versionHash, int bytes, boolean visible, byte @Nullable [] record) {}
+
+    /** Returns this page, without its records if there is no room for them. Ordinary reads then replace those. */
+    NamePage keptIn(ReadMemory.Hold memory) {
+        long recordBytes = 0;
+        for (Entry entry : entries) {
+            recordBytes += entry.record == null ? 0 : entry.record.length;
+        }
+        if (memory.tryAdd(recordBytes)) {
+            return this;
+        }
+        List<Entry> names = entries.stream()
+                .map(entry -> new Entry(entry.name, entry.versionHash, entry.bytes, entry.visible, null))
+                .toList();
+        return new NamePage(names, position);
+    }
 
     byte[] encode(NameRange range) {
         int sharedBytes = range.sharedBytes();

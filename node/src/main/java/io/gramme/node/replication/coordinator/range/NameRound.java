@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator.range;
 
+import io.gramme.node.base.admission.ReadMemory;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.cluster.transport.AdminMessage.ScanNames;
 import io.gramme.node.cluster.transport.AdminMessage.ScanReply;
@@ -57,7 +58,8 @@ final class NameRound {
             int limit,
             boolean withRecords,
             long deadlineNanos,
-            RequestTimeline phases) {}
+            RequestTimeline phases,
+            ReadMemory.Hold memory) {}
 
     /** Receives exactly one call, possibly from within {@link #start}. */
     interface Listener {
@@ -198,7 +200,7 @@ final class NameRound {
         if (finished) {
             return;
         }
-        pages.add(page);
+        pages.add(page.keptIn(plan.memory));
         responders.add(owner);
         if (pages.size() == plan.needed) {
             finished = true;

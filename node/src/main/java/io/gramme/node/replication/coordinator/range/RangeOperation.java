@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Builds one page of a range in rounds. Each {@link NameRound} yields candidates. Those on which the owners agree go
  * straight into the page; the others go through an ordinary read, which also repairs them. The page ends when it is
- * full, when the range ends, or when half of its time is used. Confined to the event loop of the partition's shard.
+ * full, when the range ends, when half of its time is used, or before a value for which the node has no room. Confined to the event loop of the partition's shard.
  */
 public final class RangeOperation implements RequestTimer.Timed {
     /**
@@ -166,7 +166,15 @@ public final class RangeOperation implements RequestTimer.Timed {
 
     private NameRound.Plan plan(Route route, int owners, int limit, boolean records) {
         return new NameRound.Plan(
-                route, ownersInOrder(route), owners, remainder, limit, records, deadlineNanos, request.timeline());
+                route,
+                ownersInOrder(route),
+                owners,
+                remainder,
+                limit,
+                records,
+                deadlineNanos,
+                request.timeline(),
+                request.memory());
     }
 
     private Route routeIn(Region region, Route local) {
@@ -213,6 +221,11 @@ public final class RangeOperation implements RequestTimer.Timed {
     private final class RoundListener implements NameRound.Listener {
         @Override
         public void onPages(List<NamePage> pages, List<Integer> responders) {
+            if (request.memory().isReleased()) {
+                // The listing has ended before this section, which it had read ahead.
+                finishPage(remainder.start());
+                return;
+            }
             NameMerge merge = NameMerge.of(remainder, pages);
             round = null;
             preferredOwners = responders;
@@ -298,6 +311,9 @@ public final class RangeOperation implements RequestTimer.Timed {
             slot.listed = ListedKey.ofRead(key, result, request);
             if (result instanceof RequestFailure failure) {
                 slot.failure = failure;
+            } else if (slot.listed != null && !request.memory().tryAdd(slot.listed.valueBytes())) {
+                slot.listed = null;
+                slot.failure = RequestFailure.readMemoryFull();
             }
             if (!slots.isEmpty()) {
                 advance();
@@ -307,7 +323,12 @@ public final class RangeOperation implements RequestTimer.Timed {
 
     private void addToPage(Slot slot) {
         outstandingReads -= slot.neededRead ? 1 : 0;
-        if (slot.failure != null && !query.omitsUnreadable()) {
+        boolean isOverload = slot.failure != null && slot.failure.isOverload();
+        if (isOverload && !results.isEmpty()) {
+            finishPage(remainder.before(slot.name));
+            return;
+        }
+        if (slot.failure != null && (isOverload || !query.omitsUnreadable())) {
             complete(new RangeResult.Failed(slot.failure));
             return;
         }

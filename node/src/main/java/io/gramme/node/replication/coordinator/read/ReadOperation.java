@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator.read;
 
+import io.gramme.node.base.admission.ReadMemory;
 import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.requests.RequestTimeline.ReplicaAction;
@@ -33,6 +34,7 @@ import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.storage.ChangeCause;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Durability;
 import io.gramme.ring.Key;
@@ -68,7 +70,12 @@ public final class ReadOperation implements RequestTimer.Timed {
 
     private @Nullable KeyRecord localRecord;
 
-    private boolean restarted;
+    private @Nullable String requestId;
+    private ReadMemory.@Nullable Hold memory;
+
+    /** Whether the read was restarted or refused, so that this operation ignores all further events. */
+    private boolean abandoned;
+
     private boolean awaitsRing;
     private boolean repairAdmitted;
     private boolean repairRefused;
@@ -119,6 +126,36 @@ public final class ReadOperation implements RequestTimer.Timed {
         return query.phases().startRequest(action, route.view().name(node), shard.nowNanos());
     }
 
+    /** Counts the records in the node's memory for reads, and fails the read if that is full. Call before the start. */
+    public ReadOperation chargedTo(@Nullable String clientRequestId) {
+        requestId = clientRequestId;
+        memory = clientRequestId == null ? null : shard.ports.readMemory().hold(clientRequestId);
+        return this;
+    }
+
+    /** Consults only the index, because loading values to refuse them would stall the event loop. */
+    private boolean isKnownNotToFit() {
+        ShardStore store = shard.store();
+        return requestId != null
+                && store != null
+                && !shard.ports.readMemory().hasRoomFor(requestId)
+                && store.records().storage().header(KeySpace.LIVE, key) instanceof Storage.HeaderFound found
+                && found.payloadBytes() > ReadMemory.SMALL_BYTES;
+    }
+
+    /** Returns {@code false} after failing the read, if there is no room for the record. */
+    private boolean tryKeep(KeyRecord record) {
+        if (memory == null || abandoned) {
+            return !abandoned;
+        } else if (core.hasResponded() || repairAdmitted) {
+            memory.add(record.valueBytes());
+        } else if (!memory.tryAdd(record.valueBytes())) {
+            abandoned = true;
+            onRead.accept(new QuorumRead.Failed(RequestFailure.readMemoryFull()));
+        }
+        return !abandoned;
+    }
+
     /** Starts a read that queries all owners. */
     public void start() {
         start(0);
@@ -129,6 +166,10 @@ public final class ReadOperation implements RequestTimer.Timed {
         QuorumResult refusal = core.checkReachable();
         if (refusal != null) {
             failQuorum(refusal, null);
+            return;
+        }
+        if (isKnownNotToFit()) {
+            onRead.accept(new QuorumRead.Failed(RequestFailure.readMemoryFull()));
             return;
         }
         shard.timer.add(this);
@@ -145,17 +186,17 @@ public final class ReadOperation implements RequestTimer.Timed {
             apply(localQuery);
         }
         for (ReadEffect effect : effects) {
-            if (effect != localQuery) {
+            if (effect != localQuery && !abandoned) {
                 apply(effect);
             }
         }
     }
 
     private void apply(List<ReadEffect> effects) {
-        if (restarted) {
+        if (abandoned) {
             return;
         }
-        for (int i = 0; i < effects.size(); i++) {
+        for (int i = 0; i < effects.size() && !abandoned; i++) {
             apply(effects.get(i));
         }
         if (repairAdmitted && core.hasResponded() && core.isSettled()) {
@@ -213,12 +254,14 @@ public final class ReadOperation implements RequestTimer.Timed {
     private void restart() {
         long remainingMillis = (deadlineNanos - shard.nowNanos()) / 1_000_000;
         Route newRoute = shard.route(key);
-        if (!core.hasResponded() && remainingMillis > 0 && newRoute != null) {
-            restarted = true;
+        if (!abandoned && !core.hasResponded() && remainingMillis > 0 && newRoute != null) {
+            abandoned = true;
             Query retry = new Query(key, query.level(), query.options(), (int) remainingMillis, query.phases());
             RequestFailure refusal = ServingCheck.refusalToContinue(newRoute.ring());
             if (refusal == null) {
-                new ReadOperation(shard, newRoute, retry, onRead).start();
+                new ReadOperation(shard, newRoute, retry, onRead)
+                        .chargedTo(requestId)
+                        .start();
             } else {
                 onRead.accept(new QuorumRead.Failed(refusal));
             }
@@ -235,7 +278,8 @@ public final class ReadOperation implements RequestTimer.Timed {
     private List<ReadEffect> onReplicaReply(int node, Reply reply) {
         if (reply instanceof ReadRecord record) {
             try {
-                return core.onRecord(node, record.hintedFor(), RecordCodec.decode(record.record()));
+                KeyRecord decoded = RecordCodec.decode(record.record());
+                return tryKeep(decoded) ? core.onRecord(node, record.hintedFor(), decoded) : List.of();
             } catch (MalformedRecordException e) {
                 return core.onError(node, "sent no record");
             }
@@ -262,6 +306,9 @@ public final class ReadOperation implements RequestTimer.Timed {
             timing.replied(shard.nowNanos());
         }
         if (vote instanceof LocalCopy.Present present) {
+            if (!tryKeep(present.record())) {
+                return;
+            }
             localHash = present.versionHash();
             localRecord = present.record();
             if (query.options().durable()) {
@@ -391,7 +438,16 @@ public final class ReadOperation implements RequestTimer.Timed {
 
     @Override
     public boolean onTick(long nowNanos) {
-        if (restarted) {
+        boolean continues = checkDeadlines(nowNanos);
+        if (!continues && memory != null) {
+            // The timer keeps this operation and its records until now.
+            memory.release();
+        }
+        return continues;
+    }
+
+    private boolean checkDeadlines(long nowNanos) {
+        if (abandoned) {
             return false;
         }
         if (!core.hasResponded() && nowNanos - hedgeDeadlineNanos >= 0) {

@@ -94,7 +94,9 @@ public final class MultiRegionRead {
                 requirement.counted().isEmpty() ? options : options.withFailFast(),
                 request.budgetMillis(),
                 request.timeline());
-        new ReadOperation(shard, route, query, this::onLocalRead).start(spareSlots);
+        new ReadOperation(shard, route, query, this::onLocalRead)
+                .chargedTo(request.requestId())
+                .start(spareSlots);
     }
 
     private void onLocalRead(QuorumRead outcome) {

@@ -78,7 +78,9 @@ final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
         ReadCore.Options options = new ReadCore.Options(request.consistent(), request.readAfter(), true);
         ReadOperation.Query query =
                 new ReadOperation.Query(request.key(), level, options, request.budgetMillis(), request.timeline());
-        new ReadOperation(shard, route, query, onRead).start(spareSlots);
+        new ReadOperation(shard, route, query, onRead)
+                .chargedTo(request.requestId())
+                .start(spareSlots);
     }
 
     /** Repeats a stale read with the key's current context if the session's versions were purged or trimmed. */

@@ -1,6 +1,7 @@
 package io.gramme.node.replication.coordinator.shard;
 
 import io.gramme.node.base.admission.AdmissionGate;
+import io.gramme.node.base.admission.ReadMemory;
 import io.gramme.node.base.metrics.CoordinatorMetrics;
 import io.gramme.node.base.requests.RecentRequests;
 import io.gramme.node.base.runtime.Clock;
@@ -29,11 +30,12 @@ public record CoordinatorPorts(
         BucketViews buckets,
         Randomness randomness,
         AdmissionGate gate,
+        ReadMemory readMemory,
         CoordinatorMetrics metrics,
         LongSupplier peerClockMillis,
         RecentRequests recentRequests,
         Tracer tracer) {
-    /** Creates ports without tracing. */
+    /** Creates ports without tracing and without a limit on memory. */
     public CoordinatorPorts(
             Clock clock,
             Timers timers,
@@ -53,6 +55,7 @@ public record CoordinatorPorts(
                 buckets,
                 randomness,
                 gate,
+                new ReadMemory(Long.MAX_VALUE),
                 metrics,
                 peerClockMillis,
                 recentRequests,

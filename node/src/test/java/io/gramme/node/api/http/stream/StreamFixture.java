@@ -12,6 +12,7 @@ import io.gramme.node.api.http.data.DataServices;
 import io.gramme.node.api.http.data.ValueResponses;
 import io.gramme.node.api.http.exchange.AccessControl;
 import io.gramme.node.api.http.exchange.HttpSettings;
+import io.gramme.node.base.admission.ReadMemory;
 import io.gramme.node.base.metrics.HttpMetrics;
 import io.gramme.node.base.metrics.ObjectiveMetrics;
 import io.gramme.node.base.requests.RecentRequests;
@@ -62,6 +63,7 @@ final class StreamFixture implements Coordinator {
     final SimClock clock = new SimClock(loop);
     final SimExecutor executor = new SimExecutor(loop, "loop");
     final Views views = new Views();
+    final ReadMemory memory = new ReadMemory(Long.MAX_VALUE);
     final Streams streams;
 
     StreamFixture() {
@@ -77,6 +79,7 @@ final class StreamFixture implements Coordinator {
                 clock,
                 timers,
                 new SeededRandomness(1),
+                memory,
                 new RecentRequests(ServiceLevels.DEFAULT, ObjectiveMetrics.NONE),
                 Tracer.OFF);
         BucketEditor noEditor = null;

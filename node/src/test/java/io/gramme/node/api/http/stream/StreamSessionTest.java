@@ -183,6 +183,24 @@ class StreamSessionTest {
     }
 
     @Test
+    void aBacklogOccupiesTheMemoryForReadsUntilItIsReadOrDropped() {
+        List<StreamFixture.Client> slow = List.of(connect(), connect());
+        for (int id = 0; id < slow.size(); id++) {
+            slow.get(id).consumesOutput = false;
+            slow.get(id).send(StreamFixture.get(id));
+            fixture.completeRead(id, foundValue(2 << 20));
+            fixture.settle();
+        }
+        assertThat(fixture.memory.totalBytes()).isGreaterThan(4 << 20);
+
+        slow.get(0).consumeAll();
+        slow.get(1).close();
+        fixture.settle();
+
+        assertThat(fixture.memory.totalBytes()).isZero();
+    }
+
+    @Test
     void boundsTotalUnsentBytesAndRejectsOnlyBackloggedClients() {
         int valueBytes = 8 << 20;
         int id = 0;

@@ -1,0 +1,77 @@
+package io.gramme.node.api.http.data;
+
+import io.gramme.node.api.http.exchange.Problem;
+import io.gramme.node.base.admission.ReadMemory;
+import io.gramme.node.replication.coordinator.ReadResult;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.StrongResult;
+import io.gramme.node.store.causality.Sibling;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Bounds the values that the gets of one batch hold until its response. Confined to the connection's event loop. */
+final class BatchMemory {
+    /** Beyond this size, no further get starts, and those in flight add no value of more than {@link #MIB}. */
+    private static final long MAX_RESULT_BYTES = 32L << 20;
+
+    private static final long MIB = 1L << 20;
+    /** A large value also counts for the two copies that rendering the response makes. */
+    private static final int COPIES = 3;
+
+    private static final Problem TOO_LARGE = Problem.of(
+            413,
+            "response-too-large",
+            "the earlier results of this batch already exceed 32 MiB; read this key in another batch");
+    private static final Problem MEMORY_FULL = Problem.of(RequestFailure.readMemoryFull());
+
+    private final ReadMemory memory;
+    private final String requestId;
+    private final ReadMemory.Hold hold;
+    private long resultBytes;
+    private boolean wasRefused;
+
+    BatchMemory(ReadMemory memory, String requestId) {
+        this.memory = memory;
+        this.requestId = requestId;
+        this.hold = memory.hold(requestId);
+    }
+
+    /** Returns {@code null} if another get may start. A refused read may still fetch its value, so one is enough. */
+    @Nullable
+    Problem refusalToStart() {
+        if (resultBytes > MAX_RESULT_BYTES) {
+            return TOO_LARGE;
+        }
+        return (wasRefused || resultBytes > MIB) && !memory.hasRoomFor(requestId) ? MEMORY_FULL : null;
+    }
+
+    /** Counts the result of an operation, or returns the problem that must replace it. */
+    @Nullable
+    Problem keep(Object result) {
+        wasRefused |= result instanceof RequestFailure failure && failure.isOverload();
+        long bytes = 0;
+        for (Sibling sibling : valuesOf(result)) {
+            bytes += sibling.content().value().length();
+        }
+        boolean isLarge = bytes > ReadMemory.SMALL_BYTES;
+        if (bytes > MIB && resultBytes > MAX_RESULT_BYTES) {
+            return TOO_LARGE;
+        } else if (isLarge && resultBytes > MIB && !memory.hasRoomFor(requestId)) {
+            return MEMORY_FULL;
+        }
+        resultBytes += bytes;
+        hold.add(isLarge ? COPIES * bytes : bytes);
+        return null;
+    }
+
+    private static List<Sibling> valuesOf(Object result) {
+        if (result instanceof ReadResult.Found found) {
+            return found.view().siblings();
+        }
+        return result instanceof StrongResult.Read read && read.value() != null ? List.of(read.value()) : List.of();
+    }
+
+    void release() {
+        hold.release();
+    }
+}
