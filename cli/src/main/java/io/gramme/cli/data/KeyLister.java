@@ -2,6 +2,7 @@ package io.gramme.cli.data;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.cli.api.Await;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.KeyName;
@@ -107,7 +108,14 @@ final class KeyLister {
                 .add("items", scope == Scope.PLAIN_AND_ITEMS ? "true" : null)
                 .add("timeout", cli.timeout);
         String path = (scope == Scope.STRONG ? "/v1/strong/" : "/v1/kv/") + KeyName.percentEncode(bucket);
-        return cli.http(TIMEOUT).send(cli.baseUris(), CliRequest.get(path + query));
+        for (int attempt = 1; ; attempt++) {
+            CliResponse response = cli.http(TIMEOUT).send(cli.baseUris(), CliRequest.get(path + query));
+            // Other clients' reads can fill the node's memory for a moment, and an export to a pipe cannot resume.
+            if (attempt == StepSender.MAX_ATTEMPTS || !response.problemType().equals("overloaded")) {
+                return response;
+            }
+            Await.pause(response.retryAfter(Duration.ofSeconds(1)));
+        }
     }
 
     private static Page parse(CliResponse response) {

@@ -239,10 +239,21 @@ class TransferIT {
     }
 
     @Test
+    void anExportRepeatsAPageThatAnOverloadedNodeRefuses() throws IOException {
+        node.on("GET /v1/kv/b", 503, Map.of("Retry-After", "0"), "{\"type\":\"x/overloaded\"}");
+        node.enqueue("GET /v1/kv/b", 200, Map.of(), "{\"keys\":[" + LINE.formatted(1, 1) + "]}");
+        Path file = dir.resolve("out.ndjson");
+
+        assertThat(run("export", "b", file.toString())).isZero();
+
+        assertThat(Files.readAllLines(file)).hasSize(1);
+    }
+
+    @Test
     void aFailedExportResumesFromItsCheckpoint() throws IOException {
         String page = "{\"keys\":[{\"key\":\"%s\",\"siblings\":[{\"text\":\"%s\"}]}],\"cursor\":%s}";
         node.on("GET /v1/kv/b", 200, Map.of(), page.formatted("a", "1", "\"C1\""));
-        node.enqueue("GET /v1/kv/b", 503, Map.of(), "{\"type\":\"x/overloaded\"}");
+        node.enqueue("GET /v1/kv/b", 503, Map.of("Retry-After", "0"), "{\"type\":\"x/overloaded\"}");
         Path file = dir.resolve("out.ndjson");
         assertThat(run("export", "b", file.toString())).isEqualTo(ExitCodes.UNAVAILABLE);
         Files.writeString(file, Files.readString(file) + "{\"half a li");
@@ -267,7 +278,7 @@ class TransferIT {
     private Path failExportOnSecondPage(Map<String, String> headers) {
         String page = "{\"keys\":[{\"key\":\"a\",\"siblings\":[{\"text\":\"1\"}]}],\"cursor\":\"C1\"}";
         node.on("GET /v1/kv/b", 200, headers, page);
-        node.enqueue("GET /v1/kv/b", 503, Map.of(), "{\"type\":\"x/overloaded\"}");
+        node.enqueue("GET /v1/kv/b", 503, Map.of("Retry-After", "0"), "{\"type\":\"x/overloaded\"}");
         Path file = dir.resolve("out.ndjson");
         assertThat(run("export", "b", file.toString())).isEqualTo(ExitCodes.UNAVAILABLE);
         node.on("GET /v1/kv/b", 200, Map.of(), "{\"keys\":[],\"cursor\":null}");
