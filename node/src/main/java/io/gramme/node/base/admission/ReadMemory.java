@@ -93,6 +93,11 @@ public final class ReadMemory {
             return true;
         }
 
+        /** Whether these bytes count and half of the limit is used, so that optional work should give them up. */
+        public synchronized boolean isUnderPressure() {
+            return countedBytes > 0 && totalBytes >= limitBytes / 2;
+        }
+
         /** Frees the bytes; later ones are not counted. May be repeated. */
         public synchronized void release() {
             if (!released && countedBytes > 0) {

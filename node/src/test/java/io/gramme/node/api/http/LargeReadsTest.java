@@ -8,6 +8,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.node.app.RegionFixture;
 import io.gramme.node.app.sim.NodeLauncher;
 import io.gramme.node.base.admission.ReadMemory;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadDigest;
@@ -41,6 +42,13 @@ class LargeReadsTest {
 
     private void start() {
         start(SimHttpCluster.start(2, SETTINGS), 0);
+    }
+
+    private void startTwoRegions() {
+        Map<String, String> settings = Map.of("replication.n", "1", "storage.segment", "64MiB");
+        start(RegionFixture.bootstrap("eu:1,us:1", Duration.ofMillis(200), settings).http, 0);
+        client.expect(204, "PUT /v1/kv/b/k?regions=each&timeout=10s " + LARGE);
+        cluster.run(Duration.ofSeconds(1));
     }
 
     private void start(SimHttpCluster started, int coordinator) {
@@ -140,6 +148,40 @@ class LargeReadsTest {
 
             client.expect(200, "GET /v1/kv/b/large");
             cluster.run(Duration.ofSeconds(1));
+        }
+    }
+
+    @Test
+    void aReadCountsWhileItWaitsForOtherRegions() {
+        startTwoRegions();
+        leaveFree(VALUE_BYTES);
+
+        SimRequest waiting = begin("/v1/kv/b/k?regions=each");
+        cluster.run(Duration.ofMillis(100));
+
+        client.expectRejected(503, "overloaded", "GET /v1/kv/b/k?regions=each");
+        cluster.runUntil("the first read has ended", waiting::isDone);
+        assertThat(waiting.response().status()).isEqualTo(200);
+    }
+
+    @Test
+    void aFullNodeAcceptsAWriteThatReadsOtherRegions() {
+        startTwoRegions();
+        leaveFree(0);
+
+        client.expect(204, "DELETE /v1/kv/b/k?force&regions=each");
+    }
+
+    @Test
+    void readsThatHaveRespondedDoNotFillTheMemoryWhileAnOwnerIsSlow() {
+        start();
+        storeKeys(List.of("k"), LARGE);
+        leaveFree(3 * VALUE_BYTES);
+        cluster.nodes().addLatency(1, Duration.ofMillis(400));
+
+        for (int i = 0; i < 10; i++) {
+            client.expect(200, "GET /v1/kv/b/k?r=1");
+            cluster.run(Duration.ofMillis(20));
         }
     }
 

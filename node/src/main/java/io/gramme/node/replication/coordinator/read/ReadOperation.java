@@ -58,12 +58,12 @@ public final class ReadOperation implements RequestTimer.Timed {
     private final Route route;
     private final Key key;
     private final boolean consistent;
-    private final ReadCore core;
-    private final Consumer<QuorumRead> onRead;
     private final long hedgeDeadlineNanos;
     private final long slowDeadlineNanos;
     private final long deadlineNanos;
     private final Query query;
+    private ReadCore core;
+    private Consumer<QuorumRead> onRead;
     private boolean ownersSlow;
     /** The version hash of the local record if this node is an owner, otherwise 0. */
     private long localHash;
@@ -73,7 +73,7 @@ public final class ReadOperation implements RequestTimer.Timed {
     private @Nullable String requestId;
     private ReadMemory.@Nullable Hold memory;
 
-    /** Whether the read was restarted or refused, so that this operation ignores all further events. */
+    /** Whether the read was restarted, refused or cut short, so that this operation ignores all further events. */
     private boolean abandoned;
 
     private boolean awaitsRing;
@@ -438,12 +438,28 @@ public final class ReadOperation implements RequestTimer.Timed {
 
     @Override
     public boolean onTick(long nowNanos) {
+        if (memory != null && core.hasResponded() && !repairAdmitted && memory.isUnderPressure()) {
+            skipRepair();
+        }
         boolean continues = checkDeadlines(nowNanos);
         if (!continues && memory != null) {
             // The timer keeps this operation and its records until now.
             memory.release();
         }
         return continues;
+    }
+
+    /**
+     * Stops waiting for late replicas, because one slow owner would otherwise fill the memory for reads. Their pending
+     * requests keep this operation reachable, so it drops everything that refers to values.
+     */
+    private void skipRepair() {
+        abandoned = true;
+        core = new ReadCore(query.level(), route.preferences(), ReadCore.Options.PLAIN, record -> 0);
+        localRecord = null;
+        encodedRecord = null;
+        encodedBytes = null;
+        onRead = result -> {};
     }
 
     private boolean checkDeadlines(long nowNanos) {

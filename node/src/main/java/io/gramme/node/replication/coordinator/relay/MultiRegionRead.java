@@ -1,6 +1,7 @@
 package io.gramme.node.replication.coordinator.relay;
 
 import io.gramme.common.bytes.ByteSink;
+import io.gramme.node.base.admission.ReadMemory;
 import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.requests.RequestTimeline.ReplicaAction;
@@ -63,6 +64,7 @@ public final class MultiRegionRead {
     private final Consumer<QuorumRead> onRead;
     private final List<RemoteRead> regionReads = new ArrayList<>(0);
 
+    private @Nullable String chargedRequestId;
     private @Nullable KeyRecord localRecord;
     private @Nullable KeyRecord merged;
 
@@ -85,6 +87,12 @@ public final class MultiRegionRead {
         this.onRead = onRead;
     }
 
+    /** Like {@link ReadOperation#chargedTo}. The read that precedes a write is not charged. */
+    public MultiRegionRead chargedTo(String requestId) {
+        chargedRequestId = requestId;
+        return this;
+    }
+
     /** @param spareSlots see {@link ReadOperation#start(int)} */
     public void start(int spareSlots) {
         ReadCore.Options options = new ReadCore.Options(request.consistent(), request.readAfter(), true);
@@ -95,7 +103,7 @@ public final class MultiRegionRead {
                 request.budgetMillis(),
                 request.timeline());
         new ReadOperation(shard, route, query, this::onLocalRead)
-                .chargedTo(request.requestId())
+                .chargedTo(chargedRequestId)
                 .start(spareSlots);
     }
 
@@ -139,7 +147,14 @@ public final class MultiRegionRead {
             wait.add(regionRead.call);
             regionRead.call.start();
         }
-        wait.await(this::coversReadAfter, () -> onRegionsRead(wait, read.achievedQuorum()));
+        ReadMemory.Hold memory = chargedRequestId == null
+                ? ReadMemory.unlimited()
+                : shard.ports.readMemory().hold(chargedRequestId);
+        memory.add(snapshot == null ? 0 : snapshot.valueBytes());
+        wait.await(this::coversReadAfter, () -> {
+            onRegionsRead(wait, read.achievedQuorum());
+            memory.release();
+        });
     }
 
     private static byte[] encode(CausalContext context) {

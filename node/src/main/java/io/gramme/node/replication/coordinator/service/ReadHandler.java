@@ -72,7 +72,9 @@ final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
         };
         if (route.ring().regions().isMultiRegion()) {
             ReadRequest resolved = request.withRegions(Quorums.readRegions(request, bucket));
-            new MultiRegionRead(relays, route, resolved, level, onRead).start(spareSlots);
+            new MultiRegionRead(relays, route, resolved, level, onRead)
+                    .chargedTo(request.requestId())
+                    .start(spareSlots);
             return;
         }
         ReadCore.Options options = new ReadCore.Options(request.consistent(), request.readAfter(), true);
