@@ -1,0 +1,205 @@
+import {positive} from "./arguments.js";
+import {RETRY_WINDOW_MS} from "./change.js";
+import type {Cluster} from "./cluster.js";
+import type {Endpoint} from "./endpoints.js";
+import {GrammeError, problemError, type Outcome} from "./errors.js";
+import {isObject} from "./json.js";
+import type {CallOptions} from "./options.js";
+import type {Call, Reply} from "./request.js";
+import type {Exchange, RawResponse} from "./transport.js";
+import {backoffMs, now, onAbort} from "./waiting.js";
+
+const MAX_ATTEMPT_MS = 60_000;
+const SLOW_TIMEOUT_MS = 30_000;
+const SLOW_ATTEMPT_MS = 10_000;
+/** Lets the node's own timeout arrive first, because it names the replicas that failed. */
+const GRACE_MS = 50;
+const NOT_SERVING = new Set(["starting", "draining", "region-not-serving"]);
+
+/** The attempts of one call: their endpoints, time limits and pauses (rules 3 to 5). */
+export class Attempts {
+  /** The `Gramme-Since` of the last response. */
+  since: string | undefined;
+  readonly #cluster: Cluster;
+  readonly #signal: AbortSignal | undefined;
+  readonly #startedAt = now();
+  readonly #deadline: number;
+  readonly #tried: Endpoint[] = [];
+  #limitMs: number;
+  #failures = 0;
+  #isEndpointDown = false;
+
+  constructor(cluster: Cluster, options: CallOptions, {isSlow, waitMs = 0, avoid}: Partial<Call> = {}) {
+    const timeoutMs = options.timeoutMs ?? Math.max(cluster.timeoutMs, isSlow ? SLOW_TIMEOUT_MS : 0);
+    this.#cluster = cluster;
+    this.#signal = options.signal;
+    this.#deadline = this.#startedAt + positive(timeoutMs, "timeoutMs") + waitMs;
+    this.#limitMs = Math.max(cluster.attemptTimeoutMs, isSlow ? SLOW_ATTEMPT_MS : 0);
+    if (avoid) {
+      this.#tried.push(avoid);
+    }
+    cluster.budget.onCall();
+  }
+
+  get remainingMs(): number {
+    return Math.max(1, this.#deadline - now());
+  }
+
+  /** Makes one attempt. Its error has the outcome of this attempt alone. */
+  send(call: Call): Promise<Reply> {
+    const cluster = this.#cluster;
+    cluster.checkActive(this.#signal);
+    const time = now();
+    const endpoint = cluster.endpoints.choose(this.#tried, time);
+    this.#tried.push(endpoint);
+    this.#isEndpointDown = false;
+    const remainingMs = Math.max(1, Math.ceil(this.#deadline - time));
+    const limitMs = Math.min(Math.ceil(this.#limitMs), MAX_ATTEMPT_MS, remainingMs);
+    const exchange = this.#start(call, endpoint, limitMs);
+
+    return new Promise((resolve, reject) => {
+      let isOver = false;
+      const end = (result: () => Reply | GrammeError) => {
+        if (isOver) {
+          return;
+        }
+        isOver = true;
+        clearTimeout(timer);
+        forgetSignal();
+        forgetClose();
+        const reply = result();
+        if (reply instanceof GrammeError) {
+          reject(reply);
+        } else {
+          resolve(reply);
+        }
+      };
+      const interrupt = () => end(() => cluster.interruption(this.#signal, abandon(exchange)));
+      const stall = () => {
+        this.#limitMs *= 2;
+        return transportError(endpoint, `no response within ${limitMs} ms`, abandon(exchange));
+      };
+      const timer = setTimeout(end, Math.min(limitMs + (call.waitMs ?? 0), remainingMs) + GRACE_MS, stall);
+      let forgetSignal = (): void => undefined;
+      let forgetClose = forgetSignal;
+      forgetSignal = onAbort(this.#signal, interrupt);
+      forgetClose = onAbort(cluster.closed, interrupt);
+      exchange.response.then(
+        (response) => end(() => this.#onResponse(call, endpoint, exchange, response)),
+        (cause: unknown) =>
+          end(() => {
+            this.#isEndpointDown = !exchange.maybeSent;
+            return transportError(endpoint, describe(cause), abandon(exchange), cause);
+          }),
+      );
+    });
+  }
+
+  #start(call: Call, endpoint: Endpoint, limitMs: number): Exchange {
+    const headers = this.#cluster.headers(call.headers);
+    call.change?.addHeaders(headers);
+    const timeout = call.isUntimed ? "" : `${call.target.includes("?") ? "&" : "?"}timeout=${limitMs}ms`;
+    return this.#cluster.transport.send(endpoint.url, {
+      method: call.method,
+      target: endpoint.basePath + call.target + timeout,
+      headers,
+      body: call.body,
+      isStream: call.isStream ?? false,
+      isDedicated: call.isDedicated ?? false,
+    });
+  }
+
+  #onResponse(call: Call, endpoint: Endpoint, exchange: Exchange, response: RawResponse): Reply | GrammeError {
+    const {status, headers, body, chunks} = response;
+    const requestId = headers["gramme-request-id"];
+    if (requestId === undefined) {
+      exchange.abort();
+      const outcome = status >= 300 && status < 500 ? "none" : "unknown";
+      return transportError(endpoint, `the response with status ${status} is not from a Gramme node`, outcome);
+    }
+    const node = endpoint.name;
+    if (headers["gramme-api"] === undefined) {
+      exchange.abort();
+      const failure = {type: "old-node", outcome: "unknown", retryable: false, status, node, requestId} as const;
+      return new GrammeError(`${node} runs a release before 0.5.0; upgrade it to use this client`, failure);
+    }
+    this.since = headers["gramme-since"];
+    this.#cluster.onSince(this.since);
+    const reply = {status, headers, body, chunks, endpoint, abort: () => exchange.abort()};
+    if (status < 400 || call.method === "HEAD") {
+      endpoint.onResponded();
+      return reply;
+    }
+    const problem = problemIn(body);
+    if (!problem) {
+      return transportError(endpoint, `the response with status ${status} has no problem document`, "unknown");
+    }
+    const type = problem.type.slice(problem.type.lastIndexOf("/") + 1);
+    this.#isEndpointDown = NOT_SERVING.has(type);
+    if (this.#isEndpointDown) {
+      endpoint.onFailed();
+    } else {
+      endpoint.onResponded();
+    }
+    if (call.accepts?.includes(type)) {
+      return reply;
+    }
+    const retryAfterMs = Number(headers["retry-after"]) * 1000 || undefined;
+    return problemError(problem, {status, node, requestId, retryAfterMs});
+  }
+
+  /** Pauses and returns true if the call may make another attempt after this error. */
+  async retries(error: GrammeError, isChange: boolean): Promise<boolean> {
+    const cluster = this.#cluster;
+    if (!error.retryable || ++this.#failures >= cluster.maxAttempts) {
+      return false;
+    }
+    if (error.status === 504) {
+      this.#limitMs *= 2;
+    }
+    const isRateLimited = error.status === 429;
+    const failsOver = this.#isEndpointDown && cluster.endpoints.all.some((other) => !this.#tried.includes(other));
+    const pauseMs = failsOver ? 0 : backoffMs(this.#failures) + (isRateLimited ? (error.retryAfterMs ?? 1000) : 0);
+    const end = Math.min(this.#deadline, isChange ? this.#startedAt + RETRY_WINDOW_MS : Infinity);
+    if (now() + pauseMs >= end || !(this.#isEndpointDown || isRateLimited || cluster.budget.allowsRetry())) {
+      return false;
+    }
+    if (pauseMs > 0) {
+      await cluster.sleep(pauseMs, this.#signal);
+    }
+    // The process may have been paused for longer than it asked.
+    return now() < end;
+  }
+}
+
+/** Closes the connection of an attempt, and returns its outcome. */
+function abandon(exchange: Exchange): Outcome {
+  exchange.abort();
+  return exchange.maybeSent ? "unknown" : "none";
+}
+
+/** Returns the error for an endpoint without a usable response, and lets that endpoint rest. */
+export function transportError(endpoint: Endpoint, detail: string, outcome: Outcome, cause?: unknown): GrammeError {
+  endpoint.onFailed();
+  const failure = {type: "transport", outcome, retryable: true, node: endpoint.name};
+  return new GrammeError(`${endpoint.name}: ${detail}`, failure, cause === undefined ? {} : {cause});
+}
+
+/** Returns the most specific message. That of `fetch` is general, and that of several failed addresses is empty. */
+export function describe(error: unknown): string {
+  if (!isObject(error)) {
+    return String(error);
+  }
+  return error.cause ? describe(error.cause) : String([error.message, error.code, error.name].find(Boolean));
+}
+
+const lenientDecoder = new TextDecoder();
+
+function problemIn(body: Uint8Array): {type: string} | undefined {
+  try {
+    const problem: unknown = JSON.parse(lenientDecoder.decode(body));
+    return isObject(problem) && typeof problem.type === "string" ? (problem as {type: string}) : undefined;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,184 @@
+import {only, positive} from "./arguments.js";
+import {Attempts} from "./attempts.js";
+import {isBytes, percentEncode, type Name} from "./bytes.js";
+import {Senders} from "./change.js";
+import {Endpoints} from "./endpoints.js";
+import {expected, GrammeError, type Outcome} from "./errors.js";
+import {isNode, nodeTransport} from "./node-transport.js";
+import type {CallOptions, GrammeOptions} from "./options.js";
+import {request, type Call, type Reply} from "./request.js";
+import {fetchTransport, type Transport} from "./transport.js";
+import {now, sleep} from "./waiting.js";
+
+const SINCE_LIFETIME_MS = 5000;
+const MAX_SAVED_RETRIES = 100;
+const checkOptions = only("endpoints token tls timeoutMs attemptTimeoutMs maxAttempts behindProxy fetch");
+const checkTls = only("ca cert key");
+
+/** Limits retries to a tenth of the calls, so that they do not add to an overload. */
+class RetryBudget {
+  #retries = MAX_SAVED_RETRIES;
+
+  onCall(): void {
+    this.#retries = Math.min(MAX_SAVED_RETRIES, this.#retries + 0.1);
+  }
+
+  allowsRetry(): boolean {
+    const isAllowed = this.#retries >= 1;
+    this.#retries -= isAllowed ? 1 : 0;
+    return isAllowed;
+  }
+}
+
+/** The state that all handles of one client share, and the loop that sends a call. */
+export class Cluster {
+  readonly endpoints: Endpoints;
+  readonly transport: Transport;
+  readonly timeoutMs: number;
+  readonly attemptTimeoutMs: number;
+  readonly maxAttempts: number;
+  readonly budget = new RetryBudget();
+  /** Is undefined if requests may be resent without the client's knowledge (rule 12). */
+  readonly senders: Senders | undefined;
+  readonly #token: GrammeOptions["token"];
+  readonly #closing = new AbortController();
+  readonly closed = this.#closing.signal;
+  #since = "";
+  #sinceReceivedAt = -Infinity;
+
+  constructor(options: GrammeOptions) {
+    checkOptions(options);
+    this.endpoints = new Endpoints(options.endpoints, options.tls ? "https" : "http");
+    this.timeoutMs = positive(options.timeoutMs ?? 2000, "timeoutMs");
+    this.attemptTimeoutMs = positive(options.attemptTimeoutMs ?? 1000, "attemptTimeoutMs");
+    this.maxAttempts = positive(options.maxAttempts ?? 8, "maxAttempts");
+    this.#token = typeof options.token === "string" ? checkToken(options.token) : options.token;
+    this.transport = transportFor(options);
+    this.senders = options.behindProxy || this.transport.isFetch ? undefined : new Senders();
+  }
+
+  /** Sends a call until it succeeds or may not be retried. Its error has the outcome of all attempts. */
+  async send(call: Call, options: CallOptions): Promise<Reply> {
+    const {change} = call;
+    const attempts = new Attempts(this, options, call);
+    if (change?.kind === "strong") {
+      change.since ??= await this.since(options.signal, attempts, call.isDedicated);
+    }
+    for (;;) {
+      try {
+        return await attempts.send(call);
+      } catch (thrown) {
+        const error = expected(thrown);
+        change?.onFailed(error);
+        if (change?.restart(error, attempts.since)) {
+          this.resetSince(change.since);
+        } else if (!(await attempts.retries(error, change !== undefined))) {
+          error.outcome = change?.outcome ?? "none";
+          throw error;
+        }
+      }
+    }
+  }
+
+  /** Returns the `Gramme-Since` for a new strong change, within the deadline of its call (rule 9). */
+  async since(signal: AbortSignal | undefined, attempts: Attempts, isDedicated = false): Promise<string> {
+    if (now() - this.#sinceReceivedAt > SINCE_LIFETIME_MS) {
+      const call = {...request("HEAD", "/v1/ring"), isUntimed: true, isDedicated};
+      await this.send(call, {signal, timeoutMs: attempts.remainingMs});
+    }
+    return this.#since;
+  }
+
+  /** Keeps the highest suggestion. They are decimal numbers without leading zeros. */
+  onSince(since: string | undefined): void {
+    if (since !== undefined) {
+      const kept = this.#since;
+      this.#since = since.length > kept.length || (since.length === kept.length && since > kept) ? since : kept;
+      this.#sinceReceivedAt = now();
+    }
+  }
+
+  resetSince(since: string | undefined): void {
+    this.#since = since ?? this.#since;
+  }
+
+  /** Returns the headers for one attempt. */
+  headers(own: Record<string, string>): Record<string, string> {
+    const headers: Record<string, string> = {accept: "*/*", ...own};
+    const token = typeof this.#token === "function" ? checkToken(this.#token()) : this.#token;
+    if (token !== undefined) {
+      headers.authorization = `Bearer ${token}`;
+    }
+    return headers;
+  }
+
+  /** Validates a name and encodes it for a path (rule 1). */
+  segment(name: Name, role: string): string {
+    if ((typeof name !== "string" && !isBytes(name)) || name.length === 0) {
+      throw new TypeError(`the ${role} must be a string or a Uint8Array, and not empty`);
+    }
+    const encoded = percentEncode(name);
+    if (this.transport.isFetch && (encoded === "%2E" || encoded === "%2E%2E")) {
+      throw new TypeError(`the ${role} cannot be "." or "..", because fetch removes these from a URL`);
+    }
+    return encoded;
+  }
+
+  checkActive(signal: AbortSignal | undefined): void {
+    if (signal?.aborted || this.closed.aborted) {
+      throw this.interruption(signal, "none");
+    }
+  }
+
+  /** Returns the error of a call that its signal or the closing of the client has ended. */
+  interruption(signal: AbortSignal | undefined, outcome: Outcome): GrammeError {
+    return signal?.aborted
+      ? new GrammeError(
+          "the call was cancelled",
+          {type: "cancelled", outcome, retryable: false},
+          {cause: signal.reason},
+        )
+      : new GrammeError("the client is closed", {type: "closed", outcome, retryable: false});
+  }
+
+  /** Pauses. If the signal or the closing of the client ends the pause, the next attempt fails. */
+  sleep(ms: number, signal: AbortSignal | undefined): Promise<void> {
+    return sleep(ms, signal, this.closed);
+  }
+
+  close(): void {
+    this.#closing.abort();
+    this.transport.close();
+  }
+}
+
+function checkToken(token: unknown): string {
+  const trimmed = typeof token === "string" ? token.trim() : "";
+  if (!/^[\x21-\x7e]+$/.test(trimmed)) {
+    throw new TypeError(
+      "the access token must be a string of printable ASCII characters without spaces, and not empty",
+    );
+  }
+  return trimmed;
+}
+
+function transportFor({tls, fetch: fetcher}: GrammeOptions): Transport {
+  if (tls) {
+    checkTls(tls);
+    for (const [name, pem] of Object.entries(tls) as [string, string | Uint8Array | undefined][]) {
+      if (pem !== undefined && !(isBytes(pem) ? new TextDecoder().decode(pem) : pem).includes("-----BEGIN ")) {
+        throw new TypeError(`tls.${name} must be the contents of a PEM file`);
+      }
+    }
+    if (tls.key && !tls.cert) {
+      throw new TypeError("tls.key is a key without a certificate: set tls.cert too");
+    }
+  }
+  if (!fetcher && isNode()) {
+    return nodeTransport(tls);
+  }
+  if (tls) {
+    throw new TypeError("the option tls needs Node.js without the option fetch; fetch uses its own certificates");
+  }
+  return fetchTransport(fetcher ?? ((url, init) => fetch(url, init)));
+}

@@ -1,0 +1,79 @@
+import {now} from "./waiting.js";
+
+const FIRST_REST_MS = 250;
+const MAX_REST_MS = 5000;
+
+/** One address of the cluster. After a failure it rests, which means that calls prefer the others. */
+export class Endpoint {
+  readonly url: URL;
+  /** The path under which a proxy serves the API, if any. */
+  readonly basePath: string;
+  readonly name: string;
+  restsUntil = 0;
+  #restMs = 0;
+
+  constructor(address: string, defaultScheme: string) {
+    if (/[@?#]/.test(address)) {
+      throw new TypeError("an endpoint must have no credentials, query or fragment; use the option token");
+    }
+    const hasScheme = address.includes("://");
+    const text = hasScheme
+      ? address
+      : `${defaultScheme}://${address}${/:\d|\//.test(address.replace(/^\[.*]/, "")) ? "" : ":7070"}`;
+    try {
+      this.url = new URL(text);
+    } catch {
+      throw new TypeError(`the endpoint ${address} is not an address such as http://10.0.0.1:7070`);
+    }
+    if (this.url.protocol !== "http:" && this.url.protocol !== "https:") {
+      throw new TypeError(`the endpoint ${address} must use http or https`);
+    }
+    this.basePath = this.url.pathname.replace(/\/$/, "");
+    this.name = this.url.origin + this.basePath;
+  }
+
+  /** Only one call per rest probes an endpoint that has failed. */
+  onChosen(time: number): void {
+    this.restsUntil = this.#restMs === 0 ? 0 : time + this.#restMs;
+  }
+
+  onFailed(): void {
+    this.#restMs = Math.min(MAX_REST_MS, Math.max(FIRST_REST_MS, 2 * this.#restMs));
+    this.restsUntil = now() + this.#restMs;
+  }
+
+  onResponded(): void {
+    this.#restMs = 0;
+    this.restsUntil = 0;
+  }
+}
+
+/** Spreads the attempts over the endpoints in turn. */
+export class Endpoints {
+  readonly all: readonly Endpoint[];
+  #turn: number;
+
+  constructor(addresses: string | readonly string[] | undefined, defaultScheme: string) {
+    const list = [addresses ?? []]
+      .flat()
+      .join(",")
+      .split(/[,\s]+/)
+      .filter(Boolean);
+    if (list.length === 0) {
+      throw new TypeError("no endpoints: set endpoints, or GRAMME_ENDPOINTS for fromEnv, such as to localhost:7070");
+    }
+    this.all = list.map((address) => new Endpoint(address, defaultScheme));
+    this.#turn = Math.floor(Math.random() * list.length);
+  }
+
+  /** Prefers an endpoint that the call has not tried, and among those one that does not rest. */
+  choose(tried: readonly Endpoint[], time: number): Endpoint {
+    const untried = tried.length === 0 ? this.all : this.all.filter((endpoint) => !tried.includes(endpoint));
+    const candidates = untried.length > 0 ? untried : this.all;
+    const awake = candidates.filter((endpoint) => endpoint.restsUntil <= time);
+    const best = awake.length > 0 ? awake : candidates;
+    const chosen = best[this.#turn++ % best.length] as Endpoint;
+    chosen.onChosen(time);
+    return chosen;
+  }
+}

@@ -1,0 +1,126 @@
+import {fromBase64, isBytes, type Name} from "./bytes.js";
+import type {Codec} from "./codecs.js";
+import {localError} from "./errors.js";
+import {isHeader, jsonOf, METADATA_PREFIX, type Reply} from "./request.js";
+
+/** The state of a key or item. An absent one has no values, but may have a context. */
+export interface Entry<T> {
+  /** The value, or the resolver's result for siblings. Without a resolver, reading it throws if there are siblings. */
+  readonly value: T | undefined;
+  /** All concurrent values. */
+  readonly values: T[];
+  /** Pass it to the next write of this key, which then replaces these values. */
+  readonly context: string | undefined;
+  /** The condition `ifMatch` for this state. An absent key needs `ifAbsent` instead. */
+  readonly etag: string | undefined;
+  /** The metadata of the newest value. */
+  readonly metadata: Record<string, string>;
+}
+
+/** An entry with its name. */
+export interface KeyedEntry<T> extends Entry<T> {
+  readonly key: Name;
+  /** The sort key, if this is an item of a collection. */
+  readonly sort: Name | undefined;
+}
+
+/** The representation of a bucket's values. */
+export interface BucketOptions<T> {
+  /** JSON by default. */
+  codec?: Codec<T>;
+  /** Merges siblings. The result must not depend on their order or on duplicates. */
+  resolve?: (siblings: T[]) => T;
+}
+
+/** A key in a page, a feed or the results of a batch. */
+export interface WireEntry {
+  key?: string;
+  keyBase64?: string;
+  sort?: string;
+  sortBase64?: string;
+  context?: string;
+  etag?: string;
+  siblings?: {base64: string; lastModified: string; contentType?: string; metadata?: Record<string, string>}[];
+}
+
+/** The state of a key before decoding. The content type and metadata are those of the newest value. */
+export interface Stored {
+  values: Uint8Array[];
+  context: string | undefined;
+  etag: string | undefined;
+  contentType: string | undefined;
+  metadata: Record<string, string>;
+}
+
+export function keyOf({key, keyBase64}: WireEntry): Name {
+  return key ?? fromBase64(keyBase64 ?? "");
+}
+
+export function sortOf({sort, sortBase64}: WireEntry): Name | undefined {
+  return sortBase64 === undefined ? sort : fromBase64(sortBase64);
+}
+
+export function storedInJson({siblings = [], context, etag}: WireEntry): Stored {
+  const newest = [...siblings].sort((a, b) => Date.parse(b.lastModified) - Date.parse(a.lastModified))[0];
+  // A batch can store metadata that no header can carry. A read of a single value omits that too.
+  const metadata = Object.entries(newest?.metadata ?? {}).filter(([name, value]) => isHeader(name, value));
+  return {
+    values: siblings.map((sibling) => fromBase64(sibling.base64)),
+    context,
+    etag,
+    contentType: newest?.contentType,
+    metadata: Object.fromEntries(metadata),
+  };
+}
+
+/** Reads a response with the status 200, 300 or 404. */
+export function storedInReply(reply: Reply): Stored {
+  const {status, headers} = reply;
+  const {etag, "gramme-context": context} = headers;
+  if (status === 300) {
+    return {...storedInJson(jsonOf(reply) as WireEntry), context, etag};
+  }
+  if (status === 404) {
+    return {values: [], context, etag, contentType: undefined, metadata: {}};
+  }
+  const metadata: Record<string, string> = {};
+  for (const name in headers) {
+    if (name.startsWith(METADATA_PREFIX)) {
+      metadata[name.slice(METADATA_PREFIX.length)] = headers[name] ?? "";
+    }
+  }
+  return {values: [reply.body], context, etag, contentType: headers["content-type"], metadata};
+}
+
+export function decode<T>(codec: Codec<T>, bytes: Uint8Array, key: Name): T {
+  try {
+    return codec.decode(bytes);
+  } catch (error) {
+    const message = `the codec cannot decode ${show(key)}; use the codec that wrote it, or codecs.bytes`;
+    throw localError("undecodable", message, error);
+  }
+}
+
+/** Decodes the values, and leaves the resolution of siblings until `value` is read (rule 3). */
+export function toEntry<T>(stored: Stored, key: Name, codec: Codec<T>, resolve: BucketOptions<T>["resolve"]): Entry<T> {
+  const values = stored.values.map((bytes) => decode(codec, bytes, key));
+  const entry = {value: values[0], values, context: stored.context, etag: stored.etag, metadata: stored.metadata};
+  if (values.length <= 1) {
+    return entry;
+  }
+  let resolved: {value: T} | undefined;
+  return Object.defineProperty(entry, "value", {
+    enumerable: resolve !== undefined,
+    get() {
+      if (!resolve) {
+        const remedy = "give the bucket a resolve function, or read all values with siblings()";
+        throw localError("siblings", `${show(key)} has ${values.length} siblings; ${remedy}`);
+      }
+      return (resolved ??= {value: resolve([...values])}).value;
+    },
+  });
+}
+
+function show(key: Name): string {
+  return `the key ${JSON.stringify(isBytes(key) ? new TextDecoder().decode(key) : key)}`;
+}

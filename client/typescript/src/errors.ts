@@ -1,0 +1,89 @@
+/** The effect of a failed change: it had none, reached some replicas, or may have been applied. */
+export type Outcome = "none" | "partial" | "unknown";
+
+/** The properties of a {@link GrammeError}. */
+export interface Failure {
+  /**
+   * The last segment of the node's problem type, such as `precondition-failed`, or one of the client's own types:
+   * `transport`, `cancelled`, `closed`, `siblings`, `undecodable`, `old-node` or `late-grant`.
+   */
+  type: string;
+  /** The least certain outcome of all attempts. A failed read has the outcome `none`. */
+  outcome: Outcome;
+  /** Whether the cause is temporary. A new call can still apply a change twice, unless the outcome is `none`. */
+  retryable: boolean;
+  /** Distinguishes the causes of one type. */
+  code?: string;
+  /** The HTTP status of the last attempt. */
+  status?: number;
+  /** The endpoint of the last attempt. */
+  node?: string;
+  /** Identifies the last attempt in the node's log. */
+  requestId?: string;
+  /** The pause that the node requested. */
+  retryAfterMs?: number;
+  /** The node's problem document. */
+  problem?: Record<string, unknown>;
+}
+
+/** A failed call. An invalid argument causes a `TypeError` or `RangeError` instead, before any request. */
+export class GrammeError extends Error implements Failure {
+  override name = "GrammeError";
+  declare readonly type: Failure["type"];
+  declare outcome: Outcome;
+  declare readonly retryable: boolean;
+  declare readonly code?: string;
+  declare readonly status?: number;
+  declare readonly node?: string;
+  declare readonly requestId?: string;
+  declare readonly retryAfterMs?: number;
+  declare readonly problem?: Record<string, unknown>;
+
+  constructor(message: string, failure: Failure, options?: {cause?: unknown}) {
+    super(message, options);
+    Object.assign(this, failure);
+    if (failure.type === "cancelled") {
+      this.name = "AbortError";
+    }
+  }
+}
+
+const CERTAINTY: readonly Outcome[] = ["none", "partial", "unknown"];
+
+export function leastCertain(a: Outcome, b: Outcome): Outcome {
+  return CERTAINTY.indexOf(a) > CERTAINTY.indexOf(b) ? a : b;
+}
+
+/** Returns a permanent error that the client itself has detected. */
+export function localError(type: string, message: string, cause?: unknown): GrammeError {
+  return new GrammeError(message, {type, outcome: "none", retryable: false}, cause === undefined ? {} : {cause});
+}
+
+/** Converts a problem document. If it states no outcome, the outcome is unknown. */
+export function problemError(problem: Record<string, unknown>, origin: Partial<Failure>): GrammeError {
+  const text = (name: string) => (typeof problem[name] === "string" ? problem[name] : undefined);
+  const type = text("type")?.split("/").pop() ?? "internal";
+  return new GrammeError(`${type}: ${text("detail") ?? text("title") ?? "the request failed"}`, {
+    status: typeof problem.status === "number" ? problem.status : undefined,
+    ...origin,
+    type,
+    code: text("code"),
+    outcome: CERTAINTY.find((outcome) => outcome === problem.outcome) ?? "unknown",
+    retryable: problem.retryable === true,
+    problem,
+  });
+}
+
+/** Returns a copy with another outcome, for one of several operations that share a failure. */
+export function withOutcome(error: GrammeError, outcome: Outcome): GrammeError {
+  const failure: Failure = error;
+  return new GrammeError(error.message, {...failure, outcome}, "cause" in error ? {cause: error.cause} : {});
+}
+
+/** Returns a caught {@link GrammeError}, and throws anything else again. */
+export function expected(error: unknown): GrammeError {
+  if (error instanceof GrammeError) {
+    return error;
+  }
+  throw error;
+}

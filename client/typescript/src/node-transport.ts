@@ -1,0 +1,88 @@
+// Node's modules come from process.getBuiltinModule, so bundlers and browsers see no import of them.
+import type {ClientRequest, IncomingMessage} from "node:http";
+import type {TlsOptions} from "./options.js";
+import {NO_BYTES, type Exchange, type HeaderMap, type RawResponse, type Transport} from "./transport.js";
+
+const MAX_CONNECTIONS_PER_NODE = 256;
+/** Leaves room for 8 KiB of metadata in many small headers. */
+const MAX_HEADER_BYTES = 128 * 1024;
+
+/** Is false in runtimes that imitate `node:http` with `fetch`, and so may resend requests. */
+export function isNode(): boolean {
+  const {process, navigator} = globalThis as Partial<typeof globalThis>;
+  return typeof process?.getBuiltinModule === "function" && (navigator?.userAgent ?? "Node.js").startsWith("Node.js");
+}
+
+export function nodeTransport(tls: TlsOptions | undefined): Transport {
+  const http = process.getBuiltinModule("node:http");
+  const https = process.getBuiltinModule("node:https");
+  const secureContext =
+    tls &&
+    process.getBuiltinModule("node:tls").createSecureContext({
+      ca: tls.ca && Buffer.from(tls.ca),
+      cert: tls.cert && Buffer.from(tls.cert),
+      key: tls.cert && Buffer.from(tls.key ?? tls.cert),
+    });
+  // Private agents, which ignore the proxy variables of the environment.
+  const agents = (maxSockets: number) => ({
+    plain: new http.Agent({keepAlive: true, maxSockets}),
+    secure: new https.Agent({keepAlive: true, maxSockets, secureContext}),
+  });
+  const shared = agents(MAX_CONNECTIONS_PER_NODE);
+  const dedicated = agents(Infinity);
+
+  return {
+    isFetch: false,
+    send(endpoint, {method, target, headers, body, isStream, isDedicated}) {
+      const isSecure = endpoint.protocol === "https:";
+      const pools = isDedicated ? dedicated : shared;
+      const {hostname, port} = endpoint;
+      const request = (isSecure ? https : http).request({
+        agent: isSecure ? pools.secure : pools.plain,
+        host: hostname.startsWith("[") ? hostname.slice(1, -1) : hostname,
+        port,
+        method,
+        path: target,
+        headers,
+        maxHeaderSize: MAX_HEADER_BYTES,
+      });
+      const exchange: Exchange = {
+        response: responseTo(request, isStream),
+        maybeSent: false,
+        abort: () => request.destroy(),
+      };
+      request.on("socket", (socket) => {
+        if (socket.connecting) {
+          socket.prependOnceListener(isSecure ? "secureConnect" : "connect", () => (exchange.maybeSent = true));
+        } else {
+          exchange.maybeSent = true;
+        }
+      });
+      request.end(body);
+      return exchange;
+    },
+    close() {
+      [shared.plain, shared.secure, dedicated.plain, dedicated.secure].forEach((agent) => agent.destroy());
+    },
+  };
+}
+
+function responseTo(request: ClientRequest, isStream: boolean): Promise<RawResponse> {
+  return new Promise((resolve, reject) => {
+    request.on("error", reject);
+    request.on("response", (message: IncomingMessage) => {
+      const status = message.statusCode ?? 0;
+      const headers = message.headers as HeaderMap;
+      message.on("error", reject);
+      if (isStream && status === 200) {
+        resolve({status, headers, body: NO_BYTES, chunks: message});
+        return;
+      }
+      const chunks: Uint8Array[] = [];
+      message.on("data", (chunk: Uint8Array) => chunks.push(chunk));
+      message.on("end", () => {
+        resolve({status, headers, body: chunks.length > 1 ? Buffer.concat(chunks) : (chunks[0] ?? NO_BYTES)});
+      });
+    });
+  });
+}

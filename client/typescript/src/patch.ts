@@ -1,0 +1,57 @@
+import {only, toInt64} from "./arguments.js";
+import {isObject, stringifyJson} from "./json.js";
+
+/** A JSON value other than an array or an object. */
+export type Scalar = string | number | bigint | boolean | null;
+
+/** Changes of one document, which apply completely or not at all. Fields are JSON Pointers, such as `/author/name`. */
+export interface Patch {
+  /** A JSON Merge Patch (RFC 7396). */
+  merge?: unknown;
+  /** Removes these fields. */
+  unset?: readonly string[];
+  /** Stores exactly these values, also objects and `null`. */
+  replace?: Record<string, unknown>;
+  /** Sets these fields. An object is merged into its field. */
+  set?: Record<string, unknown>;
+  /** Removes elements from sets. They are compared as JSON text, so `1` does not remove another client's `1.0`. */
+  remove?: Record<string, readonly Scalar[]>;
+  /** Adds elements to sets. */
+  add?: Record<string, readonly Scalar[]>;
+  /** Adds integers to counters. */
+  inc?: Record<string, number | bigint>;
+  /** Restarts the document's TTL. */
+  renew?: boolean;
+}
+
+const checkMembers = only("merge unset replace set remove add inc renew");
+
+export function encodePatch(patch: Patch): string {
+  checkMembers(patch);
+  Object.entries(patch.inc ?? {}).forEach(([path, amount]) => toInt64(amount, `the increment of "${path}"`));
+  return stringifyJson(patch);
+}
+
+/** Returns a patch that names only the fields that differ, so that concurrent changes of the others survive. */
+export function difference(before: unknown, after: unknown): Patch {
+  const unset: string[] = [];
+  const replace: Record<string, unknown> = {};
+  const compare = (path: string, old: unknown, changed: unknown) => {
+    if (!isObject(old) || !isObject(changed)) {
+      if (old === undefined || stringifyJson(old) !== stringifyJson(changed)) {
+        replace[path] = changed;
+      }
+      return;
+    }
+    for (const name of new Set([...Object.keys(old), ...Object.keys(changed)])) {
+      const field = `${path}/${name.replaceAll("~", "~0").replaceAll("/", "~1")}`;
+      if (Object.hasOwn(changed, name)) {
+        compare(field, Object.hasOwn(old, name) ? old[name] : undefined, changed[name]);
+      } else {
+        unset.push(field);
+      }
+    }
+  };
+  compare("", before, after);
+  return {...(unset.length > 0 && {unset}), ...(Object.keys(replace).length > 0 && {replace})};
+}

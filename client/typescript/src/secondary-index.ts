@@ -1,0 +1,118 @@
+import {CALL, only} from "./arguments.js";
+import {Change} from "./change.js";
+import {codecs} from "./codecs.js";
+import type {Cluster} from "./cluster.js";
+import {keyOf, sortOf, storedInJson, toEntry, type KeyedEntry, type WireEntry} from "./entries.js";
+import {stringifyJson} from "./json.js";
+import type {Scope} from "./keyspace.js";
+import {checkCall, type CallOptions, type PageOptions} from "./options.js";
+import {paged, type Pages} from "./pages.js";
+import type {Scalar} from "./patch.js";
+import {jsonOf, request} from "./request.js";
+
+/** The definition of an index and the progress of its build. */
+export interface IndexStatus {
+  name: string;
+  fields: string[];
+  state: "building" | "ready";
+  readyPartitions: number;
+  partitions: number;
+  /** The nodes that are still building or did not respond. */
+  pendingNodes: string[];
+  /** After `create`, the cases in which a find in this bucket can miss a row. */
+  warnings?: string[];
+}
+
+/** Selects rows: `equal` fixes the first fields, and `prefix`, `from` and `to` restrict the next one. */
+export interface FindOptions extends PageOptions {
+  equal?: readonly Scalar[];
+  prefix?: string;
+  /** The lowest value. */
+  from?: Scalar;
+  /** The upper bound, which is excluded. */
+  to?: Scalar;
+  /** Returns the rows in descending order. */
+  reverse?: boolean;
+  /** The number of replicas that must respond. */
+  r?: number;
+}
+
+/** A key or item that a find has matched. */
+export interface Row<T> extends KeyedEntry<T> {
+  /** The values of the index's fields. */
+  readonly term: Scalar[];
+}
+
+const READY_POLL_MS = 250;
+const checkFind = only("equal prefix from to reverse r pageSize cursor", CALL);
+
+/** Reads or changes a definition, which takes effect on all nodes before the response. */
+export async function definition(
+  cluster: Cluster,
+  {method, path, json}: {method: string; path: string; json?: object},
+  options: CallOptions,
+): Promise<unknown> {
+  checkCall(options);
+  const contentType = json && (method === "PATCH" ? "application/merge-patch+json" : "application/json");
+  const call = request(method, path, {contentType}, json && codecs.json.encode(json));
+  const change = method === "GET" ? undefined : new Change("idempotent");
+  return jsonOf(await cluster.send({...call, change, isUntimed: true, isSlow: true}, options));
+}
+
+export function keyedEntry<T>({codec, resolve}: Scope<T>, entry: WireEntry): KeyedEntry<T> {
+  const key = keyOf(entry);
+  return Object.assign(toEntry(storedInJson(entry), key, codec, resolve), {key, sort: sortOf(entry)});
+}
+
+/** A secondary index over the JSON values of a bucket. */
+export class Index<T> {
+  readonly #scope: Scope<T>;
+  readonly #path: string;
+
+  /** @internal */
+  constructor(scope: Scope<T>, name: string) {
+    this.#scope = scope;
+    this.#path = `${scope.segment}/${scope.cluster.segment(name, "name of the index")}`;
+  }
+
+  /** Creates the index on one to three JSON Pointers, unless it exists. The nodes build it in the background. */
+  create(fields: readonly string[], options: CallOptions = {}): Promise<IndexStatus> {
+    return this.#send("PUT", options, {fields});
+  }
+
+  /** Returns the definition and the progress of the build. */
+  status(options: CallOptions = {}): Promise<IndexStatus> {
+    return this.#send("GET", options);
+  }
+
+  /** Waits until the index is built. Only the signal bounds the wait. */
+  async ready(options: CallOptions = {}): Promise<void> {
+    while ((await this.status(options)).state !== "ready") {
+      await this.#scope.cluster.sleep(READY_POLL_MS, options.signal);
+    }
+  }
+
+  /** Drops the index. Keys are not affected. */
+  async drop(options: CallOptions = {}): Promise<void> {
+    await this.#send("DELETE", options);
+  }
+
+  /** Iterates over the matching rows, ordered by their terms. */
+  find(options: FindOptions = {}): Pages<Row<T>> {
+    checkFind(options);
+    const {equal, prefix, from, to, reverse, r} = options;
+    if (equal !== undefined && (!Array.isArray(equal) || equal.includes(undefined))) {
+      throw new TypeError("equal must be an array with a value for each of the first fields of the index");
+    }
+    const json = (value: unknown) => (value === undefined ? undefined : stringifyJson(value));
+    const fields = {eq: json(equal), prefix, from: json(from), to: json(to), reverse, r};
+    return paged(this.#scope.cluster, {path: `/v1/find/${this.#path}`, fields, member: "rows"}, options, (row) =>
+      Object.assign(keyedEntry(this.#scope, row), {term: (row as {term: Scalar[]}).term}),
+    );
+  }
+
+  async #send(method: string, options: CallOptions, json?: object): Promise<IndexStatus> {
+    const path = `/v1/indexes/${this.#path}`;
+    return (await definition(this.#scope.cluster, {method, path, json}, options)) as IndexStatus;
+  }
+}

@@ -1,0 +1,106 @@
+// The parts of the API that the conformance suite's driver does not reach, against the nodes in GRAMME_ENDPOINTS.
+import assert from "node:assert/strict";
+import {randomUUID} from "node:crypto";
+import {after, test} from "node:test";
+import {codecs, Gramme, sortKeys} from "gramme-client";
+
+const db = Gramme.fromEnv();
+after(() => db.close());
+
+const outcomes = (results) => results.map(({value, reason}) => reason?.type ?? value);
+
+test("an update of a document writes only the fields that it changes", async () => {
+  const name = randomUUID();
+  const documents = db.bucket(name);
+  assert.equal((await documents.configure({siblings: "merge"})).siblings, "merge");
+  const raw = db.bucket(name, {codec: codecs.text});
+  await raw.put("k", '{"a/b":{"c":1,"gone":1},"price":1.50}');
+  await documents.update("k", (value) => ({"a/b": {c: null}, price: value.price, list: [{}]}), {ttlMs: 3e6});
+  assert.equal((await raw.get("k")).value, '{"a/b":{"c":null},"list":[{}],"price":1.50}');
+  assert.equal(await documents.update("number", (value = 0) => value + 1), 1);
+  assert.equal(await documents.update("number", (value = 0) => value + 1), 2);
+  const [patched] = await db.batch([documents.op.patch("number", {inc: {"": 2n ** 55n}})]);
+  assert.ifError(patched.reason);
+  assert.equal((await documents.get("number")).value, 2n ** 55n + 2n);
+});
+
+test("a batch mixes strong keys, items and binary names", async () => {
+  const name = randomUUID();
+  const [strong, items] = [db.strong(name), db.bucket(name).items(Uint8Array.of(255))];
+  const [sum, created, refused, read, absent, put, item] = outcomes(
+    await db.batch([
+      strong.op.add("n", 2n ** 60n),
+      strong.op.put("k", "v", {ifAbsent: true, fence: 5n, metadata: {by: "me"}}),
+      strong.op.delete("k", {fence: 4n}),
+      strong.op.get("k"),
+      strong.op.get("absent"),
+      items.op.put("s", 1, {ttlMs: 3e6, w: 3}),
+      items.op.get("s", {r: 3}),
+    ]),
+  );
+  assert.deepEqual([sum, refused, absent.value, item.value], [2n ** 60n, "fenced", undefined, 1]);
+  assert.deepEqual([read.value, read.version, read.metadata], ["v", created.version, {by: "me"}]);
+  await strong.put("k", "w", {ifMatch: read.etag});
+  const {etag} = await strong.get("k", {settle: true});
+  assert.deepEqual(outcomes(await db.batch([strong.op.delete("k", {ifMatch: etag})])), [undefined]);
+  await items.delete("s", {context: put.context, ifMatch: item.etag});
+  assert.deepEqual(await strong.keys().toArray(), ["n"]);
+});
+
+test("a range resumes from the cursor of a page, and a collection counts and clears a range", async () => {
+  const items = db.bucket(randomUUID()).items("k", {sort: sortKeys.longs});
+  await db.batch([-5n, 2n, 10n].map((sort) => items.op.put(sort, String(sort))));
+  const {value: first} = await items.range({pageSize: 1}).pages().next();
+  const rest = await items.range({cursor: first.next}).toArray();
+  assert.deepEqual(
+    [...first.items, ...rest].map(({sort}) => sort),
+    [-5n, 2n, 10n],
+  );
+  assert.equal(await items.clear({to: 3n}), 2);
+  assert.equal((await items.count()).items, 1);
+});
+
+test("siblings keep their metadata in an update, and a value that is not JSON names its key", async () => {
+  const name = randomUUID();
+  const bucket = db.bucket(name, {resolve: (values) => Math.max(...values)});
+  await bucket.put("k", 1, {metadata: {Owner: "ops"}});
+  await bucket.put("k", 2, {metadata: {Owner: "ops"}});
+  await assert.rejects(bucket.put("k", 3, {rejectSiblings: true}), {type: "conflict", code: "stale-context"});
+  await bucket.update("k", (value) => value * 10);
+  const [{values, metadata}] = await bucket.entries().toArray();
+  assert.deepEqual([values, metadata], [[20], {owner: "ops"}]);
+  await db.bucket(name, {codec: codecs.text}).put("text", "hello");
+  await assert.rejects(bucket.get("text", {consistent: true, pr: 2}), {type: "undecodable", message: /"text"/});
+});
+
+test("a signal ends a watch of a strong key and a feed", async () => {
+  const name = randomUUID();
+  const controller = new AbortController();
+  const {signal} = controller;
+  const [watch, feed] = [db.strong(name).watch("k", {signal}), db.bucket(name).changes({signal, heartbeatMs: 60_000})];
+  await feed.next();
+  assert.equal((await watch.next()).value.value, undefined);
+  await db.strong(name).add("k", 3);
+  assert.equal((await watch.next()).value.value, 3);
+  const drain = async (iterator) => {
+    while (!(await iterator.next()).done) {
+      // Only the error matters.
+    }
+  };
+  const endings = Promise.allSettled([drain(watch), drain(feed)]);
+  controller.abort();
+  assert.deepEqual(outcomes(await endings), ["cancelled", "cancelled"]);
+});
+
+test("waiters hold a lock one at a time, and a wait that runs out fails with lock-held", async () => {
+  const name = randomUUID();
+  const order = [];
+  const work = async ({token}) => {
+    order.push(token);
+    await assert.rejects(db.lock(name, "job", {waitMs: 50}), {type: "lock-held", outcome: "none"});
+    order.push(token);
+  };
+  await Promise.all([1, 2, 3].map(() => db.withLock(name, "job", {ttlMs: 600_000, waitMs: Infinity}, work)));
+  assert.equal(new Set(order).size, 3);
+  assert.deepEqual(order, order.toSorted());
+});

@@ -1,0 +1,168 @@
+// Behaviour that depends on Node.js or on exact responses, against servers that these tests start.
+import assert from "node:assert/strict";
+import {execFile} from "node:child_process";
+import {getEventListeners, once} from "node:events";
+import {mkdtempSync, readFileSync, rmSync, writeFileSync} from "node:fs";
+import http from "node:http";
+import https from "node:https";
+import {tmpdir} from "node:os";
+import {test} from "node:test";
+import {inspect, promisify} from "node:util";
+import {Gramme, GrammeError} from "gramme-client";
+
+const run = promisify(execFile);
+const PATIENT = {timeoutMs: 45_000, attemptTimeoutMs: 45_000};
+const NODE_HEADERS = {"gramme-request-id": "r", "gramme-api": "1", "gramme-since": "1"};
+
+/** Starts a server with a node's headers. The handler returns a status and a JSON body. */
+async function serve(t, handler, tls) {
+  const listener = async (request, response) => {
+    const [status, body] = await handler(request, Buffer.concat(await request.toArray()).toString());
+    response.writeHead(status, NODE_HEADERS).end(JSON.stringify(body));
+  };
+  const server = (tls ? https.createServer(tls, listener) : http.createServer(listener)).listen(0, "127.0.0.1");
+  await once(server, "listening");
+  t.after(() => server.close().closeAllConnections());
+  return `127.0.0.1:${server.address().port}`;
+}
+
+function temporaryDirectory(t) {
+  const directory = mkdtempSync(`${tmpdir()}/gramme-`);
+  t.after(() => rmSync(directory, {recursive: true}));
+  return directory;
+}
+
+/** Runs a CommonJS program with only these variables, and returns its output. */
+async function program(source, env) {
+  const prelude = 'const {Gramme} = require("gramme-client");';
+  return (await run(process.execPath, ["-e", prelude + source], {env, timeout: 120_000})).stdout.trim();
+}
+
+const never = () => new Promise(() => {});
+const problem = (type, outcome, retryable) => ({type: `https://gramme.io/problems/${type}`, outcome, retryable});
+
+test("require and import load the same classes", async () => {
+  assert.equal(await program('import("gramme-client").then((m) => console.log(m.Gramme === Gramme))', {}), "true");
+});
+
+test("a process exits although its client is open and holds a lease, and ignores proxy variables", async (t) => {
+  const env = {
+    GRAMME_ENDPOINTS: await serve(t, () => [201, {token: "7"}]),
+    GRAMME_REQUEST_TIMEOUT: "45s",
+    HTTP_PROXY: `http://${await serve(t, () => [201, {token: "8"}])}`,
+    NODE_USE_ENV_PROXY: "1",
+  };
+  const source = 'Gramme.fromEnv().lock("b", "k", {ttlMs: 3e6}).then((lease) => console.log(lease.token))';
+  assert.equal(await program(source, env), "7n");
+});
+
+test("presents a client certificate and a token from the files that the environment names", async (t) => {
+  const directory = temporaryDirectory(t);
+  const [cert, key, token] = ["cert", "key", "token"].map((name) => `${directory}/${name}`);
+  const request = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=app";
+  await run("openssl", [...request.split(" "), "-addext", "subjectAltName=IP:127.0.0.1", "-out", cert, "-keyout", key]);
+  writeFileSync(token, "\uFEFFsecret\r\n", "utf16le");
+  const tls = {ca: readFileSync(cert), cert: readFileSync(cert), key: readFileSync(key), requestCert: true};
+  const identify = ({socket, headers}) => [200, `${socket.getPeerCertificate().subject.CN} ${headers.authorization}`];
+  const env = {GRAMME_ENDPOINTS: await serve(t, identify, tls), GRAMME_REQUEST_TIMEOUT: "45s"};
+  Object.assign(env, {GRAMME_CA: cert, GRAMME_CERT: cert, GRAMME_KEY: key, GRAMME_TOKEN_FILE: token});
+  const source = 'Gramme.fromEnv().bucket("b").get("k").then((entry) => console.log(entry.value))';
+  assert.equal(await program(source, env), "app Bearer secret");
+  await assert.rejects(program(source, {...env, GRAMME_REQUEST_TIMEOUT: "45"}), /must be a duration with a unit/);
+});
+
+test("errors and inspected clients do not contain the token", async (t) => {
+  const endpoints = await serve(t, (request) => (request.socket.destroy(), never()));
+  for (const transport of [{}, {fetch}]) {
+    const db = new Gramme({endpoints, token: "s3cret", maxAttempts: 1, ...PATIENT, ...transport});
+    const error = await db
+      .bucket("b")
+      .put("k", 1)
+      .then(assert.fail, (failure) => failure);
+    assert.ok(error instanceof GrammeError);
+    assert.doesNotMatch(inspect([error, db, db.bucket("b")], {depth: null, showHidden: true}), /s3cret/);
+  }
+  for (const options of [{endpoints, token: "s3cret\n!"}, {endpoints: `http://user:s3cret@${endpoints}`}]) {
+    assert.throws(
+      () => new Gramme(options),
+      (error) => !inspect(error).includes("s3cret"),
+    );
+  }
+});
+
+test("cancelled calls report their outcomes and free their connections", async (t) => {
+  const controller = new AbortController();
+  let held = 0;
+  const endpoints = await serve(t, ({method}) => {
+    if (method === "PUT" && ++held === 256) {
+      controller.abort();
+    }
+    return method === "PUT" ? never() : [200, "free"];
+  });
+  const bucket = new Gramme({endpoints, ...PATIENT}).bucket("b");
+  const {signal} = controller;
+  const puts = Array.from({length: 300}, () => bucket.put("k", 1, {signal}));
+  assert.equal(getEventListeners(signal, "abort").length, 1);
+  const errors = (await Promise.allSettled(puts)).map(({reason}) => `${reason.name} ${reason.outcome}`);
+  assert.deepEqual(errors, [...Array(256).fill("AbortError unknown"), ...Array(44).fill("AbortError none")]);
+  assert.equal((await bucket.get("k")).value, "free");
+});
+
+test("locks do not wait for the connections of ordinary requests, and close releases them", async (t) => {
+  const lockRequests = [];
+  const endpoints = await serve(t, ({method, url}) => {
+    if (url.startsWith("/v1/locks")) {
+      lockRequests.push(method);
+    }
+    return url.includes("stalled") ? never() : [200, {token: "7"}];
+  });
+  const db = new Gramme({endpoints, ...PATIENT});
+  const reads = Promise.allSettled(Array.from({length: 300}, () => db.bucket("b").get("stalled")));
+  const lease = await db.lock("b", "k", {ttlMs: 3e6});
+  await db.close();
+  assert.deepEqual([lockRequests, lease.valid], [["POST", "DELETE"], false]);
+  assert.deepEqual(new Set((await reads).map(({reason}) => reason.type)), new Set(["closed"]));
+});
+
+test("withLock fails if a blocked event loop has outlasted the lease", async (t) => {
+  const db = new Gramme({endpoints: await serve(t, () => [200, {token: "7"}]), ...PATIENT});
+  const later = performance.now() + 4e6;
+  const work = () => t.mock.method(performance, "now", () => later);
+  await assert.rejects(db.withLock("b", "k", {ttlMs: 3e6}, work), {type: "lock-lost", outcome: "unknown"});
+});
+
+test("patches use one sender, or request ids if requests may be resent", async (t) => {
+  const seen = [];
+  const endpoints = await serve(t, ({headers}) => (seen.push(headers["gramme-sequence"]?.split(":")[1]), [204]));
+  for (const options of [{}, {behindProxy: true}, {fetch}]) {
+    const bucket = new Gramme({endpoints, ...PATIENT, ...options}).bucket("b");
+    await bucket.patch("k", {inc: {"/n": 1}});
+    await bucket.patch("k", {inc: {"/n": 1}});
+  }
+  assert.deepEqual(seen, ["1", "2", ...Array(4).fill(undefined)]);
+});
+
+test("a batch does not retry a write after a later write of its key has succeeded", async (t) => {
+  const sent = [];
+  const endpoints = await serve(t, (_request, body) => {
+    const {operations} = JSON.parse(body);
+    sent.push(operations.map(({key, repeat}) => `${key} ${repeat}`));
+    const timeout = {status: 504, problem: problem("quorum-timeout", "unknown", true)};
+    return [200, {results: sent.length === 1 ? [timeout, {status: 204}, timeout] : [{status: 204}]}];
+  });
+  const db = new Gramme({endpoints, ...PATIENT});
+  const {op} = db.bucket("b");
+  const results = await db.batch([op.put("a", 1), op.put("a", 2), op.put("b", 3)]);
+  assert.deepEqual(
+    results.map(({reason}) => reason?.outcome),
+    ["unknown", undefined, undefined],
+  );
+  assert.deepEqual(sent.slice(1), [["b true"]]);
+});
+
+test("a clear that fails after its first step is partial", async (t) => {
+  const step = ({url}) =>
+    url.includes("cursor") ? [403, problem("forbidden", "none")] : [200, {deleted: 1, next: "A"}];
+  const db = new Gramme({endpoints: await serve(t, step), ...PATIENT});
+  await assert.rejects(db.bucket("b").clear(), {type: "forbidden", outcome: "partial"});
+});
