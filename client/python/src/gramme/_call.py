@@ -1,0 +1,262 @@
+"""Attempts, retries and outcomes: rules 3 to 6, 8 and 9 of the rules for clients."""
+
+from __future__ import annotations
+
+import json
+import random
+from collections.abc import Callable
+from enum import Enum, auto
+from time import monotonic
+from typing import Any, TypeVar
+
+from ._core import Core, Endpoint, Sender, new_id
+from ._effects import Emit, NoResponse, Op, Response, Send, Sleep, Source
+from ._errors import GrammeError, Outcome, TransportError, from_problem, least_certain
+from ._wire import query
+
+T = TypeVar("T")
+
+SLOW = 10
+"""Multiplies the timeouts of requests that do much work, such as a step of a count."""
+_RETRY_WINDOW_SECONDS = 50
+_SINCE_MAX_AGE_SECONDS = 5
+_MAX_RESTARTS = 32
+_REFUSALS = {"precondition-failed", "fenced", "not-a-number", "conflict", "lock-held", "lock-lost"}
+_NOT_SERVING = {"starting", "draining", "region-not-serving"}
+
+
+class Kind(Enum):
+    READ = auto()
+    IDEMPOTENT = auto()
+    """A change that takes no id, because it can be repeated."""
+    WRITE = auto()
+    STRONG = auto()
+
+
+def backoff(failures: int, first: float = 0.025, longest: float = 0.25) -> float:
+    return random.uniform(0, min(longest, first * 2 ** min(failures - 1, 20)))
+
+
+def retry_after(error: GrammeError) -> float:
+    text = error._headers.get("retry-after", "")
+    return (int(text) if text.isdecimal() else 1) if error.status == 429 else 0
+
+
+class Progress:
+    """The possible effect of the failed attempts of one request, or of one operation in a batch."""
+
+    outcome: Outcome = "none"
+    _restarts = 0
+
+    def __init__(self, kind: Kind) -> None:
+        self.kind = kind
+
+    def on_failure(self, error: GrammeError) -> bool:
+        """Sets the error's outcome to that of all attempts. Returns whether to start over with a newer `since`."""
+        is_refusal = self.kind is Kind.STRONG and error.outcome == "none" and error.type in _REFUSALS
+        if self.kind is Kind.READ or is_refusal:
+            self.outcome = "none"
+        else:
+            self.outcome = least_certain(self.outcome, error.outcome)
+        if error.type == "too-late" and self.outcome != "none":
+            self.outcome = "unknown"
+        error.outcome = self.outcome
+        if self.kind is not Kind.STRONG or error.type != "too-late" or self.outcome != "none":
+            return False
+        self._restarts += 1
+        return self._restarts <= _MAX_RESTARTS
+
+
+class Attempts:
+    """The deadline, the endpoints and the pauses of one call."""
+
+    endpoint: Endpoint
+    _failures = 0
+    _fails_over = False
+
+    def __init__(self, core: Core, scale: float = 1, timeout: float | None = None) -> None:
+        self._core = core
+        self._started = monotonic()
+        self._deadline = self._started + (core.settings.timeout * scale if timeout is None else timeout)
+        self._limit = core.settings.attempt_timeout * scale
+        self._tried: tuple[str, ...] = ()
+        core.on_call()
+
+    @property
+    def remaining(self) -> float:
+        return self._deadline - monotonic()
+
+    def send(self, call: Call) -> Op[Response]:
+        """Makes one attempt. Returns a success or the absence of a key, and raises any other result."""
+        core, now = self._core, monotonic()
+        endpoint = self.endpoint = core.choose(self._tried, now)
+        if core.closed:
+            raise GrammeError("the client is closed", "client-closed")
+        limit = max(0.001, min(self._limit, self._deadline - now))
+        target = call.target
+        target = f"{target}timeout={int(min(limit, 60) * 1000)}ms" if call.takes_timeout else target.rstrip("?&")
+        result = yield Send(endpoint.url, call.method, target, call.headers, call.body, limit + call.wait, call.silence)
+        elapsed = monotonic() - now
+        if isinstance(result, Response) and "Gramme-Api" in result.headers and "Gramme-Request-Id" in result.headers:
+            core.since = max(core.since, int(result.headers.get("Gramme-Since", 0)))
+            core.since_received = now + elapsed
+            # Even a rejected HEAD has served its purpose, and it has no problem document.
+            if result.status <= 300 or result.status == 304 or call.method == "HEAD":
+                endpoint.rest = 0
+                return result
+            error = _problem_in(result)
+            if error.type == "key-not-found" and call.kind is Kind.READ:
+                return result
+        else:
+            error = _transport_error(result)
+        error.endpoint = endpoint.url
+        self._fails_over = error.type in _NOT_SERVING or (isinstance(result, NoResponse) and not result.maybe_sent)
+        if self._fails_over or isinstance(error, TransportError):
+            endpoint.avoid(now + elapsed, at_least=elapsed)
+        if elapsed >= 0.9 * limit:
+            self._limit *= 2
+        raise error
+
+    def pause(self, error: GrammeError, kind: Kind) -> Op[bool]:
+        """Waits until the next attempt is due. Returns `False` if there must be none."""
+        core = self._core
+        self._failures += 1
+        self._tried += (self.endpoint.url,)
+        if not error.retryable or self._failures >= core.settings.max_attempts:
+            return False
+        fails_over, self._fails_over = self._fails_over, False
+        at_once = fails_over and len(self._tried) < len(core.endpoints)
+        seconds = 0 if at_once else backoff(self._failures) + retry_after(error)
+        end = self._deadline if kind is Kind.READ else min(self._deadline, self._started + _RETRY_WINDOW_SECONDS)
+        if monotonic() + seconds >= end or not (fails_over or error.status == 429 or core.take_retry_token()):
+            return False
+        yield Sleep(seconds)
+        return monotonic() < end
+
+    def fresh_since(self) -> Op[int]:
+        if monotonic() - self._core.since_received > _SINCE_MAX_AGE_SECONDS:
+            call = Call("HEAD", "/v1/ring?")
+            call.takes_timeout = False
+            yield from call.run(Attempts(self._core, timeout=self.remaining))
+        return self._core.since
+
+
+class Call(Progress):
+    """A request that is encoded once, and sent until it succeeds or must not be retried.
+
+    Its target ends in `?` or `&`. To repeat an uncertain strong change later, run the same call again.
+    """
+
+    takes_timeout = True
+    wait: float = 0
+    silence: float | None = None
+
+    def __init__(
+        self,
+        method: str,
+        target: str,
+        kind: Kind = Kind.READ,
+        headers: dict[str, str] | None = None,
+        body: bytes | None = None,
+    ) -> None:
+        self.method, self.target, self.kind, self.body = method, target, kind, body
+        self.headers = headers or {}
+        if (kind is Kind.WRITE or kind is Kind.STRONG) and "Gramme-Sequence" not in self.headers:
+            self.headers["Idempotency-Key"] = new_id()
+
+    def run(self, attempts: Attempts) -> Op[Response]:
+        if self.kind is Kind.STRONG and "Gramme-Since" not in self.headers:
+            self.headers["Gramme-Since"] = str((yield from attempts.fresh_since()))
+        while True:
+            if self.outcome != "none" and self.kind is not Kind.IDEMPOTENT:
+                self.headers["Gramme-Repeat"] = "true"
+            try:
+                return (yield from attempts.send(self))
+            except GrammeError as failure:
+                error = failure
+            except BaseException:
+                self.outcome = "unknown"
+                raise
+            if self.on_failure(error) and attempts.remaining > 0:
+                attempts._core.since = int(error._headers["gramme-since"])
+                self.headers["Gramme-Since"] = error._headers["gramme-since"]
+            elif not (yield from attempts.pause(error, self.kind)):
+                raise error
+
+
+def send_patch(core: Core, target: str, headers: dict[str, str], body: bytes) -> Op[Response]:
+    if core.settings.proxy_resends:
+        return (yield from Call("PATCH", target, Kind.WRITE, headers, body).run(Attempts(core)))
+    idle = core.process.idle_senders(target.partition("?")[0])
+    try:
+        sender = idle.pop()
+    except IndexError:
+        sender = Sender()
+    sender.number += 1
+    headers["Gramme-Sequence"] = f"{sender.name}:{sender.number}"
+    call = Call("PATCH", target, Kind.WRITE, headers, body)
+    try:
+        return (yield from call.run(Attempts(core)))
+    finally:
+        # The sender's next patch would release the receipt that a delayed attempt must find.
+        if call.outcome == "none":
+            idle.append(sender)
+
+
+def administer(core: Core, method: str, path: str, body: bytes | None = None) -> Op[Any]:
+    """Reads or changes the settings of a bucket or an index, and returns the response's JSON."""
+    kind = Kind.READ if method == "GET" else Kind.IDEMPOTENT
+    call = Call(method, path, kind, {"Content-Type": "application/json"} if body else None, body)
+    call.takes_timeout = False
+    response = yield from call.run(Attempts(core, 1 if kind is Kind.READ else SLOW))
+    return json.loads(response.body)
+
+
+def pages(core: Core, target: str, member: str, convert: Callable[[Any], T]) -> Source[T]:
+    """Emits the elements of a list, range or find."""
+    cursor = None
+    while True:
+        response = yield from Call("GET", target + query({"cursor": cursor})).run(Attempts(core))
+        page = json.loads(response.body)
+        yield Emit(map(convert, page[member]))
+        if not (cursor := page.get("next")):
+            return
+
+
+def add_up(core: Core, method: str, target: str, members: tuple[str, ...]) -> Op[list[int]]:
+    """Runs all steps of a count or clear."""
+    kind = Kind.READ if method == "GET" else Kind.IDEMPOTENT
+    totals, cursor = [0] * len(members), None
+    while True:
+        try:
+            response = yield from Call(method, target + query({"cursor": cursor}), kind).run(Attempts(core, SLOW))
+        except GrammeError as error:
+            if cursor and kind is not Kind.READ:
+                error.outcome = least_certain(error.outcome, "partial")
+            raise
+        step = json.loads(response.body)
+        totals = [total + step[member] for total, member in zip(totals, members, strict=True)]
+        if not (cursor := step.get("next")):
+            return totals
+
+
+def _problem_in(response: Response) -> GrammeError:
+    try:
+        problem = json.loads(response.body)
+    except ValueError:
+        problem = None
+    error = from_problem(problem if isinstance(problem, dict) else {}, response.status)
+    error.request_id = response.headers["Gramme-Request-Id"]
+    error._headers = {name.lower(): value for name, value in response.headers.items()}
+    return error
+
+
+def _transport_error(result: Response | NoResponse) -> GrammeError:
+    if isinstance(result, NoResponse):
+        return TransportError(result.reason, "transport", "unknown" if result.maybe_sent else "none", retryable=True)
+    if result.stream:
+        result.stream.close()
+    if "Gramme-Request-Id" in result.headers:
+        return GrammeError("the node is older than release 0.5.0; upgrade it", "old-node", "unknown")
+    detail = f"the response with status {result.status} did not come from a Gramme node; check the endpoint"
+    return TransportError(detail, "transport", "none" if 300 <= result.status < 500 else "unknown", retryable=True)

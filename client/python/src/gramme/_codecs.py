@@ -1,0 +1,35 @@
+"""Conversions between values and stored bytes."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Any, Generic, TypeVar
+
+from ._wire import dump_json
+
+V = TypeVar("V")
+
+
+@dataclass(frozen=True)
+class Codec(Generic[V]):
+    """Converts a bucket's values to and from bytes. An update of a plain or strong key keeps only what it decodes."""
+
+    encode: Callable[[V], bytes]
+    decode: Callable[[bytes], V]
+    content_type: str = "application/octet-stream"
+
+
+def _encode_text(value: str) -> bytes:
+    if not isinstance(value, str):
+        raise TypeError(f"the codec TEXT stores str, not {type(value).__name__}")
+    return value.encode()
+
+
+JSON: Codec[Any] = Codec(dump_json, json.loads, "application/json")
+"""The default codec. Integers of any size are exact; other numbers are floats."""
+TEXT: Codec[str] = Codec(_encode_text, bytes.decode, "text/plain; charset=utf-8")
+"""Stores strings as UTF-8."""
+BYTES: Codec[bytes] = Codec(lambda value: value, lambda data: data)
+"""Stores bytes unchanged."""

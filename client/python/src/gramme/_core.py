@@ -1,0 +1,114 @@
+"""The state that a client's calls share.
+
+It has no locks, so a fork cannot inherit a held one. Collections change through single atomic operations, and a lost
+update of a number costs at most a retry.
+"""
+
+from __future__ import annotations
+
+import logging
+import math
+import os
+from collections import deque
+from collections.abc import Container
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any
+
+from ._effects import Event, Op, Runtime
+from ._settings import Settings
+
+if TYPE_CHECKING:
+    from ._locks import Lease
+
+LOG = logging.getLogger("gramme")
+_MAX_RETRY_TOKENS = 100.0
+_SENDER_STRIPES = 1024
+_MAX_IDLE_SENDERS = 1024
+
+
+def new_id() -> str:
+    return os.urandom(16).hex()
+
+
+@dataclass(slots=True)
+class Endpoint:
+    url: str
+    rest: float = 0
+    rests_until: float = -math.inf
+
+    def avoid(self, now: float, at_least: float = 0) -> None:
+        self.rest = min(5, max(0.1, 2 * self.rest, at_least))
+        self.rests_until = now + self.rest
+
+
+@dataclass(slots=True)
+class Sender:
+    name: str = field(default_factory=new_id)
+    number: int = 0
+
+
+class ProcessState:
+    """The parts of a client that a forked child must not inherit."""
+
+    def __init__(self) -> None:
+        self.pid = os.getpid()
+        self.leases: set[Lease[Any]] = set()
+        self.cleanups: set[Event] = set()
+        self._senders: dict[int, deque[Sender]] = {}
+
+    def idle_senders(self, path: str) -> deque[Sender]:
+        """Returns the same stack for a key each time, so that it keeps about one receipt per concurrent caller."""
+        return self._senders.setdefault(hash(path) % _SENDER_STRIPES, deque(maxlen=_MAX_IDLE_SENDERS))
+
+
+class Core:
+    def __init__(self, settings: Settings, runtime: Runtime) -> None:
+        self.settings = settings
+        self.runtime = runtime
+        self.endpoints = [Endpoint(url) for url in settings.endpoints]
+        self.closed = False
+        self.since = 0
+        self.since_received = -math.inf
+        self._turn = os.urandom(1)[0]
+        self._retry_tokens = _MAX_RETRY_TOKENS
+        self._process = ProcessState()
+
+    @property
+    def process(self) -> ProcessState:
+        # Some servers fork without running Python's fork hooks, so this compares process ids.
+        if self._process.pid != os.getpid():
+            self._process = ProcessState()
+        return self._process
+
+    def choose(self, tried: Container[str], now: float) -> Endpoint:
+        """Takes turns among the endpoints, preferring untried ones and then those that are not being avoided."""
+        self._turn += 1
+        start = self._turn % len(self.endpoints)
+        endpoint = self.endpoints[start]
+        if not tried and endpoint.rests_until <= now:
+            return endpoint
+        return min(self.endpoints[start:] + self.endpoints[:start], key=lambda e: (e.url in tried, e.rests_until > now))
+
+    def on_call(self) -> None:
+        if self._retry_tokens < _MAX_RETRY_TOKENS:
+            self._retry_tokens += 0.1
+
+    def take_retry_token(self) -> bool:
+        if self._retry_tokens < 1:
+            return False
+        self._retry_tokens -= 1
+        return True
+
+    def clean_up(self, op: Op[None]) -> None:
+        """Runs an operation in the background, and makes `close` wait for it."""
+        cleanups, done = self.process.cleanups, self.runtime.event()
+
+        def run() -> Op[None]:
+            try:
+                yield from op
+            finally:
+                cleanups.discard(done)
+                done.set()
+
+        cleanups.add(done)
+        self.runtime.spawn(run())

@@ -1,0 +1,105 @@
+"""Secondary indexes."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Mapping
+from dataclasses import dataclass
+from time import monotonic
+from typing import Any, Generic
+
+from ._call import administer, pages
+from ._codecs import V
+from ._core import Core
+from ._effects import Bound, M, Op, Sleep, Source, iteration, operation
+from ._entry import Entry
+from ._errors import GrammeError, UnavailableError
+from ._keys import BucketOptions
+from ._patch import Element
+from ._wire import Duration, dump_json, escape, name_in, query, seconds
+
+
+class Row(Entry[V]):
+    """A key or item that a find has matched."""
+
+    term: list[Element]
+    """The value of each indexed field."""
+
+
+@dataclass(frozen=True)
+class IndexStatus:
+    """An index's definition and the progress of its build."""
+
+    fields: list[str]
+    ready: bool
+    ready_partitions: int
+    partitions: int
+    warnings: list[str]
+
+
+def _status(body: Mapping[str, Any]) -> IndexStatus:
+    ready = body["state"] == "ready"
+    return IndexStatus(body["fields"], ready, body["readyPartitions"], body["partitions"], body.get("warnings", []))
+
+
+class Index(Bound[M], Generic[M, V]):
+    """An index on fields of a bucket's JSON values."""
+
+    def __init__(self, core: Core, options: BucketOptions[V], name: str) -> None:
+        self._core, self._options = core, options
+        self._scope = f"{escape(options.name, 'bucket')}/{escape(name, 'index name')}"
+        self._path = "/v1/indexes/" + self._scope
+
+    @operation
+    def create(self, *fields: str) -> Op[IndexStatus]:
+        """Creates the index on these JSON Pointers, unless it exists. The nodes build it in the background."""
+        return _status((yield from administer(self._core, "PUT", self._path, dump_json({"fields": fields}))))
+
+    @operation
+    def status(self) -> Op[IndexStatus]:
+        """Returns the progress of the build."""
+        return _status((yield from administer(self._core, "GET", self._path)))
+
+    @operation
+    def wait_until_ready(self, timeout: Duration = math.inf) -> Op[None]:
+        """Waits for the build. Raises `UnavailableError` if it is unfinished after the timeout."""
+        deadline = monotonic() + seconds(timeout, "timeout", minimum=0, maximum=math.inf)
+        while not _status((yield from administer(self._core, "GET", self._path))).ready:
+            if monotonic() >= deadline:
+                raise UnavailableError(f"the index {self._scope} is not built yet", "index-building", retryable=True)
+            yield Sleep(0.2)
+
+    @operation
+    def drop(self) -> Op[None]:
+        """Drops the index if it exists. Keys are not affected."""
+        try:
+            yield from administer(self._core, "DELETE", self._path)
+        except GrammeError as error:
+            if error.type != "no-such-index":
+                raise
+
+    @iteration
+    def find(
+        self,
+        *equal: Element,
+        prefix: str | None = None,
+        start: Element = None,
+        stop: Element = None,
+        reverse: bool = False,
+        page_size: int | None = None,
+    ) -> Source[Row[V]]:
+        """Yields the rows whose first fields have the values `equal`, ordered by term.
+
+        `prefix`, `start` and the exclusive `stop` restrict the next field.
+        """
+        terms = {"eq": equal or None, "from": start, "to": stop}
+        selection = query({name: dump_json(term) for name, term in terms.items() if term is not None})
+        # An empty prefix selects all strings, so it differs from none.
+        selection += "prefix=&" if prefix == "" else query({"prefix": prefix})
+        selection += query({"reverse": reverse, "limit": page_size, "r": self._options.r, "encoding": "base64"})
+        return pages(self._core, f"/v1/find/{self._scope}?{selection}", "rows", self._row)
+
+    def _row(self, member: Mapping[str, Any]) -> Row[V]:
+        row = Row(name_in(member, "key") or "", name_in(member, "sort"), self._options.codec, self._options.resolve)
+        row.term = member["term"]
+        return row._with_json(member)

@@ -1,0 +1,114 @@
+"""A client's validated settings, from arguments or the environment."""
+
+from __future__ import annotations
+
+import os
+import re
+import ssl
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Any, TypeAlias, TypedDict
+from urllib.parse import urlsplit
+
+from ._wire import Duration, header_value, integer, parse_duration, seconds
+
+FilePath: TypeAlias = str | os.PathLike[str]
+
+
+class Options(TypedDict, total=False):
+    """The keyword arguments of `Client` and `AsyncClient`."""
+
+    token: str | None
+    """The access token."""
+    ca: FilePath | None
+    """A PEM file with the certificate authority to trust in place of the system's."""
+    cert: FilePath | None
+    """A PEM file with the client's certificate."""
+    key: FilePath | None
+    """A PEM file with its private key, unless `cert` contains it."""
+    timeout: Duration
+    """The deadline of a call with all its attempts; 2 seconds by default."""
+    attempt_timeout: Duration
+    """The limit of the first attempt, which doubles after each stall; 1 second by default."""
+    max_attempts: int
+    """The attempts of a call; 8 by default."""
+    proxy_resends: bool
+    """Set it if a proxy may resend requests. Patches then use request ids in place of senders."""
+
+
+class Settings:
+    def __init__(self, endpoints: str | Sequence[str], options: Options) -> None:
+        for name in options.keys() - Options.__annotations__.keys():
+            raise TypeError(f"unknown option {name!r}; the options are {', '.join(Options.__annotations__)}")
+        scheme = "https" if options.get("ca") or options.get("cert") else "http"
+        addresses = re.findall(r"[^,\s]+", endpoints) if isinstance(endpoints, str) else endpoints
+        self.endpoints = list(dict.fromkeys(_parse_endpoint(address, scheme) for address in addresses))
+        if not self.endpoints:
+            raise ValueError("no endpoint: pass the data address of a node, such as localhost:7070")
+        self.timeout = seconds(options.get("timeout", 2), "timeout")
+        self.attempt_timeout = seconds(options.get("attempt_timeout", 1), "attempt_timeout")
+        self.max_attempts = integer(options.get("max_attempts", 8), "max_attempts")
+        if self.max_attempts < 1:
+            raise ValueError(f"max_attempts is {self.max_attempts}; it must be at least 1")
+        self.proxy_resends = options.get("proxy_resends", False)
+        self.headers = {"Accept": "*/*", "Accept-Encoding": "identity", "User-Agent": "gramme-python"}
+        if token := options.get("token"):
+            self.headers["Authorization"] = "Bearer " + header_value(token.strip(), "the token")
+        self.tls = _tls_context(options) if any(url.startswith("https:") for url in self.endpoints) else None
+
+
+def _parse_endpoint(address: str, default_scheme: str) -> str:
+    if "@" in address or "?" in address:
+        raise ValueError("an endpoint must have no credentials and no query; pass the access token as token")
+    has_scheme = "://" in address
+    try:
+        url = urlsplit(address if has_scheme else f"{default_scheme}://{address}")
+        port = ":7070" if url.port is None and not has_scheme else ""
+        if url.scheme in ("http", "https") and url.hostname and re.fullmatch(r"[!-~]+", address):
+            return f"{url.scheme}://{url.netloc}{port}{url.path.rstrip('/')}"
+    except ValueError:
+        pass
+    raise ValueError(f"the endpoint {address!r} is not HOST:PORT or an http or https URL")
+
+
+def _read_text(path: FilePath) -> str:
+    return Path(path).read_text(encoding="utf-8-sig")
+
+
+def _tls_context(options: Options) -> ssl.SSLContext:
+    ca, cert, key = options.get("ca"), options.get("cert"), options.get("key")
+    if key and not cert:
+        raise ValueError("key is set without cert; pass the client's certificate too")
+    try:
+        # Comments around the certificates may have any characters, which ssl rejects.
+        context = ssl.create_default_context(cadata=re.sub(r"[^\0-~]", "", _read_text(ca)) or " " if ca else None)
+    except (OSError, ValueError) as error:
+        raise ValueError(f"cannot load the certificate authority from {ca}: {error}") from None
+    try:
+        if cert:
+            context.load_cert_chain(cert, key or None, password="")
+    except OSError as error:
+        raise ValueError(
+            f"cannot load the certificate {cert} with the unencrypted key {key or cert}: {error}"
+        ) from None
+    return context
+
+
+def read_environment() -> tuple[str, Options]:
+    variables = {name[7:].lower(): text for name, text in os.environ.items() if name.startswith("GRAMME_") and text}
+    if "endpoints" not in variables:
+        raise ValueError("GRAMME_ENDPOINTS is not set: set it to the data addresses of some nodes, separated by commas")
+    options: Any = {name: variables[name] for name in ("token", "ca", "cert", "key") if name in variables}
+    if "token_file" in variables and "token" not in variables:
+        try:
+            options["token"] = _read_text(variables["token_file"])
+        except (OSError, UnicodeError) as error:
+            raise ValueError(f"cannot read the file in GRAMME_TOKEN_FILE: {type(error).__name__}") from None
+    for option, name in (("timeout", "request_timeout"), ("attempt_timeout", "attempt_timeout")):
+        if name in variables:
+            options[option] = parse_duration(variables[name], "GRAMME_" + name.upper())
+    if attempts := variables.get("max_attempts"):
+        if not attempts.strip().isdecimal():
+            raise ValueError(f"GRAMME_MAX_ATTEMPTS is {attempts!r}; it must be a whole number")
+        options["max_attempts"] = int(attempts)
+    return variables["endpoints"], options

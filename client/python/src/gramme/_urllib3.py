@@ -1,0 +1,157 @@
+"""Executes effects with urllib3 and threads."""
+
+from __future__ import annotations
+
+import os
+import queue
+import ssl
+import threading
+import time
+from collections.abc import Generator
+from http.client import HTTPException
+from typing import Any, cast
+
+import urllib3
+from urllib3.exceptions import ConnectTimeoutError, HTTPError
+
+from ._effects import Effect, Emit, NoResponse, Op, Read, Response, Send, Source, T
+from ._settings import Settings
+
+_MAX_IDLE_CONNECTIONS = 256
+_NO_RETRIES = urllib3.Retry(False)
+_FAILURES = (HTTPError, HTTPException, OSError)
+
+
+class _IdleConnections(queue.LifoQueue[Any]):
+    """A stack without a lock, so that a forked child can close its copies of the sockets in any state."""
+
+    def put(self, item: Any, block: bool = True, timeout: float | None = None) -> None:
+        if len(self.queue) >= self.maxsize:
+            raise queue.Full
+        self.queue.append(item)
+
+    def get(self, block: bool = True, timeout: float | None = None) -> Any:
+        try:
+            return self.queue.pop()
+        except IndexError:
+            raise queue.Empty from None
+
+
+class _HttpPool(urllib3.HTTPConnectionPool):
+    QueueCls = _IdleConnections
+
+
+class _HttpsPool(urllib3.HTTPSConnectionPool):
+    QueueCls = _IdleConnections
+
+
+class _Stream:
+    def __init__(self, response: urllib3.BaseHTTPResponse) -> None:
+        self._response, self._pid = response, os.getpid()
+
+    def read(self) -> bytes:
+        try:
+            return self._response.read1(1 << 16) if self._pid == os.getpid() else b""
+        except _FAILURES:
+            return b""
+
+    def close(self) -> None:
+        self._response.close()
+
+
+class BlockingRuntime:
+    """Its pools never block, so feeds and long polls cannot delay other calls or renewals."""
+
+    def __init__(self, settings: Settings) -> None:
+        self._settings = settings
+        self._open()
+
+    def run(self, op: Op[T]) -> T:
+        try:
+            effect = next(op)
+            while True:
+                try:
+                    result = self._execute(effect)
+                except BaseException as interruption:
+                    effect = op.throw(interruption)
+                else:
+                    effect = op.send(result)
+        except StopIteration as end:
+            value: T = end.value
+            return value
+
+    def iterate(self, source: Source[T]) -> Generator[T, None, None]:
+        result = None
+        try:
+            while True:
+                effect = source.send(result)
+                if isinstance(effect, Emit):
+                    result = None
+                    yield from effect.elements
+                else:
+                    result = self._execute(effect)
+        except StopIteration:
+            return
+        finally:
+            source.close()
+
+    def spawn(self, op: Op[None]) -> None:
+        threading.Thread(target=self.run, args=(op,), name="gramme-lease", daemon=True).start()
+
+    def event(self) -> threading.Event:
+        return threading.Event()
+
+    def close(self) -> None:
+        for pool, _ in self._pools.values():
+            pool.close()
+
+    def _open(self) -> None:
+        pools: dict[str, tuple[urllib3.HTTPConnectionPool, str]] = {}
+        for endpoint in self._settings.endpoints:
+            url = urllib3.util.parse_url(endpoint)
+            pool: urllib3.HTTPConnectionPool
+            if url.scheme == "https":
+                pool = _HttpsPool(
+                    url.host or "", url.port, maxsize=_MAX_IDLE_CONNECTIONS, ssl_context=self._settings.tls
+                )
+            else:
+                pool = _HttpPool(url.host or "", url.port, maxsize=_MAX_IDLE_CONNECTIONS)
+            pools[endpoint] = pool, url.path or ""
+        self._pools, self._pid = pools, os.getpid()
+
+    def _execute(self, effect: Effect) -> Any:
+        if isinstance(effect, Send):
+            return self._send(effect)
+        if isinstance(effect, Read):
+            return cast("_Stream", effect.stream).read()
+        seconds = min(max(0, effect.seconds), threading.TIMEOUT_MAX)
+        return cast("threading.Event", effect.until).wait(seconds) if effect.until else time.sleep(seconds)
+
+    def _send(self, request: Send) -> Response | NoResponse:
+        if self._pid != os.getpid():
+            self._open()
+        pool, base_path = self._pools[request.endpoint]
+        streams = request.silence is not None
+        if streams:
+            timeout = urllib3.Timeout(connect=request.timeout, read=request.silence)
+        else:
+            timeout = urllib3.Timeout(total=request.timeout)
+        try:
+            response = pool.urlopen(
+                request.method,
+                base_path + request.target,
+                request.body,
+                self._settings.headers | request.headers,
+                retries=_NO_RETRIES,
+                redirect=False,
+                assert_same_host=False,
+                timeout=timeout,
+                preload_content=not streams,
+            )
+            if streams and response.status == 200:
+                return Response(200, response.headers, b"", _Stream(response))
+            return Response(response.status, response.headers, response.data or b"")
+        except _FAILURES as error:
+            cause = error.args[0] if error.args else None
+            unsent = isinstance(error, ConnectTimeoutError) or isinstance(cause, ssl.SSLCertVerificationError)
+            return NoResponse(str(error.__cause__ or error), maybe_sent=not unsent)

@@ -1,0 +1,121 @@
+"""The parts of the API that the conformance suite does not reach, on a real cluster."""
+
+import asyncio
+import json
+import multiprocessing
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+
+import gramme
+
+
+def test_threads_and_forks_count_exactly(db, name):
+    documents = db.bucket("documents")
+
+    def count(_=None):
+        for _ in range(10):
+            documents.patch(name, inc={"/n": 1})
+
+    count()
+    children = [multiprocessing.get_context("fork").Process(target=count) for _ in range(2)]
+    for child in children:
+        child.start()
+    with ThreadPoolExecutor(3) as threads:
+        list(threads.map(count, range(3)))
+    for child in children:
+        child.join()
+    assert documents.get(name).value == {"n": 60}
+
+
+def test_update_of_a_document_changes_only_the_fields_that_differ(db, name):
+    raw = db.bucket("documents", gramme.TEXT)
+    raw.put(name, '{"a/b":1,"exact":0.12345678901234567890123,"gone":{"x":1},"unknown":true}', ttl=3600)
+    known = gramme.Codec(
+        lambda value: json.dumps(value).encode(),
+        lambda data: {field: value for field, value in json.loads(data).items() if field != "unknown"},
+    )
+    db.bucket("documents", known).update(name, lambda value: {"a/b": True, "exact": value["exact"], "new": None})
+    entry = raw.get(name)
+    assert entry.value == '{"a/b":true,"exact":0.12345678901234567890123,"new":null,"unknown":true}'
+    assert entry.ttl
+
+
+def test_update_needs_a_default_for_an_absent_key_and_a_result(db, name):
+    bucket, default = db.bucket(name), []
+    with pytest.raises(gramme.KeyNotFoundError):
+        bucket.update("k", list)
+    with pytest.raises(TypeError, match="returned None"):
+        bucket.update("k", lambda value: value.append(1), default=default)
+    assert default == []
+    assert not bucket.get("k")
+
+
+def test_update_of_siblings_keeps_metadata_and_ttl(db, name):
+    bucket = db.bucket(name, resolve=sum)
+    bucket.put("k", 1, ttl=3600, metadata={"A": "1"})
+    bucket.put("k", 2, ttl=3600, metadata={"b": "2"})
+    bucket.update("k", lambda total: total * 10)
+    entry = bucket.get("k")
+    assert (entry.values, entry.metadata) == ([30], {"a": "1", "b": "2"})
+    assert entry.ttl
+
+
+def test_batch_takes_every_kind_of_key(db, name):
+    strong, items, documents = db.strong(name), db.bucket(name).items(b"\xff"), db.bucket("documents")
+    batch = db.batch()
+    batch.put(strong, "k", "first", if_absent=True, ttl=3600, fence=5)
+    refused = batch.put(strong, "k", "second", fence=4)
+    total = batch.add(strong, "n", 2**60)
+    batch.put(items, b"\xfe", [1], metadata={"a": "b"})
+    batch.patch(documents, name, inc={"/n": 2})
+    reads = [batch.get(strong, "k"), batch.get(items, b"\xfe"), batch.get(documents, name), batch.get(strong, "none")]
+    batch.send(raise_on_error=False)
+    assert isinstance(refused.error, gramme.FencedError)
+    assert total.value == 2**60
+    assert [read.value.value for read in reads] == ["first", [1], {"n": 2}, None]
+    assert reads[0].value.version == strong.get("k").version
+    assert reads[1].value.metadata == {"a": "b"}
+    assert {entry.key: entry.value for entry in strong.entries()} == {"k": "first", "n": 2**60}
+    assert (items.count().items, items.clear(), items.count().items) == (1, 1, 0)
+
+
+def test_feed_and_watch_deliver_strong_keys(db, name):
+    db.strong(name).put("k", 1)
+    pages = db.bucket(name).changes(start="start", strong=True, follow=False)
+    assert {(change.key, change.strong, change.value) for page in pages for change in page.changes} == {("k", True, 1)}
+    states = db.strong(name).watch("k")
+    assert next(states).value == 1
+    db.strong(name).delete("k")
+    assert not next(states)
+
+
+def test_block_reports_a_lost_lease(db, name):
+    lock = db.lock(name, "job", ttl=3600)
+    with pytest.raises(gramme.LockLostError), lock:
+        with pytest.raises(RuntimeError, match="in use"), lock:
+            pass
+        with pytest.raises(gramme.LockHeldError):
+            db.lock(name, "job", wait=0.1).acquire()
+        db.strong(name).delete("job")
+    with lock as lease:
+        assert lease.valid
+    assert not lease.wait_lost()
+
+
+@pytest.mark.parametrize("follow", [lambda bucket: bucket.changes(heartbeat=60), lambda bucket: bucket.watch("k")])
+def test_closing_an_async_client_ends_a_waiting_iterator(name, follow):
+    async def consume(iterator):
+        async for _ in iterator:
+            pass
+
+    async def main():
+        async with gramme.AsyncClient.from_env() as db:
+            iterator = follow(db.bucket(name))
+            await anext(iterator)
+            consumer = asyncio.create_task(consume(iterator))
+            await db.bucket(name).get("k")
+        with pytest.raises(gramme.GrammeError, match="client-closed"):
+            await asyncio.wait_for(consumer, 40)
+
+    asyncio.run(main())
