@@ -155,3 +155,15 @@ def test_batch_restarts_a_strong_change_with_the_version_of_too_late(node):
         batch.send()
     assert total.value == 1
     assert [json.loads(request.body)["operations"][0]["since"] for request in node.requests[1:]] == ["1", "99"]
+
+
+def test_batch_resends_skipped_gets_while_it_makes_progress(node):
+    served, skipped = {"status": 200, "siblings": [{"base64": "MQ=="}]}, {"status": 413}
+    skipped["problem"] = problem(413, "response-too-large")
+    responses = iter([[served, skipped, skipped], [served, skipped], [skipped]])
+    node.respond = lambda request: (200, {}, {"results": next(responses)})
+    with node.client() as db:
+        batch = db.batch()
+        results = [batch.get(db.bucket("b"), key) for key in "abc"]
+        batch.send(raise_on_error=False)
+    assert [result.error and result.error.type for result in results] == [None, None, "response-too-large"]

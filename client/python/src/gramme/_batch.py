@@ -220,12 +220,16 @@ class Batch(Bound[M]):
             return pending if error.retryable else []
         last_of_key = {each.path: each for each in pending}
         unresolved = []
-        for each, result in zip(pending, json.loads(response.body)["results"], strict=True):
+        results = json.loads(response.body)["results"]
+        has_progressed = any("problem" not in result for result in results)
+        for each, result in zip(pending, results, strict=True):
             starts_over = each.on_result(result)
             if starts_over:
                 self._core.since = each.since = int(result["version"])
+            failure = each.result.error
+            was_skipped = failure and failure.type == "response-too-large" and has_progressed
             # A retry must not overtake a later operation on its key.
-            if (starts_over or (each.result.error and each.result.error.retryable)) and last_of_key[each.path] is each:
+            if (starts_over or was_skipped or (failure and failure.retryable)) and last_of_key[each.path] is each:
                 unresolved.append(each)
         return unresolved
 
