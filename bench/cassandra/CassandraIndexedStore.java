@@ -1,6 +1,5 @@
 import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.CqlSession;
-import com.datastax.oss.driver.api.core.DriverTimeoutException;
 import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
 import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import com.datastax.oss.driver.api.core.cql.BatchStatement;
@@ -116,14 +115,8 @@ public final class CassandraIndexedStore implements IndexedStore {
 
     @Override
     public boolean isIndexBuilt() {
-        List<Row> status;
-        try {
-            status = queryEachNode(
-                    "SELECT is_queryable, is_building FROM system_views.sai_column_indexes WHERE keyspace_name = 'scale'");
-        } catch (DriverTimeoutException busy) {
-            System.err.println("Cassandra did not report the state of its index in time");
-            return false;
-        }
+        List<Row> status = queryEachNode(
+                "SELECT is_queryable, is_building FROM system_views.sai_column_indexes WHERE keyspace_name = 'scale'");
         boolean built = status.size() == NODES && status.stream().allMatch(row -> row.getBoolean(0) && !row.getBoolean(1));
         if (built && find == null) {
             // A node refuses this statement until it has the index.

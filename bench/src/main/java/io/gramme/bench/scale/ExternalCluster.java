@@ -37,9 +37,9 @@ final class ExternalCluster implements AutoCloseable {
     }
 
     /** @param commitLogSync {@code periodic}, or {@code batch} for an fsync before each acknowledgement */
-    static ExternalCluster startCassandra(String commitLogSync) throws IOException, InterruptedException {
+    static ExternalCluster startCassandra(String commitLogSync, String heap) throws IOException, InterruptedException {
         ExternalCluster cluster = new ExternalCluster("cassandra", BASE_PORT + 331);
-        return cluster.start(cluster.directory.toString(), Integer.toString(cluster.port), commitLogSync);
+        return cluster.start(cluster.directory.toString(), Integer.toString(cluster.port), commitLogSync, heap);
     }
 
     /** @param toolsDirectory the directory that contains etcd, or an empty string to search the PATH */

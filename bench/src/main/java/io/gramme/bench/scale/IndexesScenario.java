@@ -208,7 +208,8 @@ final class IndexesScenario {
 
     private void compareWithCassandra() throws IOException, InterruptedException, ReflectiveOperationException {
         gramme.pause();
-        ExternalCluster nodes = ExternalCluster.startCassandra("batch");
+        // The build of an index on a million rows exhausts a heap of 1 GiB.
+        ExternalCluster nodes = ExternalCluster.startCassandra("batch", "3g");
         IndexedStore table = nodes.connect(IndexedStore.class, "CassandraIndexedStore");
         IndexWorkloads cassandra = new IndexWorkloads(run, "Cassandra", table, nodes::pids, run.intOption("keys"));
         running = cassandra.fill();

@@ -36,7 +36,7 @@ final class LatestItemsScenario {
             throw new IllegalArgumentException("--items must be at least " + LIMIT + ", not " + run.intOption("items"));
         }
         NodeUsage.requireDiskSpace(3L * (run.builds.size() + 1) * run.dataBytes() * run.intOption("items"));
-        ExternalCluster cassandra = ExternalCluster.startCassandra("periodic");
+        ExternalCluster cassandra = ExternalCluster.startCassandra("periodic", "1g");
         Timelines timelines = cassandra.connect(Timelines.class, "CassandraTimelines");
         List<Store> stores = new ArrayList<>();
         stores.add(new Store("Cassandra", run.builds.get(run.builds.size() - 1), timelines, cassandra.pids()));
