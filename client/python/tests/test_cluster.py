@@ -4,6 +4,8 @@ import asyncio
 import json
 import multiprocessing
 from concurrent.futures import ThreadPoolExecutor
+from copy import deepcopy
+from functools import partial
 
 import pytest
 
@@ -39,6 +41,15 @@ def test_update_of_a_document_changes_only_the_fields_that_differ(db, name):
     entry = raw.get(name)
     assert entry.value == '{"a/b":true,"exact":0.12345678901234567890123,"new":null,"unknown":true}'
     assert entry.ttl
+
+
+@pytest.mark.parametrize("kind", ["plain", "strong", "document"])
+def test_update_keeps_the_digits_of_numbers_that_it_does_not_change(db, name, kind):
+    keys = partial(db.strong if kind == "strong" else db.bucket, "documents" if kind == "document" else name)
+    keys(gramme.TEXT).put(name, '{"a":1.50,"list":[0.12345678901234567890123],"sum":12345678901234567890.25}')
+    keys().update(name, lambda value: {**deepcopy(value), "a": value["a"] * 2, "list": ["é", *value["list"]]})
+    stored = keys(gramme.TEXT).get(name).value
+    assert stored == '{"a":3.0,"list":["é",0.12345678901234567890123],"sum":12345678901234567890.25}'
 
 
 def test_update_needs_a_default_for_an_absent_key_and_a_result(db, name):

@@ -7,6 +7,8 @@ import ssl
 import subprocess
 import sys
 import threading
+from collections import OrderedDict
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 import trustme
@@ -82,6 +84,27 @@ def test_forked_child_neither_holds_nor_releases_a_lease(node):
         assert "DELETE" not in [request.method for request in node.requests]
     assert node.requests[-1].method == "DELETE"
     assert not lease.valid
+
+
+def test_forked_child_can_use_a_session_that_another_thread_was_changing(node):
+    entered, gate, session = threading.Event(), threading.Event(), gramme.Session()
+
+    class Stalling(OrderedDict):
+        def move_to_end(self, key):
+            if not entered.is_set():
+                entered.set()
+                gate.wait()
+
+    session._contexts = Stalling()
+    node.respond = lambda request: (200, {"Gramme-Context": "c"}, 1)
+    with node.client() as db, ThreadPoolExecutor() as threads:
+        bucket = db.bucket("b", session=session)
+        threads.submit(bucket.get, "k")
+        try:
+            assert entered.wait(60)
+            in_child(lambda: bucket.get("k"))
+        finally:
+            gate.set()
 
 
 def test_async_client_serves_several_event_loops_and_leaks_no_connection(node):

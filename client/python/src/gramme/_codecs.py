@@ -7,7 +7,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any, Generic, TypeVar
 
-from ._wire import dump_json
+from ._wire import dump_exact_json, dump_json, load_exact_json
 
 V = TypeVar("V")
 
@@ -28,7 +28,9 @@ def _encode_text(value: str) -> bytes:
 
 
 JSON: Codec[Any] = Codec(dump_json, json.loads, "application/json")
-"""The default codec. Integers of any size are exact; other numbers are floats."""
+"""The default codec. Integers are exact. Other numbers are floats; an update keeps the digits of unchanged ones."""
+EXACT_JSON: Codec[Any] = Codec(dump_exact_json, load_exact_json, JSON.content_type)
+"""Replaces `JSON` during an update."""
 TEXT: Codec[str] = Codec(_encode_text, bytes.decode, "text/plain; charset=utf-8")
 """Stores strings as UTF-8."""
 BYTES: Codec[bytes] = Codec(lambda value: value, lambda data: data)

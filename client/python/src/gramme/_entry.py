@@ -53,7 +53,10 @@ class Entry(Generic[V]):
 
     @property
     def metadata(self) -> dict[str, str]:
-        """The metadata with names in lower case. Among siblings, the later write of a name wins."""
+        """The metadata with names in lower case. Among siblings, the later write of a name wins.
+
+        Each entry is a response header, and the blocking client fails on a response with more than 100 headers.
+        """
         found = {name[12:].lower(): text for name, text in self._headers.items() if name[:12].lower() == "gramme-meta-"}
         for sibling in sorted(self._siblings, key=lambda sibling: sibling["lastModified"]):
             found.update(sibling.get("metadata", {}))

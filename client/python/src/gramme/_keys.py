@@ -3,21 +3,32 @@
 from __future__ import annotations
 
 import copy
-import json
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from time import monotonic
 from typing import TYPE_CHECKING, ClassVar, Generic
 
 from ._call import Attempts, Call, Kind, backoff, send_patch
-from ._codecs import Codec, V
+from ._codecs import EXACT_JSON, JSON, Codec, V
 from ._core import LOG, Core
 from ._effects import Bound, Emit, M, Op, Response, Sleep, Source, iteration, operation
 from ._entry import Entry, Resolver, Written
 from ._errors import ConflictError, GrammeError, KeyNotFoundError, PreconditionFailedError
 from ._patch import PATCH_TYPE, Patch, difference, patch_json
 from ._session import Session
-from ._wire import Duration, Name, dump_json, escape, header_name, header_value, integer, millis, query
+from ._wire import (
+    Duration,
+    Name,
+    dump_exact_json,
+    dump_json,
+    escape,
+    header_name,
+    header_value,
+    integer,
+    load_exact_json,
+    millis,
+    query,
+)
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -149,6 +160,10 @@ class Keys(Bound[M], Generic[M, V]):
         return self._write("PUT", key, ttl_parameter(ttl), headers, self._options.encode(value))
 
     def _update(self, key: Name, change: Callable[[V], V], default: V | None, fence: int | None = None) -> Op[V]:
+        if self._options.codec is JSON:
+            exact = copy.copy(self)
+            exact._options = replace(self._options, codec=EXACT_JSON)
+            return (yield from exact._update(key, change, default, fence))
         tries = 0
         while True:
             tries += 1
@@ -180,9 +195,9 @@ class Keys(Bound[M], Generic[M, V]):
     def _patch_difference(self, key: Name, entry: Entry[V], value: V, headers: dict[str, str]) -> Op[None]:
         """Writes only the changed fields, so that concurrent changes of the others survive."""
         codec = self._options.codec
-        before = json.loads(codec.encode(codec.decode(entry._data[0])))
-        if patch := difference(before, json.loads(codec.encode(value))):
-            yield from self._write("PATCH", key, "", headers, dump_json(patch))
+        before = load_exact_json(codec.encode(codec.decode(entry._data[0])))
+        if patch := difference(before, load_exact_json(codec.encode(value))):
+            yield from self._write("PATCH", key, "", headers, dump_exact_json(patch))
 
 
 def ttl_parameter(ttl: Duration | None) -> str:

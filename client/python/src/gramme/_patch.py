@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any, TypeAlias, TypedDict
 
-from ._wire import dump_json, integer
+from ._wire import dump_exact_json, integer
 
 Element: TypeAlias = str | int | float | bool | None
 PATCH_TYPE = "application/vnd.gramme.patch+json"
@@ -60,7 +60,7 @@ def difference(before: Any, after: Any) -> dict[str, Any]:
     def compare(pointer: str, old: Any, new: Any) -> None:
         if not (isinstance(old, dict) and isinstance(new, dict)):
             # Python considers 1, 1.0 and True equal.
-            if dump_json(old) != dump_json(new):
+            if dump_exact_json(old) != dump_exact_json(new):
                 replace[pointer] = new
             return
         for name in {**old, **new}:

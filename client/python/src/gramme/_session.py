@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import threading
 from collections import OrderedDict
 
@@ -19,7 +20,8 @@ class Session:
             raise ValueError(f"max_keys is {max_keys}; it must be at least 1")
         self._max_keys = max_keys
         self._contexts: OrderedDict[str, str] = OrderedDict()
-        self._lock = threading.Lock()
+        # Each process has its own lock, because a forked child can inherit one that is held.
+        self._locks: dict[int, threading.Lock] = {}
 
     def _read_after(self, path: str) -> str | None:
         return self._contexts.get(path)
@@ -28,7 +30,7 @@ class Session:
         if not received:
             return
         replaced = {"", received, *(sent or "").split(",")}
-        with self._lock:
+        with self._locks.setdefault(os.getpid(), threading.Lock()):
             contexts = [context for context in self._contexts.get(path, "").split(",") if context not in replaced]
             while contexts and len(",".join([*contexts, received])) > _MAX_HEADER_CHARACTERS:
                 del contexts[0]

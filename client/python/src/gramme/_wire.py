@@ -92,3 +92,30 @@ def header_name(name: str) -> str:
 
 def dump_json(value: Any) -> bytes:
     return _ENCODER.encode(value).encode()
+
+
+class _Number(float):
+    """A JSON number with its original text, which a float would round or rewrite."""
+
+    text: str
+
+
+def _parse_number(text: str) -> float:
+    if repr(value := float(text)) == text:
+        return value
+    number = _Number(value)
+    number.text = text
+    return number
+
+
+def load_exact_json(data: bytes) -> Any:
+    return json.loads(data, parse_float=_parse_number)
+
+
+def dump_exact_json(value: Any) -> bytes:
+    """Writes the numbers from `load_exact_json` as they were read. It is slower than `dump_json`."""
+    if isinstance(value, dict):
+        return b"{%b}" % b",".join(dump_json({name: 0})[1:-2] + dump_exact_json(each) for name, each in value.items())
+    if isinstance(value, (list, tuple)):
+        return b"[%b]" % b",".join(map(dump_exact_json, value))
+    return value.text.encode() if isinstance(value, _Number) else dump_json(value)

@@ -11,6 +11,7 @@ from typing import Any
 from asgiref.sync import sync_to_async
 from django.core.cache.backends.base import DEFAULT_TIMEOUT, BaseCache
 from django.core.exceptions import ImproperlyConfigured
+from django.utils.functional import cached_property
 
 from . import Bucket, Client, Codec, KeyNotFoundError, PreconditionFailedError, StrongBucket
 
@@ -56,7 +57,8 @@ class GrammeCache(BaseCache):
         except (TypeError, ValueError) as error:
             raise ImproperlyConfigured(f"the settings of the Gramme cache are invalid: {error}") from error
 
-    @functools.cached_property
+    # Before Python 3.12, the decorator in functools holds one lock for all instances during the request.
+    @cached_property
     def _bucket(self) -> Bucket[Any] | StrongBucket[Any]:
         return self._client.strong(self._name, _PICKLE) if self._strong else _lww_bucket(self._client, self._name)
 
