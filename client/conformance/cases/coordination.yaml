@@ -108,9 +108,9 @@
 - name: renewal
   rule: 10
   steps:
+    - {fault: respond, to: ^PUT /v1/locks, status: 500, problem: {type: internal, outcome: unknown, retryable: false}}
     - {call: lock.acquire, handle: a, key: job, ttlMillis: 24000, waitMillis: 0}
     - {http: "GET /v1/locks/<id>/job", as: granted}
-    - {fault: respond, to: ^PUT /v1/locks, status: 500, problem: {type: internal, outcome: unknown, retryable: false}}
     - {http: "GET /v1/locks/<id>/job", until: {etag: {$not: <granted.etag>}}, expect: {status: 200}}
     - {requests: ^(POST|PUT), varying: [id]}
     - {call: lock.valid, handle: a, expect: true}

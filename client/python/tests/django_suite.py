@@ -6,6 +6,9 @@ The directory `tests` of Django's source distribution must be on the path.
 import os
 import sys
 import threading
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
+from unittest import mock
 
 import django
 from django.conf import settings
@@ -15,6 +18,7 @@ from django.test import TestCase, override_settings
 from django.test.runner import DiscoverRunner
 
 import gramme
+from gramme.django import GrammeCache
 
 settings.configure(
     SECRET_KEY="only-for-tests",
@@ -38,7 +42,32 @@ def with_caches(bucket, **options):
     return override_settings(CACHES=cache_tests.caches_setting_for_tests(base=base, exclude={"cull", "zero_cull"}))
 
 
+@contextmanager
+def simulated_time():
+    """Makes each second of a timeout last an hour, and makes `sleep` shorten the stored TTLs by as much."""
+    ttl_of = GrammeCache._ttl
+
+    def stretched_ttl(backend, timeout):
+        ttl = ttl_of(backend, timeout)
+        return ttl and ttl * 3600
+
+    def sleep(seconds):
+        bucket = cache._bucket
+        for entry in map(bucket.get, list(bucket.keys())):
+            if entry.ttl is not None and entry.ttl > seconds * 3600:
+                bucket.put(entry.key, entry.value, ttl=entry.ttl - seconds * 3600)
+            elif entry.ttl is not None:
+                cache._remove([entry.key])
+
+    with mock.patch.object(GrammeCache, "_ttl", stretched_ttl), mock.patch.object(cache_tests, "time", sleep=sleep):
+        yield
+
+
 class CacheTests(cache_tests.BaseCacheTests):
+    # In real time, these two need three requests to finish within a second. Other tests cover real expiry.
+    test_touch = simulated_time()(cache_tests.BaseCacheTests.test_touch)
+    test_forever_timeout = simulated_time()(cache_tests.BaseCacheTests.test_forever_timeout)
+
     def test_keys_beyond_the_limit_stay_distinct(self):
         with self.assertWarns(django.core.cache.CacheKeyWarning):
             cache.set_many({"k" * 2000 + "a": 1, "k" * 2000 + "b": 2})
@@ -51,6 +80,19 @@ class LastWriterWinsTests(CacheTests, TestCase):
     def test_rejects_a_bucket_that_keeps_siblings(self):
         backend = caches["default"]
         self.assertRaisesRegex(ImproperlyConfigured, "siblings=lww", backend.set, "key", "value")
+
+    def test_threads_do_not_wait_for_each_other_to_check_the_bucket(self):
+        both = threading.Barrier(2, timeout=30)
+
+        def check(client, name):
+            both.wait()
+            return client.bucket(name)
+
+        def get_with_own_backend(key):
+            return cache.get(key)
+
+        with mock.patch("gramme.django._lww_bucket", check), ThreadPoolExecutor(2) as threads:
+            self.assertEqual(list(threads.map(get_with_own_backend, "ab")), [None, None])
 
 
 @with_caches(BUCKET, strong=True)
