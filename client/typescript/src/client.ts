@@ -100,7 +100,7 @@ export class Gramme implements AsyncDisposable {
 
   /** Releases the held leases, and ends all calls, watches and feeds with an error of the type `closed`. */
   async close(): Promise<void> {
-    await Promise.allSettled([...this.#leases].map((lease) => lease.release()));
+    await Promise.allSettled([...this.#leases].map((lease) => lease.revoke()));
     this.#cluster.close();
   }
 

@@ -1,9 +1,9 @@
 import {only, positive} from "./arguments.js";
-import {Attempts} from "./attempts.js";
+import {Attempts, describe} from "./attempts.js";
 import {isBytes, percentEncode, type Name} from "./bytes.js";
 import {Senders} from "./change.js";
 import {Endpoints} from "./endpoints.js";
-import {expected, GrammeError, type Outcome} from "./errors.js";
+import {expected, GrammeError, localError, type Outcome} from "./errors.js";
 import {isNode, nodeTransport} from "./node-transport.js";
 import type {CallOptions, GrammeOptions} from "./options.js";
 import {request, type Call, type Reply} from "./request.js";
@@ -105,7 +105,7 @@ export class Cluster {
   /** Returns the headers for one attempt. */
   headers(own: Record<string, string>): Record<string, string> {
     const headers: Record<string, string> = {accept: "*/*", ...own};
-    const token = typeof this.#token === "function" ? checkToken(this.#token()) : this.#token;
+    const token = typeof this.#token === "function" ? currentToken(this.#token) : this.#token;
     if (token !== undefined) {
       headers.authorization = `Bearer ${token}`;
     }
@@ -149,6 +149,15 @@ export class Cluster {
   close(): void {
     this.#closing.abort();
     this.transport.close();
+  }
+}
+
+/** Fails with a `GrammeError`, which can carry the outcome of the call's earlier attempts. */
+function currentToken(source: () => string): string {
+  try {
+    return checkToken(source());
+  } catch (error) {
+    throw localError("no-token", `there is no valid access token: ${describe(error)}`, error);
   }
 }
 

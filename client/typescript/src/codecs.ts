@@ -1,5 +1,5 @@
 import {decodeUtf8, encodeUtf8, isBytes} from "./bytes.js";
-import {parseJson, stringifyJson} from "./json.js";
+import {parseJson, stringifyJson, withDigitsOf} from "./json.js";
 
 /** Converts values to bytes and back. */
 export interface Codec<T> {
@@ -9,11 +9,18 @@ export interface Codec<T> {
   decode(bytes: Uint8Array): T;
 }
 
+const jsonText = (bytes: Uint8Array) => decodeUtf8(bytes).replace(/^\uFEFF/, "");
+
 const json: Codec<unknown> = {
   contentType: "application/json",
   encode: (value) => encodeUtf8(stringifyJson(value)),
-  decode: (bytes) => parseJson(decodeUtf8(bytes).replace(/^\uFEFF/, "")),
+  decode: (bytes) => parseJson(jsonText(bytes)),
 };
+
+/** Prepares the result of an update for encoding, so that JSON numbers that it has not changed keep their digits. */
+export function keepDigits<T>(codec: Codec<T>, originals: Uint8Array[], changed: T): T {
+  return codec === json ? (withDigitsOf(originals.map(jsonText), changed) as T) : changed;
+}
 
 const text: Codec<string> = {
   contentType: "text/plain; charset=utf-8",

@@ -77,6 +77,12 @@ export class Collection<T, S = Name> extends Keyspace<T, S> {
   #bounds({prefix, from, to}: SortRange<S>): Fields {
     const encode = (sort: S | undefined) =>
       sort === undefined || !this.#sortCodec ? (sort as Name | undefined) : this.#sortCodec.encode(sort);
-    return {prefix, from: encode(from), to: encode(to)};
+    const end = encode(to);
+    if (end?.length === 0) {
+      throw new RangeError(
+        "the bound to must not be empty, because a node would select all items; omit it for no bound",
+      );
+    }
+    return {prefix, from: encode(from), to: end};
   }
 }

@@ -83,13 +83,19 @@ export function storedInReply(reply: Reply): Stored {
   if (status === 404) {
     return {values: [], context, etag, contentType: undefined, metadata: {}};
   }
-  const metadata: Record<string, string> = {};
+  const metadata: [string, string][] = [];
   for (const name in headers) {
     if (name.startsWith(METADATA_PREFIX)) {
-      metadata[name.slice(METADATA_PREFIX.length)] = headers[name] ?? "";
+      metadata.push([name.slice(METADATA_PREFIX.length), headers[name] ?? ""]);
     }
   }
-  return {values: [reply.body], context, etag, contentType: headers["content-type"], metadata};
+  return {
+    values: [reply.body],
+    context,
+    etag,
+    contentType: headers["content-type"],
+    metadata: Object.fromEntries(metadata),
+  };
 }
 
 export function decode<T>(codec: Codec<T>, bytes: Uint8Array, key: Name): T {

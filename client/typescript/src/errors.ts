@@ -5,7 +5,7 @@ export type Outcome = "none" | "partial" | "unknown";
 export interface Failure {
   /**
    * The last segment of the node's problem type, such as `precondition-failed`, or one of the client's own types:
-   * `transport`, `cancelled`, `closed`, `siblings`, `undecodable`, `old-node` or `late-grant`.
+   * `transport`, `cancelled`, `closed`, `siblings`, `undecodable`, `old-node`, `no-token` or `late-grant`.
    */
   type: string;
   /** The least certain outcome of all attempts. A failed read has the outcome `none`. */

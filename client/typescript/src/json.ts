@@ -28,9 +28,11 @@ export function parseJson(text: string): unknown {
  */
 export function stringifyJson(root: unknown): string {
   const prefix = (marker ??= randomId());
-  const text = JSON.stringify(root, (name, value: unknown) => {
-    if (typeof value === "bigint") {
-      return prefix + value.toString();
+  const text = JSON.stringify(root, function (this: Record<string, unknown>, name, value: unknown) {
+    // Many applications define BigInt.prototype.toJSON, which has run by now.
+    const own = typeof this[name] === "bigint" ? this[name] : value;
+    if (typeof own === "bigint") {
+      return prefix + own.toString();
     }
     if (typeof value !== "number" || Math.abs(value) <= Number.MAX_SAFE_INTEGER) {
       return value;
@@ -44,6 +46,31 @@ export function stringifyJson(root: unknown): string {
     throw new TypeError(`JSON cannot represent a value of type ${typeof root}; to remove a value, delete its key`);
   }
   return text.includes(prefix) ? text.replace(new RegExp(`"${prefix}([^"]+)"`, "g"), "$1") : text;
+}
+
+/**
+ * Returns a copy of a value for `stringifyJson`, which writes each number with the digits that it has at the same place
+ * in an original text, unless it has changed. A `number` cannot hold those of `1.0` or of a long decimal.
+ */
+export function withDigitsOf(originals: string[], root: unknown): unknown {
+  const prefix = (marker ??= randomId());
+  const mark = (token: string) =>
+    /^("|-?[1-9]\d*$)/.test(token) || String(Number(token)) === token ? token : `"${prefix}${token}"`;
+  const marked = originals.map((text) => text.replace(STRING_OR_NUMBER, mark)).filter((text) => text.includes(prefix));
+  const restore = (old: unknown, value: unknown): unknown => {
+    if (typeof value === "number" && typeof old === "string" && old.startsWith(prefix)) {
+      return Number(old.slice(prefix.length)) === value ? old : value;
+    }
+    if (Array.isArray(old) && Array.isArray(value)) {
+      return value.map((element, i) => restore(old[i], element));
+    }
+    return isObject(old) && isObject(value)
+      ? Object.fromEntries(Object.entries(value).map(([name, member]) => [name, restore(old[name], member)]))
+      : value;
+  };
+  return marked.length === 0
+    ? root
+    : marked.reduce((value, text) => restore(JSON.parse(text), value), parseJson(stringifyJson(root)));
 }
 
 export function isObject(value: unknown): value is Record<string, unknown> {

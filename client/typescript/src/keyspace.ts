@@ -3,7 +3,7 @@ import {membersOf, type Operation, type WireResult} from "./batch.js";
 import {encodeUtf8, toBase64, type Name} from "./bytes.js";
 import {Change} from "./change.js";
 import type {Cluster} from "./cluster.js";
-import {codecs, type Codec} from "./codecs.js";
+import {codecs, keepDigits, type Codec} from "./codecs.js";
 import {storedInJson, storedInReply, toEntry, type BucketOptions, type Entry, type Stored} from "./entries.js";
 import {writeFields} from "./options.js";
 import type {Conditions, Fields, InBatch, ReadOptions, ValueOptions, WriteOptions} from "./options.js";
@@ -175,8 +175,15 @@ export class Keyspace<T, K> {
           seen?.onResponse(address.path, readAfter, result.context);
           return this.#entry(address, storedInJson(result));
         };
-        const members = membersOf(address.names, {op: "get", ...options, readAfter});
-        return {path: address.path, kind: "read", members, decode};
+        return {
+          path: address.path,
+          kind: "read",
+          // The session may write the key between the creation of the operation and its batch.
+          get members() {
+            return membersOf(address.names, {op: "get", ...options, readAfter: seen?.readAfter(address.path)});
+          },
+          decode,
+        };
       },
       put(key, value, options = {}) {
         checkInBatch.put(options);
@@ -237,9 +244,10 @@ export class Keyspace<T, K> {
     const stored = storedInReply(reply);
     const {value} = this.#entry(address, stored);
     const {context, contentType, metadata, etag} = stored;
+    const exact = (changed: T) => keepDigits(this.#scope.codec, stored.values, changed);
     if (reply.headers["gramme-document"] === undefined) {
       const inherited = () => ({context, contentType, metadata, ttlMs: options.ttlMs ?? ttlMs()});
-      return {value, maxTries: 5, write: (changed) => this.#put(address, changed, {...options, ...inherited()})};
+      return {value, maxTries: 5, write: (changed) => this.#put(address, exact(changed), {...options, ...inherited()})};
     }
     // The condition takes the place of rejectSiblings.
     const conditional = {...options, rejectSiblings: undefined};
@@ -247,7 +255,7 @@ export class Keyspace<T, K> {
       return {value, maxTries: 100, write: (created) => this.#put(address, created, {...conditional, ifAbsent: true})};
     }
     // Both sides pass through the codec, so fields that it does not know are no difference.
-    const asJson = (document: T) => codecs.json.decode(this.#scope.codec.encode(document));
+    const asJson = (document: T) => exact(codecs.json.decode(this.#scope.codec.encode(document)) as T);
     const before = asJson(value);
     const write = async (changed: T) => {
       const patch = {...difference(before, asJson(changed)), ...(options.ttlMs !== undefined && {renew: true})};

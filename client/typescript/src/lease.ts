@@ -64,6 +64,12 @@ export class Lease implements AsyncDisposable {
     return (this.#release ??= releaseGrant(this.#cluster, this.#grant));
   }
 
+  /** @internal Releases the lock under a holder that may still be working, so the lease counts as lost. */
+  revoke(): Promise<void> {
+    this.#lose("its client was closed");
+    return this.release();
+  }
+
   /** Releases the lock at the end of an `await using` block. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.release();

@@ -2,6 +2,7 @@ import {CALL, only, toInt64} from "./arguments.js";
 import {membersOf, type Operation, type WireResult} from "./batch.js";
 import {decodeUtf8, toBase64, type Name} from "./bytes.js";
 import {Change} from "./change.js";
+import {keepDigits} from "./codecs.js";
 import {decode, keyOf, storedInJson, storedInReply, type Stored} from "./entries.js";
 import type {Scope} from "./keyspace.js";
 import {writeFields} from "./options.js";
@@ -105,7 +106,9 @@ export class StrongBucket<T> {
       const {value, etag, metadata} = this.#entryIn(key, reply);
       const kept =
         reply.status === 404 ? {ifAbsent: true} : {ifMatch: etag, metadata, contentType: reply.headers["content-type"]};
-      const write = (changed: T) => this.put(key, changed, {...options, ...kept, ttlMs: options.ttlMs ?? ttlMs()});
+      const exact = (changed: T) => keepDigits(this.#scope.codec, storedInReply(reply).values, changed);
+      const write = (changed: T) =>
+        this.put(key, exact(changed), {...options, ...kept, ttlMs: options.ttlMs ?? ttlMs()});
       return {value, maxTries: 100, write};
     };
     return update(this.#scope.cluster, read, updater, options.signal);

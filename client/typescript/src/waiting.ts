@@ -16,20 +16,21 @@ export function onAbort(signal: AbortSignal | undefined, listener: () => void): 
     listener();
     return ignore;
   }
-  const all = listeners.get(signal) ?? listen(signal);
-  all.add(listener);
-  return () => all.delete(listener);
+  const all = listeners.get(signal) ?? new Set();
+  listeners.set(signal, all.add(listener));
+  if (all.size === 1) {
+    signal.addEventListener("abort", notify);
+  }
+  return () => {
+    // Node.js never collects a signal of AbortSignal.any that has a listener.
+    if (all.delete(listener) && all.size === 0) {
+      signal.removeEventListener("abort", notify);
+    }
+  };
 }
 
-function listen(signal: AbortSignal): Set<() => void> {
-  const all = new Set<() => void>();
-  listeners.set(signal, all);
-  signal.addEventListener("abort", () => {
-    for (const listener of all) {
-      listener();
-    }
-  });
-  return all;
+function notify(event: Event): void {
+  listeners.get(event.target as AbortSignal)?.forEach((listener) => listener());
 }
 
 /** The longest delay of a timer. With a longer one, it fires at once. */

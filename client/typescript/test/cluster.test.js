@@ -104,3 +104,31 @@ test("waiters hold a lock one at a time, and a wait that runs out fails with loc
   assert.equal(new Set(order).size, 3);
   assert.deepEqual(order, order.toSorted());
 });
+
+test("an update keeps the digits of the numbers that it does not change", async () => {
+  const [plain, documents] = [randomUUID(), randomUUID()];
+  await db.bucket(documents).configure({siblings: "merge"});
+  const numbers = "1.0,-0,1e-400,9007199254740993.0,0.10000000000000000001";
+  for (const open of [(o) => db.bucket(plain, o), (o) => db.strong(plain, o), (o) => db.bucket(documents, o)]) {
+    const raw = open({codec: codecs.text});
+    await raw.put("k", `{"__proto__":{"a":1.50},"b":2.0,"list":[${numbers}]}`);
+    const result = await open({}).update("k", (value) => ({...value, b: 3, list: [...value.list, 1]}));
+    assert.equal((await raw.get("k")).value, `{"__proto__":{"a":1.50},"b":3,"list":[${numbers},1]}`);
+    assert.equal(result.list[0], 1);
+  }
+});
+
+test("an update keeps the digits of the numbers in each sibling", async () => {
+  const name = randomUUID();
+  const raw = db.bucket(name, {codec: codecs.text});
+  await raw.put("k", '{"a":1.0}');
+  await raw.put("k", '{"b":2.0}');
+  await db.bucket(name, {resolve: (all) => Object.assign({a: 0, b: 0}, ...all)}).update("k", (value) => value);
+  assert.equal((await raw.get("k")).value, '{"a":1.0,"b":2.0}');
+});
+
+test("metadata may have the name __proto__", async () => {
+  const bucket = db.bucket(randomUUID());
+  await bucket.put("k", 1, {metadata: {["__proto__"]: "x"}});
+  assert.deepEqual(Object.entries((await bucket.get("k")).metadata), [["__proto__", "x"]]);
+});

@@ -166,3 +166,36 @@ test("a clear that fails after its first step is partial", async (t) => {
   const db = new Gramme({endpoints: await serve(t, step), ...PATIENT});
   await assert.rejects(db.bucket("b").clear(), {type: "forbidden", outcome: "partial"});
 });
+
+test("withLock fails if close has released its lock", async (t) => {
+  const db = new Gramme({endpoints: await serve(t, () => [200, {token: "7"}]), ...PATIENT});
+  const work = () => db.close();
+  await assert.rejects(db.withLock("b", "k", {ttlMs: 3e6}, work), {type: "lock-lost", outcome: "unknown"});
+});
+
+test("a finished call leaves no listener on its signal", async (t) => {
+  const {signal} = new AbortController();
+  await new Gramme({endpoints: await serve(t, () => [200, 1]), ...PATIENT}).bucket("b").get("k", {signal});
+  assert.deepEqual(getEventListeners(signal, "abort"), []);
+});
+
+test("a token function that fails in a retry does not hide the outcome", async (t) => {
+  const endpoints = await serve(t, () => [504, problem("quorum-timeout", "unknown", true)]);
+  const tokens = ["first"];
+  const db = new Gramme({endpoints, token: () => tokens.pop(), ...PATIENT});
+  await assert.rejects(db.bucket("b").put("k", 1), {type: "no-token", outcome: "unknown"});
+});
+
+test("a batch reads a session's write that followed the creation of its operation", async (t) => {
+  let readAfter;
+  const endpoints = await serve(t, (_request, body) => {
+    [{readAfter}] = JSON.parse(body).operations;
+    return [200, {results: [{status: 200, context: "written"}]}];
+  });
+  const db = new Gramme({endpoints, ...PATIENT});
+  const {op} = db.session().bucket("b");
+  const get = op.get("k");
+  await db.batch([op.put("k", 1)]);
+  await db.batch([get]);
+  assert.equal(readAfter, "written");
+});

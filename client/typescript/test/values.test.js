@@ -14,6 +14,14 @@ test("JSON keeps large integers exact, and leaves strings and other numbers alon
   assert.throws(() => parseJson("{9007199254740993:1}"), SyntaxError);
 });
 
+test("a bigint stays a number although the application has given it a toJSON", (t) => {
+  BigInt.prototype.toJSON = function () {
+    return String(this);
+  };
+  t.after(() => delete BigInt.prototype.toJSON);
+  assert.equal(stringifyJson({a: 12n}), '{"a":12}');
+});
+
 test("JSON rejects values that it would change silently", () => {
   assert.throws(() => stringifyJson({price: NaN}), /NaN, the value of "price"/);
   assert.throws(() => stringifyJson(undefined), /delete its key/);
@@ -55,6 +63,7 @@ test("invalid arguments fail before any request", async () => {
     [() => bucket.put("k", 1, {metadata: {a: "b\r\nc: d"}}), /gramme-meta-a/],
     [() => bucket.get(7), /key must be a string/],
     [() => bucket.delete("k"), /needs the context/],
+    [() => bucket.items("k").clear({to: ""}), /must not be empty/],
     [() => bucket.clear("prefix"), /options must be an object/],
     [() => bucket.patch("k", {inc: {"/n": 2 ** 53}}), /safe integer/],
     [() => db.strong("b").add("k", 2 ** 53), /safe integer/],
