@@ -81,6 +81,10 @@ class LastWriterWinsTests(CacheTests, TestCase):
         backend = caches["default"]
         self.assertRaisesRegex(ImproperlyConfigured, "siblings=lww", backend.set, "key", "value")
 
+    @with_caches("documents")
+    def test_advises_another_bucket_than_one_of_documents(self):
+        self.assertRaisesRegex(ImproperlyConfigured, "another bucket", caches["default"].get, "key")
+
     def test_threads_do_not_wait_for_each_other_to_check_the_bucket(self):
         both = threading.Barrier(2, timeout=30)
 

@@ -83,7 +83,7 @@ class Call(dict):
 async def open_client(c):
     timeouts = {"timeout": c.seconds("timeoutMillis"), "attempt_timeout": c.seconds("attemptTimeoutMillis")}
     clients[c.client] = (gramme.AsyncClient if ASYNCIO else gramme.Client)(
-        c.endpoints, token=c.token, ca=c.ca, proxy_resends="--proxy-resends" in sys.argv, **timeouts
+        c.endpoints, token=c.token, ca=c.ca, behind_proxy="--behind-proxy" in sys.argv, **timeouts
     )
     sessions[c.client] = gramme.Session()
 
@@ -145,7 +145,7 @@ async def count(c):
 
 @serves("clear")
 async def clear(c):
-    return await done(c.store.clear(prefix=c.prefix or ""))
+    return await done(c.store.clear(prefix=c.prefix) if c.prefix else c.store.clear())
 
 
 @serves("batch")

@@ -9,7 +9,7 @@ import gramme
 assert guide.cart == ["apple", "pear"]
 assert guide.found == ["alice"]
 assert guide.written_by_ann == ["42"]
-assert guide.newest_first == ["message 10", "message 9"]
+assert guide.newest_first == [(10, "message 10"), (9, "message 9")]
 assert guide.outcome == "none"
 assert guide.copy["alice"] == [["apple", "pear"]]
 

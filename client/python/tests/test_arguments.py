@@ -43,6 +43,14 @@ def test_version_is_that_of_the_release():
         (lambda db: db.bucket("b", gramme.BYTES).put("k", 7), "must produce bytes"),
         (lambda db: db.bucket("b").delete("k"), "force=True"),
         (lambda db: db.bucket("b").clear(prefix=None), "must be str or bytes"),
+        (lambda db: db.bucket("b").clear(prefix=""), "prefix is empty; omit it"),
+        (lambda db: db.bucket("b").items("k").clear(start="a", stop=b""), "stop is empty; omit it"),
+        (lambda db: db.bucket("b").items("k").get(9), "sort key must be .*sortkeys.encode"),
+        (lambda db: list(db.bucket("b").items("k").range(start=9)), "start must be .*sortkeys.encode"),
+        (lambda db: db.bucket("b").items("k").count(stop=0), "stop must be .*sortkeys.encode"),
+        (lambda db: db.bucket("b").count(prefix=9), "prefix must be str or bytes"),
+        (lambda db: db.bucket("b").index("i").create(["/a"]), "JSON Pointers as separate arguments"),
+        (lambda db: db.bucket("b").index("i").create(), "JSON Pointers as separate arguments"),
         (lambda db: db.bucket("b").items(None), "must be str or bytes"),
         (lambda db: db.bucket("b").patch("k", add={"/tags": "new"}), "must be a list"),
         (lambda db: db.bucket("b").patch("k", increment={}), "unknown argument 'increment'"),
@@ -60,8 +68,27 @@ def test_rejects_a_bad_argument_without_a_request(node, call, message):
     assert not node.requests
 
 
-def test_reads_the_environment(node, monkeypatch, tmp_path):
-    (tmp_path / "token").write_bytes(b"\xef\xbb\xbfsecret\r\n")
+@pytest.mark.parametrize("content", [b"", b" \r\n", b"\xff", None])
+def test_empty_or_unreadable_token_file_is_named(node, monkeypatch, tmp_path, content):
+    path = tmp_path / "token"
+    if content is not None:
+        path.write_bytes(content)
+    monkeypatch.delenv("GRAMME_TOKEN", raising=False)
+    monkeypatch.setenv("GRAMME_TOKEN_FILE", str(path))
+    monkeypatch.setenv("GRAMME_ENDPOINTS", node.address)
+    with pytest.raises(ValueError, match=re.escape(str(path))):
+        gramme.Client.from_env()
+
+
+def test_401_names_the_option_and_the_variable(node):
+    node.respond = lambda request: (401, {}, problem(401, "unauthenticated"))
+    with node.client() as db, pytest.raises(gramme.AuthError, match="`token` or GRAMME_TOKEN"):
+        db.bucket("b").get("k")
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-16-le", "utf-16-be"])
+def test_reads_the_environment(node, monkeypatch, tmp_path, encoding):
+    (tmp_path / "token").write_bytes("\ufeffsecret\r\n".encode(encoding))
     monkeypatch.delenv("GRAMME_TOKEN", raising=False)
     monkeypatch.setenv("GRAMME_TOKEN_FILE", str(tmp_path / "token"))
     monkeypatch.setenv("GRAMME_ENDPOINTS", f" HTTP://{node.address}/base/ ,")

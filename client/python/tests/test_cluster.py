@@ -3,8 +3,10 @@
 import asyncio
 import json
 import multiprocessing
+import os
 from concurrent.futures import ThreadPoolExecutor
 from copy import deepcopy
+from datetime import timedelta
 from functools import partial
 
 import pytest
@@ -72,6 +74,53 @@ def test_update_of_siblings_keeps_metadata_and_ttl(db, name):
     assert entry.ttl
 
 
+@pytest.mark.parametrize("kind", ["plain", "strong", "document"])
+def test_update_sets_a_ttl(db, name, kind):
+    keys = db.strong(name) if kind == "strong" else db.bucket("documents" if kind == "document" else name)
+    keys.update(name, dict, default={"a": 1}, ttl=3600)
+    assert 0 < keys.get(name).ttl <= 3600
+    keys.update(name, dict, ttl=timedelta(days=1))
+    assert keys.get(name).ttl > 3600
+
+
+def test_configure_takes_durations(db, name):
+    configure = db.bucket(name).configure
+    assert configure(ttl=3600)["ttl"] == configure(ttl=timedelta(hours=1))["ttl"] == configure(ttl="1h")["ttl"]
+
+
+def test_undecodable_value_fails_only_when_it_is_accessed(db, name):
+    db.bucket(name, gramme.TEXT).items("k").put("a", "not JSON")
+    db.bucket(name).items("k").put("b", 1)
+    bad, good = db.bucket(name).items("k").range()
+    assert good.value == 1
+    with pytest.raises(gramme.GrammeError, match=r"^undecodable: .*'k'.*'a'.*gramme\.BYTES"):
+        _ = bad.value
+
+
+@pytest.mark.parametrize("kind", ["bucket", "strong"])
+def test_reads_and_updates_a_value_with_more_metadata_than_http_libraries_take_headers(db, name, kind):
+    async def get():
+        async with gramme.AsyncClient.from_env() as other:
+            return await getattr(other, kind)(name).get("k")
+
+    keys, metadata = getattr(db, kind)(name), {f"m{number}": "x" for number in range(150)}
+    keys.put("k", 1, metadata=metadata, ttl=3600)
+    keys.update("k", lambda number: number + 1)
+    for entry in (keys.get("k"), asyncio.run(get())):
+        assert (entry.values, entry.metadata, entry._content_type) == ([2], metadata, "application/json")
+        assert entry.ttl
+        assert entry.context or entry.version
+
+
+@pytest.mark.parametrize("kind", [gramme.Client, gramme.AsyncClient])
+def test_failed_handshake_applies_nothing_and_suggests_http(name, kind):
+    endpoints = os.environ["GRAMME_ENDPOINTS"].replace("http:", "https:")
+    bucket = kind(endpoints, max_attempts=1, timeout=45, attempt_timeout=45).bucket(name)
+    with pytest.raises(gramme.TransportError, match="http://") as failure:
+        asyncio.run(bucket.put("k", 1))
+    assert failure.value.outcome == "none"
+
+
 def test_batch_takes_every_kind_of_key(db, name):
     strong, items, documents = db.strong(name), db.bucket(name).items(b"\xff"), db.bucket("documents")
     batch = db.batch()
@@ -126,7 +175,7 @@ def test_closing_an_async_client_ends_a_waiting_iterator(name, follow):
             await anext(iterator)
             consumer = asyncio.create_task(consume(iterator))
             await db.bucket(name).get("k")
-        with pytest.raises(gramme.GrammeError, match="client-closed"):
+        with pytest.raises(gramme.GrammeError, match=r"^closed:"):
             await asyncio.wait_for(consumer, 40)
 
     asyncio.run(main())

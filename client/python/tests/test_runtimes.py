@@ -194,8 +194,20 @@ def test_presents_its_certificate(node, kind, tmp_path):
 def test_closed_client_sends_nothing(node, kind):
     db = node.client(kind)
     finish(db.close())
-    with pytest.raises(gramme.GrammeError, match="client-closed"):
+    with pytest.raises(gramme.GrammeError, match=r"^closed:"):
         finish(db.bucket("b").put("k", 1))
+    assert not node.requests
+
+
+def test_lock_rejects_the_with_statement_of_the_other_mode(node):
+    async def main():
+        with pytest.raises(TypeError, match="use `async with`"), node.client(gramme.AsyncClient).lock("b", "job"):
+            pass
+        with node.client() as db, pytest.raises(TypeError, match="use `with`"):
+            async with db.lock("b", "job"):
+                pass
+
+    asyncio.run(main())
     assert not node.requests
 
 

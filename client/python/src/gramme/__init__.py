@@ -23,6 +23,7 @@ from ._errors import (
     SiblingsError,
     TransportError,
     UnavailableError,
+    UndecodableError,
 )
 from ._feed import Change, ChangePage
 from ._index import IndexStatus, Row
@@ -93,6 +94,7 @@ __all__ = [
     "StrongBucket",
     "TransportError",
     "UnavailableError",
+    "UndecodableError",
     "Written",
     "sortkeys",
 ]

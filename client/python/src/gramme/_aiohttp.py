@@ -12,7 +12,7 @@ from typing import Any, cast
 import aiohttp
 from yarl import URL
 
-from ._effects import Effect, Emit, NoResponse, Op, Read, Response, Send, Source, T
+from ._effects import Effect, Emit, NoResponse, Op, Read, Response, Send, Source, T, explain_tls
 from ._settings import Settings
 
 _FAILURES = (aiohttp.ClientError, asyncio.TimeoutError, OSError)
@@ -184,4 +184,9 @@ class AsyncioRuntime:
             return Response(response.status, response.headers, await response.read())
         except _FAILURES as error:
             reason = str(error) or f"no response within {request.timeout:.3g} s"
-            return NoResponse(reason, maybe_sent=not isinstance(error, _UNSENT))
+            unsent = isinstance(error, _UNSENT)
+            return NoResponse(
+                reason + (explain_tls(error.__cause__) if unsent else ""),
+                maybe_sent=not unsent,
+                unparsable=isinstance(error, aiohttp.ClientResponseError),
+            )

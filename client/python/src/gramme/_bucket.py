@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
+from datetime import timedelta
 from typing import Any, Literal
 
 from ._call import Attempts, Call, Kind, add_up, administer, pages
@@ -12,7 +13,18 @@ from ._entry import Count, Entry, Written
 from ._feed import ChangePage, Feed
 from ._index import Index
 from ._keys import Keys, PlainKeys, conditions, ttl_parameter
-from ._wire import Duration, Name, dump_json, integer, name_in, query, seconds
+from ._wire import Duration, Name, dump_json, integer, millis, name_bytes, name_in, query, seconds
+
+_UNBOUNDED: Any = ...
+"""The default of a clear's bounds. It is neither `None` nor empty, so that a missing variable cannot clear all keys."""
+
+
+def _selection(**bounds: Name | None) -> str:
+    """Returns the parameters for `prefix`, `start` and `stop`. Omits those that are `None` or empty."""
+    given = {
+        name: name_bytes(bound, name) for name, bound in bounds.items() if bound is not None and bound not in ("", b"")
+    }
+    return query({"prefix": given.get("prefix"), "from": given.get("start"), "to": given.get("stop")})
 
 
 class _Listable(Keys[M, V]):
@@ -28,26 +40,29 @@ class _Listable(Keys[M, V]):
         return pages(self._core, target, "keys", lambda key: self._entry(name_in(key, "key") or "")._with_json(key))
 
     def _list(self, prefix: Name, page_size: int | None) -> str:
-        return self._root + self._read_query + query({"partial": "fail", "prefix": prefix, "limit": page_size})
+        return (
+            self._root + self._read_query + query({"partial": "fail", "limit": page_size}) + _selection(prefix=prefix)
+        )
 
 
 class _Countable(PlainKeys[M, V]):
-    def _count(self, selection: dict[str, Name | None]) -> Op[Count]:
-        target = f"/v1/count/{self._scope}?" + query({**selection, "r": self._options.r})
+    def _count(self, **bounds: Name) -> Op[Count]:
+        target = f"/v1/count/{self._scope}?" + _selection(**bounds) + query({"r": self._options.r})
         return Count(*(yield from add_up(self._core, "GET", target, ("keys", "items", "bytes"))))
 
-    def _clear(self, selection: dict[str, Name | None]) -> Op[int]:
-        for name, bound in selection.items():
-            # A missing variable must not widen a clear to everything.
-            if not isinstance(bound, (str, bytes)):
-                raise TypeError(f"the bound {name!r} of a clear must be str or bytes, not {bound!r}")
-        target = f"/v1/clear/{self._scope}?" + query({**selection, "r": self._options.r, "w": self._options.w})
+    def _clear(self, **bounds: Name) -> Op[int]:
+        for name, bound in bounds.items():
+            if bound in ("", b""):
+                raise ValueError(f"the {name} is empty; omit it to clear without that bound")
+        given = {name: name_bytes(bound, name) for name, bound in bounds.items() if bound is not _UNBOUNDED}
+        target = f"/v1/clear/{self._scope}?" + _selection(**given) + query({"r": self._options.r, "w": self._options.w})
         return (yield from add_up(self._core, "POST", target, ("deleted",)))[0]
 
 
 class Collection(_Countable[M, V]):
-    """The items under one key, ordered by their sort keys. The `key` of its methods is the sort key.
+    """The items under one key, ordered by their sort keys.
 
+    Its methods take a sort key as `key`. For an entry, that is `entry.sort`; `entry.key` names the collection.
     `start` is the lowest sort key of a selection, and `stop` is excluded, also in reverse.
     """
 
@@ -62,7 +77,7 @@ class Collection(_Countable[M, V]):
         page_size: int | None = None,
     ) -> Source[Entry[V]]:
         """Yields the selected items in order, and fetches pages as needed."""
-        selection = query({"prefix": prefix, "from": start, "to": stop, "reverse": reverse, "limit": page_size})
+        selection = _selection(prefix=prefix, start=start, stop=stop) + query({"reverse": reverse, "limit": page_size})
         target = self._root + self._read_query + selection
         return pages(
             self._core, target, "items", lambda item: self._entry(name_in(item, "sort") or "")._with_json(item)
@@ -71,12 +86,12 @@ class Collection(_Countable[M, V]):
     @operation
     def count(self, *, prefix: Name = "", start: Name = "", stop: Name = "") -> Op[Count]:
         """Counts the selected items."""
-        return self._count({"prefix": prefix, "from": start, "to": stop})
+        return self._count(prefix=prefix, start=start, stop=stop)
 
     @operation
-    def clear(self, *, prefix: Name = "", start: Name = "", stop: Name = "") -> Op[int]:
+    def clear(self, *, prefix: Name = _UNBOUNDED, start: Name = _UNBOUNDED, stop: Name = _UNBOUNDED) -> Op[int]:
         """Deletes the selected items, not atomically, and returns their number."""
-        return self._clear({"prefix": prefix, "from": start, "to": stop})
+        return self._clear(prefix=prefix, start=start, stop=stop)
 
 
 class Bucket(_Countable[M, V], _Listable[M, V]):
@@ -95,12 +110,12 @@ class Bucket(_Countable[M, V], _Listable[M, V]):
     @operation
     def count(self, *, prefix: Name = "") -> Op[Count]:
         """Counts the plain keys and items whose key has the prefix."""
-        return self._count({"prefix": prefix})
+        return self._count(prefix=prefix)
 
     @operation
-    def clear(self, *, prefix: Name = "") -> Op[int]:
+    def clear(self, *, prefix: Name = _UNBOUNDED) -> Op[int]:
         """Deletes the plain keys and items whose key has the prefix, not atomically, and returns their number."""
-        return self._clear({"prefix": prefix})
+        return self._clear(prefix=prefix)
 
     @operation
     def settings(self) -> Op[dict[str, Any]]:
@@ -108,8 +123,11 @@ class Bucket(_Countable[M, V], _Listable[M, V]):
         return administer(self._core, "GET", f"/v1/buckets/{self._scope}")
 
     @operation
-    def configure(self, /, **settings: str | int | bool | None) -> Op[dict[str, Any]]:
-        """Changes some settings, such as `siblings="merge"` or `ttl="30m"`, and returns all. `None` resets one."""
+    def configure(self, /, **settings: str | Duration | bool | None) -> Op[dict[str, Any]]:
+        """Changes some settings, such as `siblings="merge"` or `ttl=1800`, and returns all. `None` resets one."""
+        for name, value in settings.items():
+            if isinstance(value, timedelta) or (name == "ttl" and isinstance(value, (int, float))):
+                settings[name] = millis(value, name)
         return administer(self._core, "PATCH", f"/v1/buckets/{self._scope}", dump_json(settings))
 
     @iteration
@@ -177,10 +195,17 @@ class StrongBucket(_Listable[M, V]):
 
     @operation
     def update(
-        self, key: Name, change: Callable[[V], V], *, default: V | None = None, fence: int | None = None
+        self,
+        key: Name,
+        change: Callable[[V], V],
+        *,
+        default: V | None = None,
+        ttl: Duration | None = None,
+        fence: int | None = None,
     ) -> Op[V]:
-        """Atomically replaces the value with the result of `change`, and returns it. Metadata and TTL are kept.
+        """Atomically replaces the value with the result of `change`, and returns it.
 
         After a conflict, `change` runs again. For an absent key, it receives a copy of `default`.
+        Metadata is kept, and so is the TTL unless `ttl` replaces it.
         """
-        return self._update(key, change, default, fence)
+        return self._update(key, change, default, ttl, fence)

@@ -91,11 +91,14 @@ class Attempts:
         core, now = self._core, monotonic()
         endpoint = self.endpoint = core.choose(self._tried, now)
         if core.closed:
-            raise GrammeError("the client is closed", "client-closed")
+            raise GrammeError("the client is closed", "closed")
         limit = max(0.001, min(self._limit, self._deadline - now))
         target = call.target
         target = f"{target}timeout={int(min(limit, 60) * 1000)}ms" if call.takes_timeout else target.rstrip("?&")
         result = yield Send(endpoint.url, call.method, target, call.headers, call.body, limit + call.wait, call.silence)
+        if isinstance(result, NoResponse) and result.unparsable and call.fallback_type and "Accept" not in call.headers:
+            call.headers["Accept"] = call.fallback_type
+            return (yield from self.send(call))
         elapsed = monotonic() - now
         if isinstance(result, Response) and "Gramme-Api" in result.headers and "Gramme-Request-Id" in result.headers:
             core.since = max(core.since, int(result.headers.get("Gramme-Since", 0)))
@@ -150,6 +153,8 @@ class Call(Progress):
     takes_timeout = True
     wait: float = 0
     silence: float | None = None
+    fallback_type: str | None = None
+    """The content type to request if the HTTP library rejects the response."""
 
     def __init__(
         self,
@@ -185,7 +190,7 @@ class Call(Progress):
 
 
 def send_patch(core: Core, target: str, headers: dict[str, str], body: bytes) -> Op[Response]:
-    if core.settings.proxy_resends:
+    if core.settings.behind_proxy:
         return (yield from Call("PATCH", target, Kind.WRITE, headers, body).run(Attempts(core)))
     idle = core.process.idle_senders(target.partition("?")[0])
     try:

@@ -7,6 +7,7 @@ runtime executes the effects with threads or with asyncio. The runtime throws an
 from __future__ import annotations
 
 import functools
+import ssl
 from collections.abc import AsyncGenerator, Callable, Coroutine, Generator, Iterable, Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Concatenate, Generic, ParamSpec, Protocol, TypeAlias, TypeVar, cast, overload
@@ -53,6 +54,15 @@ class Response:
 class NoResponse:
     reason: str
     maybe_sent: bool
+    unparsable: bool = False
+    """Whether the HTTP library rejected the response, as it does if there are too many headers."""
+
+
+def explain_tls(error: BaseException | None) -> str:
+    """Returns the remedy if a failure to connect suggests that the peer does not use TLS."""
+    is_plain = getattr(error, "reason", None) in ("WRONG_VERSION_NUMBER", "RECORD_LAYER_FAILURE")
+    was_closed = isinstance(error, (ssl.SSLEOFError, ConnectionResetError))
+    return "; if the endpoint does not use TLS, use http://" if is_plain or was_closed else ""
 
 
 @dataclass(slots=True)

@@ -10,7 +10,7 @@ from typing import Any, Generic, TypeAlias, TypeVar
 
 from ._codecs import Codec, V
 from ._effects import Response
-from ._errors import SiblingsError
+from ._errors import SiblingsError, UndecodableError
 from ._wire import Name, parse_duration
 
 Resolver: TypeAlias = Callable[[list[V]], V]
@@ -21,9 +21,9 @@ class Entry(Generic[V]):
     """The state of a key or item. It is true if the key has a value. Values are decoded on first use."""
 
     key: Name
-    """The key. A listed name is `bytes` only if it is not UTF-8."""
+    """The key, which for an item is that of its collection. A listed name is `bytes` only if it is not UTF-8."""
     sort: Name | None
-    """The sort key of an item."""
+    """The sort key of an item. Pass it to the methods of its collection."""
     context: str | None = None
     """Identifies the versions that were read, also for an absent key. Pass it to the next write."""
     etag: str | None = None
@@ -41,9 +41,17 @@ class Entry(Generic[V]):
 
     @property
     def values(self) -> list[V]:
-        """All siblings; empty if the key is absent."""
+        """All siblings; empty if the key is absent. Raises `UndecodableError` if the codec fails."""
         if self._values is None:
-            self._values = [self._codec.decode(data) for data in self._data]
+            try:
+                self._values = [self._codec.decode(data) for data in self._data]
+            except Exception as error:
+                sort = "" if self.sort is None else f" with the sort key {self.sort!r}"
+                raise UndecodableError(
+                    f"cannot decode the value of the key {self.key!r}{sort}: {error}; "
+                    "open the bucket with another codec, such as gramme.TEXT or gramme.BYTES",
+                    "undecodable",
+                ) from error
         return self._values
 
     @property
@@ -53,10 +61,7 @@ class Entry(Generic[V]):
 
     @property
     def metadata(self) -> dict[str, str]:
-        """The metadata with names in lower case. Among siblings, the later write of a name wins.
-
-        Each entry is a response header, and the blocking client fails on a response with more than 100 headers.
-        """
+        """The metadata with names in lower case. Among siblings, the later write of a name wins."""
         found = {name[12:].lower(): text for name, text in self._headers.items() if name[:12].lower() == "gramme-meta-"}
         for sibling in sorted(self._siblings, key=lambda sibling: sibling["lastModified"]):
             found.update(sibling.get("metadata", {}))
@@ -67,6 +72,12 @@ class Entry(Generic[V]):
         """The remaining seconds at the time of a get, if the value was written with a TTL."""
         text = self._headers.get("Gramme-Ttl")
         return None if text is None else parse_duration(text, "Gramme-Ttl")
+
+    @property
+    def _content_type(self) -> str | None:
+        if len(self._data) != 1:
+            return None
+        return self._siblings[0].get("contentType") if self._siblings else self._headers.get("Content-Type")
 
     def __bool__(self) -> bool:
         return bool(self._data)

@@ -67,6 +67,10 @@ class SiblingsError(GrammeError):
     """The key has concurrent values, and its bucket was opened without a resolver."""
 
 
+class UndecodableError(GrammeError):
+    """The bucket's codec cannot decode the value that was accessed."""
+
+
 class ConflictError(GrammeError):
     """The change conflicts with the key's state; `code` has the cause."""
 
@@ -109,8 +113,11 @@ _BY_STATUS: dict[int, type[GrammeError]] = {
 def from_problem(problem: Mapping[str, Any], status: int) -> GrammeError:
     name = str(problem.get("type", "invalid-response")).rpartition("/")[2]
     outcome = problem.get("outcome")
+    detail = problem.get("detail", f"the node responded with status {status}")
+    if status == 401:
+        detail = f"{detail}; set the option `token` or GRAMME_TOKEN"
     error = (_BY_TYPE.get(name) or _BY_STATUS.get(status, GrammeError))(
-        problem.get("detail", f"the node responded with status {status}"),
+        detail,
         name,
         outcome if outcome in _OUTCOMES else "unknown",
         retryable=problem.get("retryable") is True,

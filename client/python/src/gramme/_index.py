@@ -53,6 +53,8 @@ class Index(Bound[M], Generic[M, V]):
     @operation
     def create(self, *fields: str) -> Op[IndexStatus]:
         """Creates the index on these JSON Pointers, unless it exists. The nodes build it in the background."""
+        if not fields or not all(isinstance(field, str) for field in fields):
+            raise TypeError(f'pass JSON Pointers as separate arguments, as in create("/city", "/age"), not {fields!r}')
         return _status((yield from administer(self._core, "PUT", self._path, dump_json({"fields": fields}))))
 
     @operation

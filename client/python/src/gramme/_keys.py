@@ -129,8 +129,11 @@ class Keys(Bound[M], Generic[M, V]):
         if session and (contexts := session._read_after(path)):
             headers["Gramme-Read-After"] = contexts
         call = Call("GET", path + self._read_query, Kind.READ, headers)
-        call.wait = wait
+        # Each entry of metadata is a header, unless the value is sent as a siblings document.
+        call.wait, call.fallback_type = wait, "application/vnd.gramme.siblings+json"
         response = yield from call.run(Attempts(self._core))
+        if response.status == 200 and "Accept" in call.headers:
+            response.status = 300
         if session:
             session._remember(path, headers.get("Gramme-Read-After"), response.headers.get("Gramme-Context"))
         return response
@@ -159,11 +162,13 @@ class Keys(Bound[M], Generic[M, V]):
             headers["Gramme-Meta-" + header_name(name)] = header_value(text, f"the metadata {name!r}")
         return self._write("PUT", key, ttl_parameter(ttl), headers, self._options.encode(value))
 
-    def _update(self, key: Name, change: Callable[[V], V], default: V | None, fence: int | None = None) -> Op[V]:
+    def _update(
+        self, key: Name, change: Callable[[V], V], default: V | None, ttl: Duration | None, fence: int | None = None
+    ) -> Op[V]:
         if self._options.codec is JSON:
             exact = copy.copy(self)
             exact._options = replace(self._options, codec=EXACT_JSON)
-            return (yield from exact._update(key, change, default, fence))
+            return (yield from exact._update(key, change, default, ttl, fence))
         tries = 0
         while True:
             tries += 1
@@ -180,24 +185,29 @@ class Keys(Bound[M], Generic[M, V]):
             headers = conditions(entry.etag if entry else None, not entry, entry.context, fence)
             try:
                 if entry and "Gramme-Document" in entry._headers:
-                    yield from self._patch_difference(key, entry, value, headers)
+                    yield from self._patch_difference(key, entry, value, headers, ttl)
                 else:
-                    if len(entry._data) == 1 and (content_type := entry._headers.get("Content-Type")):
+                    if content_type := entry._content_type:
                         headers["Content-Type"] = content_type
-                    ttl = None if entry.ttl is None else max(0.001, entry.ttl - (monotonic() - read_at))
-                    yield from self._put(key, value, headers, ttl, entry.metadata)
+                    remaining = None if entry.ttl is None else max(0.001, entry.ttl - (monotonic() - read_at))
+                    yield from self._put(key, value, headers, remaining if ttl is None else ttl, entry.metadata)
                 return value
             except (ConflictError, PreconditionFailedError) as error:
                 if error.outcome != "none" or tries >= _UPDATE_TRIES:
                     raise
             yield Sleep(backoff(tries, first=0.004, longest=0.2))
 
-    def _patch_difference(self, key: Name, entry: Entry[V], value: V, headers: dict[str, str]) -> Op[None]:
+    def _patch_difference(
+        self, key: Name, entry: Entry[V], value: V, headers: dict[str, str], ttl: Duration | None
+    ) -> Op[None]:
         """Writes only the changed fields, so that concurrent changes of the others survive."""
         codec = self._options.codec
         before = load_exact_json(codec.encode(codec.decode(entry._data[0])))
-        if patch := difference(before, load_exact_json(codec.encode(value))):
-            yield from self._write("PATCH", key, "", headers, dump_exact_json(patch))
+        patch = difference(before, load_exact_json(codec.encode(value)))
+        if ttl is not None:
+            patch["renew"] = True
+        if patch:
+            yield from self._write("PATCH", key, ttl_parameter(ttl), headers, dump_exact_json(patch))
 
 
 def ttl_parameter(ttl: Duration | None) -> str:
@@ -234,12 +244,15 @@ class PlainKeys(Keys[M, V]):
         return self._write("DELETE", key, query({"force": context is None}), conditions(if_match, False, context))
 
     @operation
-    def update(self, key: Name, change: Callable[[V], V], *, default: V | None = None) -> Op[V]:
-        """Reads, resolves siblings, applies `change`, and writes and returns its result. Metadata and TTL are kept.
+    def update(
+        self, key: Name, change: Callable[[V], V], *, default: V | None = None, ttl: Duration | None = None
+    ) -> Op[V]:
+        """Reads, resolves siblings, applies `change`, and writes and returns its result.
 
         After a conflict, `change` runs again. For an absent key, it receives a copy of `default`.
+        Metadata is kept, and so is the TTL unless `ttl` replaces it.
         """
-        return self._update(key, change, default)
+        return self._update(key, change, default, ttl)
 
     @operation
     def patch(

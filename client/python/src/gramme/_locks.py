@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import inspect
 import json
 import math
 import os
@@ -169,6 +170,8 @@ class Lock(Bound[M]):
         return self._acquire()
 
     def __enter__(self: Lock[Blocking]) -> Lease[Blocking]:
+        if inspect.iscoroutinefunction(self._core.runtime.run):
+            raise TypeError("this lock belongs to an AsyncClient; use `async with`")
         lease: Lease[Blocking] = self._core.runtime.run(self._enter())
         return lease
 
@@ -176,6 +179,8 @@ class Lock(Bound[M]):
         self._core.runtime.run(self._exit(error_type))
 
     async def __aenter__(self: Lock[Asyncio]) -> Lease[Asyncio]:
+        if not inspect.iscoroutinefunction(self._core.runtime.run):
+            raise TypeError("this lock belongs to a blocking Client; use `with`")
         lease: Lease[Asyncio] = await self._core.runtime.run(self._enter())
         return lease
 

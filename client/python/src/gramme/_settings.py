@@ -32,7 +32,7 @@ class Options(TypedDict, total=False):
     """The limit of the first attempt, which doubles after each stall; 1 second by default."""
     max_attempts: int
     """The attempts of a call; 8 by default."""
-    proxy_resends: bool
+    behind_proxy: bool
     """Set it if a proxy may resend requests. Patches then use request ids in place of senders."""
 
 
@@ -50,7 +50,7 @@ class Settings:
         self.max_attempts = integer(options.get("max_attempts", 8), "max_attempts")
         if self.max_attempts < 1:
             raise ValueError(f"max_attempts is {self.max_attempts}; it must be at least 1")
-        self.proxy_resends = options.get("proxy_resends", False)
+        self.behind_proxy = options.get("behind_proxy", False)
         self.headers = {"Accept": "*/*", "Accept-Encoding": "identity", "User-Agent": "gramme-python"}
         if token := options.get("token"):
             self.headers["Authorization"] = "Bearer " + header_value(token.strip(), "the token")
@@ -72,7 +72,8 @@ def _parse_endpoint(address: str, default_scheme: str) -> str:
 
 
 def _read_text(path: FilePath) -> str:
-    return Path(path).read_text(encoding="utf-8-sig")
+    data = Path(path).read_bytes()
+    return data.decode("utf-16" if data.startswith((b"\xff\xfe", b"\xfe\xff")) else "utf-8-sig")
 
 
 def _tls_context(options: Options) -> ssl.SSLContext:
@@ -100,10 +101,13 @@ def read_environment() -> tuple[str, Options]:
         raise ValueError("GRAMME_ENDPOINTS is not set: set it to the data addresses of some nodes, separated by commas")
     options: Any = {name: variables[name] for name in ("token", "ca", "cert", "key") if name in variables}
     if "token_file" in variables and "token" not in variables:
+        path = variables["token_file"]
         try:
-            options["token"] = _read_text(variables["token_file"])
+            options["token"] = _read_text(path).strip()
         except (OSError, UnicodeError) as error:
-            raise ValueError(f"cannot read the file in GRAMME_TOKEN_FILE: {type(error).__name__}") from None
+            raise ValueError(f"cannot read the file {path} in GRAMME_TOKEN_FILE: {type(error).__name__}") from None
+        if not options["token"]:
+            raise ValueError(f"the file {path} in GRAMME_TOKEN_FILE is empty; write the access token to it")
     for option, name in (("timeout", "request_timeout"), ("attempt_timeout", "attempt_timeout")):
         if name in variables:
             options[option] = parse_duration(variables[name], "GRAMME_" + name.upper())

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 import queue
-import ssl
 import threading
 import time
 from collections.abc import Generator
@@ -12,9 +11,10 @@ from http.client import HTTPException
 from typing import Any, cast
 
 import urllib3
-from urllib3.exceptions import ConnectTimeoutError, HTTPError
+from urllib3.connection import HTTPSConnection
+from urllib3.exceptions import ConnectTimeoutError, HTTPError, NewConnectionError
 
-from ._effects import Effect, Emit, NoResponse, Op, Read, Response, Send, Source, T
+from ._effects import Effect, Emit, NoResponse, Op, Read, Response, Send, Source, T, explain_tls
 from ._settings import Settings
 
 _MAX_IDLE_CONNECTIONS = 256
@@ -41,7 +41,17 @@ class _HttpPool(urllib3.HTTPConnectionPool):
     QueueCls = _IdleConnections
 
 
+class _HttpsConnection(HTTPSConnection):
+    def connect(self) -> None:
+        """Reports a failed handshake as a failure to connect, because no request was sent."""
+        try:
+            super().connect()
+        except OSError as error:
+            raise NewConnectionError(self, "the TLS handshake failed") from error
+
+
 class _HttpsPool(urllib3.HTTPSConnectionPool):
+    ConnectionCls = _HttpsConnection
     QueueCls = _IdleConnections
 
 
@@ -152,6 +162,10 @@ class BlockingRuntime:
                 return Response(200, response.headers, b"", _Stream(response))
             return Response(response.status, response.headers, response.data or b"")
         except _FAILURES as error:
-            cause = error.args[0] if error.args else None
-            unsent = isinstance(error, ConnectTimeoutError) or isinstance(cause, ssl.SSLCertVerificationError)
-            return NoResponse(str(error.__cause__ or error), maybe_sent=not unsent)
+            unsent = isinstance(error, ConnectTimeoutError)
+            return NoResponse(
+                str(error.__cause__ or error) + (explain_tls(error.__cause__) if unsent else ""),
+                maybe_sent=not unsent,
+                # http.client raises its base class only for too many headers.
+                unparsable=any(type(cause) is HTTPException for cause in error.args),
+            )

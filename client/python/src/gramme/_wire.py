@@ -7,7 +7,7 @@ import math
 import re
 from base64 import b64decode
 from collections.abc import Mapping
-from datetime import timedelta
+from datetime import date, timedelta
 from typing import Any, TypeAlias
 
 Name: TypeAlias = str | bytes
@@ -22,7 +22,9 @@ _ENCODER = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(","
 
 def name_bytes(name: Name, role: str) -> bytes:
     if not isinstance(name, (str, bytes)):
-        raise TypeError(f"the {role} must be str or bytes, not {type(name).__name__}")
+        is_sortable = role in ("sort key", "prefix", "start", "stop") and isinstance(name, (int, float, date))
+        remedy = "; encode a sort key with gramme.sortkeys.encode" if is_sortable else ""
+        raise TypeError(f"the {role} must be str or bytes, not {type(name).__name__}{remedy}")
     if not name:
         raise ValueError(f"the {role} is empty")
     try:

@@ -1,4 +1,4 @@
-"""A cache backend for Django, on an `lww` bucket or on strong keys."""
+"""A cache backend for Django, on a last-writer-wins bucket or on strong keys."""
 
 from __future__ import annotations
 
@@ -32,7 +32,12 @@ def _client(endpoints: tuple[str, ...], **options: Any) -> Client:
 @functools.cache
 def _lww_bucket(client: Client, name: str) -> Bucket[Any]:
     bucket = client.bucket(name, _PICKLE)
-    if bucket.settings().get("siblings") != "lww":
+    siblings = bucket.settings().get("siblings")
+    if siblings == "merge":
+        raise ImproperlyConfigured(
+            f"the cache's bucket {name!r} holds documents; set the option `bucket` to another bucket"
+        )
+    if siblings != "lww":
         raise ImproperlyConfigured(
             f"the cache's bucket {name!r} is not last-writer-wins; run `gramme bucket set {name} siblings=lww`, "
             "or set the option `strong`"

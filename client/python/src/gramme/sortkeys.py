@@ -21,7 +21,11 @@ _FORMATS = {
 
 
 def encode(first: Part, *rest: Part) -> bytes:
-    """Returns a sort key that is ordered by its first part, then by the second, and so on."""
+    """Returns a sort key that is ordered by its first part, then by the second, and so on.
+
+    Each part must have the same type in all sort keys of a collection: `10` and `10.0` have unrelated encodings.
+    Convert numbers from JSON, which may be either, with `int` or `float`.
+    """
     *leading, last = first, *rest
     return prefix(*leading) + _encode(last)
 
