@@ -15,6 +15,7 @@ const SLOW_ATTEMPT_MS = 10_000;
 /** Lets the node's own timeout arrive first, because it names the replicas that failed. */
 const GRACE_MS = 50;
 const NOT_SERVING = new Set(["starting", "draining", "region-not-serving"]);
+const NOT_TLS = new Set<unknown>(["EPROTO", "ERR_SSL_WRONG_VERSION_NUMBER", "ERR_SSL_PACKET_LENGTH_TOO_LONG"]);
 
 /** The attempts of one call: their endpoints, time limits and pauses (rules 3 to 5). */
 export class Attempts {
@@ -189,6 +190,9 @@ export function transportError(endpoint: Endpoint, detail: string, outcome: Outc
 export function describe(error: unknown): string {
   if (!isObject(error)) {
     return String(error);
+  }
+  if (NOT_TLS.has(error.code)) {
+    return `the TLS handshake failed (${String(error.message).trim()}); if the node does not use TLS, use http://`;
   }
   return error.cause ? describe(error.cause) : String([error.message, error.code, error.name].find(Boolean));
 }

@@ -41,7 +41,6 @@ export class Bucket<T> extends Keyspace<T, Name> {
   constructor(scope: Scope<T>) {
     super(scope, (key) => ({
       path: `/v1/kv/${scope.segment}/${scope.cluster.segment(key, "key")}`,
-      name: key,
       names: {bucket: scope.bucket, key},
     }));
     this.#scope = scope;

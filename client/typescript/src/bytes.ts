@@ -1,3 +1,5 @@
+import {shown} from "./arguments.js";
+
 /** A bucket, key, sort key or prefix. Results have a string, unless the name is not UTF-8. */
 export type Name = string | Uint8Array;
 
@@ -9,6 +11,13 @@ const UNRESERVED = /^[\w~-]*$/;
 /** Unlike `instanceof`, this accepts the arrays of other realms, such as frames and test sandboxes. */
 export function isBytes(value: unknown): value is Uint8Array {
   return Object.prototype.toString.call(value) === "[object Uint8Array]";
+}
+
+export function checkName(name: unknown, role: string): void {
+  if (typeof name !== "string" && !isBytes(name)) {
+    const remedy = "convert it, or for sort keys use a codec, as in items(key, {sort: sortKeys.longs})";
+    throw new TypeError(`the ${role} must be a string or a Uint8Array, but is ${shown(name)}; ${remedy}`);
+  }
 }
 
 export function encodeUtf8(text: string): Uint8Array {

@@ -1,6 +1,6 @@
 import {only, positive} from "./arguments.js";
 import {Attempts, describe} from "./attempts.js";
-import {isBytes, percentEncode, type Name} from "./bytes.js";
+import {checkName, isBytes, percentEncode, type Name} from "./bytes.js";
 import {Senders} from "./change.js";
 import {Endpoints} from "./endpoints.js";
 import {expected, GrammeError, localError, type Outcome} from "./errors.js";
@@ -114,8 +114,9 @@ export class Cluster {
 
   /** Validates a name and encodes it for a path (rule 1). */
   segment(name: Name, role: string): string {
-    if ((typeof name !== "string" && !isBytes(name)) || name.length === 0) {
-      throw new TypeError(`the ${role} must be a string or a Uint8Array, and not empty`);
+    checkName(name, role);
+    if (name.length === 0) {
+      throw new TypeError(`the ${role} must not be empty`);
     }
     const encoded = percentEncode(name);
     if (this.transport.isFetch && (encoded === "%2E" || encoded === "%2E%2E")) {

@@ -1,7 +1,7 @@
 import {CALL, only} from "./arguments.js";
 import {bytesOf, type Name} from "./bytes.js";
 import type {Codec} from "./codecs.js";
-import {decode, sortOf, storedInJson, toEntry, type Entry} from "./entries.js";
+import {sortOf, storedInJson, toEntry, withDecoded, type Entry} from "./entries.js";
 import {Keyspace, type Scope} from "./keyspace.js";
 import type {CallOptions, Fields, PageOptions} from "./options.js";
 import {clear, count, paged, type Count, type Pages} from "./pages.js";
@@ -34,6 +34,7 @@ const checkStep = only("prefix from to", CALL);
 /** The items under one key, ordered by their sort keys of type `S`. */
 export class Collection<T, S = Name> extends Keyspace<T, S> {
   readonly #scope: Scope<T>;
+  readonly #key: Name;
   readonly #path: string;
   readonly #sortCodec: Codec<S> | undefined;
 
@@ -43,9 +44,10 @@ export class Collection<T, S = Name> extends Keyspace<T, S> {
     super(scope, (sort) => {
       const name = sortCodec ? sortCodec.encode(sort) : (sort as Name);
       const names = {bucket: scope.bucket, key, sort: name};
-      return {path: `/v1/items/${path}/${scope.cluster.segment(name, "sort key")}`, name, names};
+      return {path: `/v1/items/${path}/${scope.cluster.segment(name, "sort key")}`, names};
     });
     this.#scope = scope;
+    this.#key = key;
     this.#path = path;
     this.#sortCodec = sortCodec;
   }
@@ -56,9 +58,9 @@ export class Collection<T, S = Name> extends Keyspace<T, S> {
     const {cluster, codec, resolve} = this.#scope;
     const fields = {...this.#bounds(options), reverse: options.reverse, r: options.r};
     return paged(cluster, {path: `/v1/items/${this.#path}`, fields, member: "items"}, options, (item) => {
-      const name = sortOf(item) ?? "";
-      const sort = this.#sortCodec ? decode(this.#sortCodec, bytesOf(name), name) : (name as S);
-      return Object.assign(toEntry(storedInJson(item), name, codec, resolve), {sort});
+      const names = {key: this.#key, sort: sortOf(item) ?? ""};
+      const sort = () => (this.#sortCodec ? this.#sortCodec.decode(bytesOf(names.sort)) : (names.sort as S));
+      return withDecoded(toEntry(storedInJson(item), names, codec, resolve), "sort", names, sort);
     });
   }
 

@@ -3,7 +3,10 @@ import type {Codec} from "./codecs.js";
 import {localError} from "./errors.js";
 import {isHeader, jsonOf, METADATA_PREFIX, type Reply} from "./request.js";
 
-/** The state of a key or item. An absent one has no values, but may have a context. */
+/**
+ * The state of a key or item. An absent one has no values, but may have a context. If the codec cannot decode a value,
+ * reading `value` or `values` throws an error of the type `undecodable`.
+ */
 export interface Entry<T> {
   /** The value, or the resolver's result for siblings. Without a resolver, reading it throws if there are siblings. */
   readonly value: T | undefined;
@@ -98,21 +101,45 @@ export function storedInReply(reply: Reply): Stored {
   };
 }
 
-export function decode<T>(codec: Codec<T>, bytes: Uint8Array, key: Name): T {
+/** The key and, for an item, the sort key. */
+export type Names = {key: Name; sort?: Name};
+
+/** Adds a decoded property. If decoding fails, only reading that property throws, so an iteration can continue. */
+export function withDecoded<O extends object, P extends string, V>(
+  target: O,
+  property: P,
+  names: Names,
+  decode: () => V,
+): O & Record<P, V> {
   try {
-    return codec.decode(bytes);
+    (target as Record<P, V>)[property] = decode();
   } catch (error) {
-    const message = `the codec cannot decode ${show(key)}; use the codec that wrote it, or codecs.bytes`;
-    throw localError("undecodable", message, error);
+    const subject = property === "sort" ? show(names) : `the value of ${show(names)}`;
+    const get = () => {
+      throw localError(
+        "undecodable",
+        `the codec cannot decode ${subject}; use the codec that wrote it, or codecs.bytes`,
+        error,
+      );
+    };
+    Object.defineProperty(target, property, {enumerable: true, get});
   }
+  return target as O & Record<P, V>;
 }
 
 /** Decodes the values, and leaves the resolution of siblings until `value` is read (rule 3). */
-export function toEntry<T>(stored: Stored, key: Name, codec: Codec<T>, resolve: BucketOptions<T>["resolve"]): Entry<T> {
-  const values = stored.values.map((bytes) => decode(codec, bytes, key));
-  const entry = {value: values[0], values, context: stored.context, etag: stored.etag, metadata: stored.metadata};
+export function toEntry<T>(
+  stored: Stored,
+  names: Names,
+  codec: Codec<T>,
+  resolve: BucketOptions<T>["resolve"],
+): Entry<T> {
+  const {values, context, etag, metadata} = stored;
+  const entry = withDecoded({value: undefined, context, etag, metadata}, "values", names, () =>
+    values.map((bytes) => codec.decode(bytes)),
+  );
   if (values.length <= 1) {
-    return entry;
+    return withDecoded(entry, "value", names, () => entry.values[0]);
   }
   let resolved: {value: T} | undefined;
   return Object.defineProperty(entry, "value", {
@@ -120,13 +147,14 @@ export function toEntry<T>(stored: Stored, key: Name, codec: Codec<T>, resolve: 
     get() {
       if (!resolve) {
         const remedy = "give the bucket a resolve function, or read all values with siblings()";
-        throw localError("siblings", `${show(key)} has ${values.length} siblings; ${remedy}`);
+        throw localError("siblings", `${show(names)} has ${values.length} siblings; ${remedy}`);
       }
-      return (resolved ??= {value: resolve([...values])}).value;
+      return (resolved ??= {value: resolve([...entry.values])}).value;
     },
   });
 }
 
-function show(key: Name): string {
-  return `the key ${JSON.stringify(isBytes(key) ? new TextDecoder().decode(key) : key)}`;
+function show({key, sort}: Names): string {
+  const quote = (name: Name) => JSON.stringify(isBytes(name) ? new TextDecoder().decode(name) : name);
+  return `${sort === undefined ? "" : `the sort key ${quote(sort)} of `}the key ${quote(key)}`;
 }

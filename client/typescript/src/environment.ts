@@ -53,10 +53,11 @@ function readFile(name: string): string | undefined {
     const bytes = process.getBuiltinModule("node:fs").readFileSync(path);
     return bytes.toString(bytes[0] === 0xff && bytes[1] === 0xfe ? "utf16le" : "utf8").trim();
   } catch (error) {
-    // The message omits the value, which may be the secret itself instead of its path.
+    // The other variables may hold a private key instead of its path.
+    const file = name === "GRAMME_TOKEN_FILE" ? `${path}: ` : "";
     const code = (error as {code?: string}).code ?? "unreadable";
     // eslint-disable-next-line preserve-caught-error -- the cause contains the value
-    throw new TypeError(`${name} must be the path of a readable file (${code})`);
+    throw new TypeError(`${name} must be the path of a readable file (${file}${code})`);
   }
 }
 
@@ -65,6 +66,11 @@ function tokenFile(): (() => string) | undefined {
   const first = readFile("GRAMME_TOKEN_FILE");
   if (first === undefined) {
     return undefined;
+  }
+  if (first === "") {
+    throw new TypeError(
+      `GRAMME_TOKEN_FILE must name a file with a token, but ${variable("GRAMME_TOKEN_FILE")} is empty`,
+    );
   }
   let token = first;
   let readAt = now();

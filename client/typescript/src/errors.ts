@@ -63,7 +63,13 @@ export function localError(type: string, message: string, cause?: unknown): Gram
 export function problemError(problem: Record<string, unknown>, origin: Partial<Failure>): GrammeError {
   const text = (name: string) => (typeof problem[name] === "string" ? problem[name] : undefined);
   const type = text("type")?.split("/").pop() ?? "internal";
-  return new GrammeError(`${type}: ${text("detail") ?? text("title") ?? "the request failed"}`, {
+  // The node's remedies name HTTP headers, which a caller of this client does not set.
+  const detail =
+    type === "lock-held"
+      ? `the lock is held by ${text("holder") || "another client"}; to wait for it, set or raise waitMs`
+      : (text("detail") ?? text("title") ?? "the request failed");
+  const remedy = origin.status === 401 ? "; set the option token, or GRAMME_TOKEN for fromEnv" : "";
+  return new GrammeError(`${type}: ${detail}${remedy}`, {
     status: typeof problem.status === "number" ? problem.status : undefined,
     ...origin,
     type,

@@ -1,3 +1,4 @@
+import {kindOf, shown} from "./arguments.js";
 import {randomId} from "./bytes.js";
 
 // JSON.parse and JSON.stringify cannot handle the digits of a large integer before Node.js 21. Such a number therefore
@@ -23,8 +24,8 @@ export function parseJson(text: string): unknown {
 }
 
 /**
- * Like `JSON.stringify`, but writes a `bigint` with all its digits, and rejects `NaN` and infinities. A `number` beyond
- * ±(2^53 − 1) is written with an exponent, because it is not an exact integer.
+ * Like `JSON.stringify`, but writes a `bigint` with all its digits, and rejects values that it would lose, such as
+ * `NaN`, a `Map` or a promise. A `number` beyond ±(2^53 − 1) is written with an exponent, because it is not exact.
  */
 export function stringifyJson(root: unknown): string {
   const prefix = (marker ??= randomId());
@@ -34,18 +35,25 @@ export function stringifyJson(root: unknown): string {
     if (typeof own === "bigint") {
       return prefix + own.toString();
     }
-    if (typeof value !== "number" || Math.abs(value) <= Number.MAX_SAFE_INTEGER) {
-      return value;
+    const lost = value === null && kindOf(this[name]) === "Date" ? "an invalid date" : lostInJson(value);
+    if (lost) {
+      throw new TypeError(`JSON cannot represent ${lost}${name && `, the value of "${name}"`}`);
     }
-    if (!Number.isFinite(value)) {
-      throw new TypeError(`JSON cannot represent ${value}${name && `, the value of "${name}"`}`);
-    }
-    return prefix + value.toExponential();
+    return typeof value === "number" && Math.abs(value) > Number.MAX_SAFE_INTEGER
+      ? prefix + value.toExponential()
+      : value;
   }) as string | undefined;
   if (text === undefined) {
     throw new TypeError(`JSON cannot represent a value of type ${typeof root}; to remove a value, delete its key`);
   }
   return text.includes(prefix) ? text.replace(new RegExp(`"${prefix}([^"]+)"`, "g"), "$1") : text;
+}
+
+function lostInJson(value: unknown): string | undefined {
+  if (isObject(value)) {
+    return kindOf(value) === "Object" ? undefined : `a value ${shown(value)}`;
+  }
+  return typeof value === "number" && !Number.isFinite(value) ? String(value) : undefined;
 }
 
 /**

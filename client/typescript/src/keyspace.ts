@@ -4,7 +4,15 @@ import {encodeUtf8, toBase64, type Name} from "./bytes.js";
 import {Change} from "./change.js";
 import type {Cluster} from "./cluster.js";
 import {codecs, keepDigits, type Codec} from "./codecs.js";
-import {storedInJson, storedInReply, toEntry, type BucketOptions, type Entry, type Stored} from "./entries.js";
+import {
+  storedInJson,
+  storedInReply,
+  toEntry,
+  type BucketOptions,
+  type Entry,
+  type Names,
+  type Stored,
+} from "./entries.js";
 import {writeFields} from "./options.js";
 import type {Conditions, Fields, InBatch, ReadOptions, ValueOptions, WriteOptions} from "./options.js";
 import {difference, encodePatch, type Patch} from "./patch.js";
@@ -70,8 +78,7 @@ export interface Scope<T> {
 /** The route of one key or item, and its names for a batch. */
 export interface Address {
   path: string;
-  name: Name;
-  names: Record<string, Name>;
+  names: Names & {bucket: Name};
 }
 
 const WRITE = "w pw regions";
@@ -104,8 +111,9 @@ export class Keyspace<T, K> {
   async get(key: K, options: ReadOptions = {}): Promise<Entry<T>> {
     check.get(options);
     const address = this.#address(key);
-    const entry = this.#entry(address, storedInReply(await this.#read(address, options)));
-    return entry.values.length > 1 ? {...entry, value: entry.value} : entry;
+    const stored = storedInReply(await this.#read(address, options));
+    const entry = this.#entry(address, stored);
+    return stored.values.length > 1 ? {...entry, value: entry.value} : entry;
   }
 
   /** Reads all concurrent values without resolving them. */
@@ -199,7 +207,7 @@ export class Keyspace<T, K> {
   }
 
   #entry(address: Address, stored: Stored): Entry<T> {
-    return toEntry(stored, address.name, this.#scope.codec, this.#scope.resolve);
+    return toEntry(stored, address.names, this.#scope.codec, this.#scope.resolve);
   }
 
   #readCall({path}: Address, {r, pr, regions, consistent}: ReadOptions): Call {

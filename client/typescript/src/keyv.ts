@@ -95,7 +95,7 @@ export class KeyvGramme {
     const check = async () => {
       if ((await this.#bucket.settings()).siblings !== "lww") {
         const remedy = `configure({siblings: "lww"}) on an unused bucket`;
-        throw new TypeError(`the bucket ${JSON.stringify(this.#name)} is not last-write-wins; call ${remedy}`);
+        throw new TypeError(`the bucket ${JSON.stringify(this.#name)} is not last-writer-wins; call ${remedy}`);
       }
     };
     return (this.#checked ??= check().catch((error: unknown) => {

@@ -1,4 +1,4 @@
-import {duration, only} from "./arguments.js";
+import {duration, only, shown} from "./arguments.js";
 import {RETRY_WINDOW_MS} from "./change.js";
 import type {Cluster} from "./cluster.js";
 import {expected, GrammeError, leastCertain, type Outcome} from "./errors.js";
@@ -39,7 +39,7 @@ export class Acquisition {
     checkOptions(options);
     const {ttlMs = 10_000, waitMs = 0} = options;
     if (typeof waitMs !== "number" || !(waitMs >= 0)) {
-      throw new RangeError(`waitMs must be a number that is not negative, but is ${String(waitMs)}`);
+      throw new RangeError(`waitMs must be a number that is not negative, but is ${shown(waitMs)}`);
     }
     this.#cluster = cluster;
     this.#path = path;

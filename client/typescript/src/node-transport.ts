@@ -58,6 +58,10 @@ export function nodeTransport(tls: TlsOptions | undefined): Transport {
           exchange.maybeSent = true;
         }
       });
+      request.on("error", ({code = ""}: NodeJS.ErrnoException) => {
+        // In TLS 1.3, a node refuses a client's certificate after "secureConnect", but before it reads a request.
+        exchange.maybeSent &&= !/^ERR_SSL_.*_ALERT_.*(CERTIFICATE|UNKNOWN_CA)/.test(code);
+      });
       request.end(body);
       return exchange;
     },

@@ -67,7 +67,7 @@ export interface WriteOptions extends CallOptions {
 
 /** The conditions of a write. They are exact only for strong keys. */
 export interface Conditions {
-  /** Requires this ETag. */
+  /** Requires this ETag. An explicit `undefined` is an error. */
   ifMatch?: string;
   /** Requires that the key is absent. */
   ifAbsent?: boolean;

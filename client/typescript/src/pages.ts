@@ -1,3 +1,4 @@
+import type {Name} from "./bytes.js";
 import {Change} from "./change.js";
 import type {Cluster} from "./cluster.js";
 import type {WireEntry} from "./entries.js";
@@ -82,6 +83,13 @@ export async function count(cluster: Cluster, {path, fields}: Selection, options
 }
 
 export async function clear(cluster: Cluster, {path, fields}: Selection, options: CallOptions): Promise<number> {
+  for (const [name, value] of Object.entries(fields)) {
+    if (name in options && (value === undefined || (value as Name | null)?.length === 0)) {
+      throw new RangeError(
+        `the option ${name} of a clear must not be empty or undefined; omit it to clear without that limit`,
+      );
+    }
+  }
   let deleted = 0;
   let cursor: string | undefined;
   const change = new Change("idempotent");

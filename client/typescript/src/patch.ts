@@ -1,5 +1,5 @@
 import {only, toInt64} from "./arguments.js";
-import {isObject, stringifyJson} from "./json.js";
+import {isObject, stringifyJson, withDigitsOf} from "./json.js";
 
 /** A JSON value other than an array or an object. */
 export type Scalar = string | number | bigint | boolean | null;
@@ -14,7 +14,7 @@ export interface Patch {
   replace?: Record<string, unknown>;
   /** Sets these fields. An object is merged into its field. */
   set?: Record<string, unknown>;
-  /** Removes elements from sets. They are compared as JSON text, so `1` does not remove another client's `1.0`. */
+  /** Removes elements from sets. They are compared as JSON text, except that `1` also removes another client's `1.0`. */
   remove?: Record<string, readonly Scalar[]>;
   /** Adds elements to sets. */
   add?: Record<string, readonly Scalar[]>;
@@ -29,7 +29,13 @@ const checkMembers = only("merge unset replace set remove add inc renew");
 export function encodePatch(patch: Patch): string {
   checkMembers(patch);
   Object.entries(patch.inc ?? {}).forEach(([path, amount]) => toInt64(amount, `the increment of "${path}"`));
-  return stringifyJson(patch);
+  const spellings = (element: Scalar) =>
+    Number.isSafeInteger(element) ? [element, withDigitsOf([`${element}.0`], element)] : [element];
+  const remove = Object.entries(patch.remove ?? {}).map(([path, elements]): [string, unknown] => [
+    path,
+    Array.isArray(elements) ? elements.flatMap(spellings) : elements,
+  ]);
+  return stringifyJson(remove.length > 0 ? {...patch, remove: Object.fromEntries(remove)} : patch);
 }
 
 /** Returns a patch that names only the fields that differ, so that concurrent changes of the others survive. */

@@ -1,4 +1,4 @@
-import {decodeUtf8, isBytes, percentEncode} from "./bytes.js";
+import {checkName, decodeUtf8, isBytes, percentEncode} from "./bytes.js";
 import type {Change} from "./change.js";
 import type {Endpoint} from "./endpoints.js";
 import {localError} from "./errors.js";
@@ -60,6 +60,9 @@ export function request(method: string, path: string, fields: Fields = {}, body?
     const header = HEADERS[name];
     if (value === undefined) {
       continue;
+    }
+    if (name === "prefix" || name === "from" || name === "to") {
+      checkName(value, `option ${name}`);
     }
     if (header !== undefined) {
       setHeader(headers, header, value);

@@ -60,8 +60,8 @@ export async function definition(
 }
 
 export function keyedEntry<T>({codec, resolve}: Scope<T>, entry: WireEntry): KeyedEntry<T> {
-  const key = keyOf(entry);
-  return Object.assign(toEntry(storedInJson(entry), key, codec, resolve), {key, sort: sortOf(entry)});
+  const names = {key: keyOf(entry), sort: sortOf(entry)};
+  return Object.assign(toEntry(storedInJson(entry), names, codec, resolve), names);
 }
 
 /** A secondary index over the JSON values of a bucket. */
@@ -76,7 +76,10 @@ export class Index<T> {
   }
 
   /** Creates the index on one to three JSON Pointers, unless it exists. The nodes build it in the background. */
-  create(fields: readonly string[], options: CallOptions = {}): Promise<IndexStatus> {
+  async create(fields: readonly string[], options: CallOptions = {}): Promise<IndexStatus> {
+    if (!Array.isArray(fields) || fields.some((field) => typeof field !== "string")) {
+      throw new TypeError('the fields of an index must be an array of JSON Pointers, such as ["/author"]');
+    }
     return this.#send("PUT", options, {fields});
   }
 

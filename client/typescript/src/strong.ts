@@ -3,7 +3,7 @@ import {membersOf, type Operation, type WireResult} from "./batch.js";
 import {decodeUtf8, toBase64, type Name} from "./bytes.js";
 import {Change} from "./change.js";
 import {keepDigits} from "./codecs.js";
-import {decode, keyOf, storedInJson, storedInReply, type Stored} from "./entries.js";
+import {keyOf, storedInJson, storedInReply, withDecoded, type Stored} from "./entries.js";
 import type {Scope} from "./keyspace.js";
 import {writeFields} from "./options.js";
 import type {CallOptions, Conditions, Fields, InBatch, ListOptions, ValueOptions} from "./options.js";
@@ -180,8 +180,8 @@ export class StrongBucket<T> {
   }
 
   #entry(key: Name, {values: [bytes], etag, metadata}: Stored, version: string | undefined): StrongEntry<T> {
-    const value = bytes && decode(this.#scope.codec, bytes, key);
-    return {value, version: bytes && BigInt(version as string), etag, metadata};
+    const entry = {version: bytes && BigInt(version as string), etag, metadata};
+    return withDecoded(entry, "value", {key}, () => bytes && this.#scope.codec.decode(bytes));
   }
 }
 

@@ -70,7 +70,40 @@ test("siblings keep their metadata in an update, and a value that is not JSON na
   const [{values, metadata}] = await bucket.entries().toArray();
   assert.deepEqual([values, metadata], [[20], {owner: "ops"}]);
   await db.bucket(name, {codec: codecs.text}).put("text", "hello");
-  await assert.rejects(bucket.get("text", {consistent: true, pr: 2}), {type: "undecodable", message: /"text"/});
+  const text = await bucket.get("text", {consistent: true, pr: 2});
+  assert.throws(() => text.value, {type: "undecodable", message: /"text"/});
+});
+
+test("an undecodable value or sort key fails only when it is read", async () => {
+  const name = randomUUID();
+  await db.bucket(name, {codec: codecs.text}).items("k").put("word", "hello");
+  await db.strong(name, {codec: codecs.text}).put("k", "hello");
+  const items = db.bucket(name).items("k", {sort: sortKeys.longs});
+  await items.put(1n, "one");
+  const [good, bad] = await items.range().toArray();
+  assert.deepEqual([good.sort, good.value], [1n, "one"]);
+  assert.throws(() => bad.sort, {type: "undecodable", message: /decode the sort key "word" of the key "k"/});
+  assert.throws(() => bad.values, {type: "undecodable", message: /value of the sort key "word".*codecs\.bytes/});
+  const strong = await db.strong(name).get("k");
+  assert.throws(() => strong.value, {type: "undecodable"});
+});
+
+test("the missing ETag of an absent key in a batch does not make a write unconditional", async () => {
+  const strong = db.strong(randomUUID());
+  const [{value: absent}] = await db.batch([strong.op.get("k")]);
+  await strong.put("k", "theirs");
+  await assert.rejects(strong.put("k", "mine", {ifMatch: absent.etag}), /use ifAbsent/);
+  assert.equal((await strong.get("k")).value, "theirs");
+});
+
+test("a patch removes a set's element that another client wrote as 1.0", async () => {
+  const name = randomUUID();
+  const documents = db.bucket(name);
+  await documents.configure({siblings: "merge"});
+  const asFloat = (url, init) => fetch(url, {...init, body: '{"add":{"/s":[1.0,2,3]}}'});
+  await Gramme.fromEnv({fetch: asFloat}).bucket(name).patch("k", {});
+  await documents.patch("k", {remove: {"/s": [1, 2]}});
+  assert.deepEqual((await documents.get("k")).value, {s: [3]});
 });
 
 test("a signal ends a watch of a strong key and a feed", async () => {
@@ -97,7 +130,7 @@ test("waiters hold a lock one at a time, and a wait that runs out fails with loc
   const order = [];
   const work = async ({token}) => {
     order.push(token);
-    await assert.rejects(db.lock(name, "job", {waitMs: 50}), {type: "lock-held", outcome: "none"});
+    await assert.rejects(db.lock(name, "job", {waitMs: 50}), {type: "lock-held", outcome: "none", message: /waitMs/});
     order.push(token);
   };
   await Promise.all([1, 2, 3].map(() => db.withLock(name, "job", {ttlMs: 600_000, waitMs: Infinity}, work)));

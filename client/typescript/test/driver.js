@@ -28,6 +28,7 @@ const json = (call) => db(call).bucket(call.bucket);
 const strong = (call) => db(call).strong(call.bucket, {codec: latin1});
 const items = (call) => bucket(call).items(call.key);
 const valuesOf = ({values, context}) => ({values, context});
+const given = (options) => Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));
 const nothing = () => null;
 const append = (call) => (value) => (value ?? "") + call.append;
 const setFields = (call) => json(call).update(call.key, (value) => ({...value, ...call.fields}));
@@ -66,7 +67,7 @@ const operations = {
   update: (call) => bucket(call).update(call.key, append(call)),
   keys: (call) => bucket(call).keys({prefix: call.prefix, pageSize: call.pageSize}).toArray(),
   count: (call) => bucket(call).count({prefix: call.prefix}),
-  clear: (call) => bucket(call).clear({prefix: call.prefix}),
+  clear: (call) => bucket(call).clear(given({prefix: call.prefix})),
   batch,
   "item.siblings": (call) => items(call).siblings(call.sort).then(valuesOf),
   "item.put": (call) => items(call).put(call.sort, call.value, {context: call.context}),
@@ -98,7 +99,7 @@ const operations = {
     const entry = await strong(call).get(call.key);
     return entry.value === undefined ? null : entry;
   },
-  "strong.put": (call) => strong(call).put(call.key, call.value, {ifMatch: call.ifMatch, fence: call.fence}),
+  "strong.put": (call) => strong(call).put(call.key, call.value, given({ifMatch: call.ifMatch, fence: call.fence})),
   "strong.create": (call) => strong(call).put(call.key, call.value, {ifAbsent: true}),
   "strong.delete": (call) => strong(call).delete(call.key),
   "strong.add": (call) => strong(call).add(call.key, call.amount),

@@ -53,5 +53,5 @@ test.it("lets the cluster expire a value", async ({expect}) => {
 });
 
 test.it("refuses to write to a bucket that keeps siblings", async ({expect}) => {
-  await expect(new KeyvGramme(db, randomUUID()).set("k", "v")).rejects.toThrow("not last-write-wins");
+  await expect(new KeyvGramme(db, randomUUID()).set("k", "v")).rejects.toThrow("not last-writer-wins");
 });

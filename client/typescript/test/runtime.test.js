@@ -5,7 +5,9 @@ import {getEventListeners, once} from "node:events";
 import {mkdtempSync, readFileSync, rmSync, writeFileSync} from "node:fs";
 import http from "node:http";
 import https from "node:https";
+import net from "node:net";
 import {tmpdir} from "node:os";
+import {Duplex} from "node:stream";
 import {test} from "node:test";
 import {inspect, promisify} from "node:util";
 import {Gramme, GrammeError} from "gramme-client";
@@ -30,6 +32,13 @@ function temporaryDirectory(t) {
   const directory = mkdtempSync(`${tmpdir()}/gramme-`);
   t.after(() => rmSync(directory, {recursive: true}));
   return directory;
+}
+
+async function createCertificate(directory) {
+  const [cert, key] = [`${directory}/cert`, `${directory}/key`];
+  const request = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=app";
+  await run("openssl", [...request.split(" "), "-addext", "subjectAltName=IP:127.0.0.1", "-out", cert, "-keyout", key]);
+  return [cert, key];
 }
 
 /** Runs a CommonJS program with only these variables, and returns its output. */
@@ -58,9 +67,8 @@ test("a process exits although its client is open and holds a lease, and ignores
 
 test("presents a client certificate and a token from the files that the environment names", async (t) => {
   const directory = temporaryDirectory(t);
-  const [cert, key, token] = ["cert", "key", "token"].map((name) => `${directory}/${name}`);
-  const request = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=app";
-  await run("openssl", [...request.split(" "), "-addext", "subjectAltName=IP:127.0.0.1", "-out", cert, "-keyout", key]);
+  const [cert, key] = await createCertificate(directory);
+  const token = `${directory}/token`;
   writeFileSync(token, "\uFEFFsecret\r\n", "utf16le");
   const tls = {ca: readFileSync(cert), cert: readFileSync(cert), key: readFileSync(key), requestCert: true};
   const identify = ({socket, headers}) => [200, `${socket.getPeerCertificate().subject.CN} ${headers.authorization}`];
@@ -69,6 +77,41 @@ test("presents a client certificate and a token from the files that the environm
   const source = 'Gramme.fromEnv().bucket("b").get("k").then((entry) => console.log(entry.value))';
   assert.equal(await program(source, env), "app Bearer secret");
   await assert.rejects(program(source, {...env, GRAMME_REQUEST_TIMEOUT: "45"}), /must be a duration with a unit/);
+});
+
+test("an empty or missing token file is an error that names its path", async (t) => {
+  const directory = temporaryDirectory(t);
+  writeFileSync(`${directory}/empty`, "\n");
+  for (const path of [`${directory}/empty`, `${directory}/missing`]) {
+    const env = {GRAMME_ENDPOINTS: "127.0.0.1", GRAMME_TOKEN_FILE: path};
+    await assert.rejects(program("Gramme.fromEnv()", env), ({stderr}) => stderr.includes(path));
+  }
+});
+
+test("a refused token names its option and its variable", async (t) => {
+  const db = new Gramme({endpoints: await serve(t, () => [401, problem("unauthenticated", "none")]), ...PATIENT});
+  await assert.rejects(db.bucket("b").get("k"), /option token.*GRAMME_TOKEN/);
+});
+
+test("a TLS handshake with a plain server has no effect, and suggests http://", async (t) => {
+  const db = new Gramme({endpoints: `https://${await serve(t, never)}`, maxAttempts: 1, ...PATIENT});
+  await assert.rejects(db.bucket("b").put("k", 1), {outcome: "none", message: /use http:\/\//});
+});
+
+test("a TLS handshake that lacks a client certificate has no effect", async (t) => {
+  const [cert, key] = await createCertificate(temporaryDirectory(t));
+  const secure = https.createServer({cert: readFileSync(cert), key: readFileSync(key), requestCert: true});
+  // The wrapper keeps the socket open, so that no reset can overtake the server's alert.
+  const server = net.createServer((socket) => {
+    const wrapper = new Duplex({read() {}, write: (chunk, _encoding, done) => socket.write(chunk, done)});
+    socket.on("data", (chunk) => wrapper.push(chunk)).on("error", () => {});
+    secure.emit("connection", wrapper);
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  t.after(() => server.close());
+  const endpoints = `127.0.0.1:${server.address().port}`;
+  const db = new Gramme({endpoints, tls: {ca: readFileSync(cert)}, maxAttempts: 1, ...PATIENT});
+  await assert.rejects(db.bucket("b").put("k", 1), {outcome: "none", message: /certificate required/});
 });
 
 test("errors and inspected clients do not contain the token", async (t) => {

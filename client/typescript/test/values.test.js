@@ -53,10 +53,10 @@ test("sort keys have the encodings of the Java SDK", () => {
   assert.throws(() => longs.encode(2n ** 63n), RangeError);
 });
 
-test("invalid arguments fail before any request", async () => {
+test("invalid arguments fail before any request", async (t) => {
   const fetch = test.mock.fn();
   const db = new Gramme({endpoints: "127.0.0.1", fetch});
-  const bucket = db.bucket("b");
+  const [bucket, strong, promise] = [db.bucket("b"), db.strong("b"), Promise.resolve()];
   for (const [call, message] of [
     [() => bucket.put("k", 1, {ttl: 5}), /unknown option "ttl".*ttlMs/],
     [() => bucket.put("k", 1, {ttlMs: 0}), /ttlMs must be a positive number/],
@@ -69,8 +69,29 @@ test("invalid arguments fail before any request", async () => {
     [() => db.strong("b").add("k", 2 ** 53), /safe integer/],
     [() => db.batch([Promise.resolve()]), /bucket\.op\.get/],
     [() => db.lock("b", "k", {waitMs: -1}), /waitMs/],
+    [() => bucket.put("k", promise), /await missing/],
+    [() => bucket.put("k", {id: promise}), /await missing.*"id"/],
+    [() => bucket.put("k", 1, promise), /await missing/],
+    [() => bucket.delete("k", {force: promise}), /force.*await missing/],
+    [() => bucket.clear(promise), /await missing/],
+    [() => bucket.patch("k", promise), /await missing/],
+    [() => bucket.put("k", [new Set([1])]), /of type Set/],
+    [() => bucket.put("k", {at: new Date(NaN)}), /invalid date.*"at"/],
+    [() => bucket.patch("k", {inc: new Map([["/n", 1]])}), /inc.*of type Map/],
+    [() => strong.put("k", 1, {fence: undefined}), /fence is undefined/],
+    [() => bucket.op.put("k", 1, {ifMatch: undefined}), /ifMatch is undefined/],
+    [() => bucket.clear({prefix: ""}), /prefix of a clear/],
+    [() => bucket.clear({prefix: undefined}), /prefix of a clear/],
+    [() => bucket.items("k").clear({from: new Uint8Array()}), /from of a clear/],
+    [() => bucket.items("k").clear({to: undefined}), /to of a clear/],
+    [() => bucket.items("k").get(9), /sort key must be.*sortKeys/],
+    [() => bucket.items("k").range({from: 9}).toArray(), /from must be.*sortKeys/],
+    [() => bucket.items("k").count({to: 9n}), /to must be.*sortKeys/],
+    [() => bucket.count({prefix: 9}), /prefix must be a string/],
+    [() => bucket.index("i").create("/author"), /array of JSON Pointers/],
+    [() => strong.add("k", "1"), /but is the string "1"/],
   ]) {
-    await assert.rejects(call, message);
+    await t.test(String(call), () => assert.rejects(async () => call(), message));
   }
   assert.equal(fetch.mock.callCount(), 0);
 });
