@@ -8,6 +8,8 @@ import io.gramme.ring.FeatureLevel;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The member {@code restore} of a batch's writes. Of four nodes, one is no owner and forwards the write. */
 class RestoreBatchTest {
@@ -71,6 +73,30 @@ class RestoreBatchTest {
             assertThat(send(http, "get", "'key':'siblings" + node + "'").at("/siblings/0/value"))
                     .hasToString(json("{'a':1,'b':2}"));
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true,true", "true,false", "false,true", "false,false"})
+    void refusesADocumentThatHasChangedAndReturnedToItsEtag(boolean asDocument, boolean byIncrements) {
+        SimHttpClient http = new SimHttpClient(SimHttpCluster.start(4).data(0));
+        http.expect(201, json("PUT /v1/buckets/b {'siblings':'merge'}"));
+        send(http, "patch", "'key':'k','patch':{'merge':{'junk':true},'inc':{'/n':110}}");
+        JsonNode listed = send(http, "get", "'key':'k'");
+        if (byIncrements) {
+            send(http, "patch", "'key':'k','patch':{'inc':{'/n':1}}");
+            send(http, "patch", "'key':'k','patch':{'inc':{'/n':-1}}");
+        } else {
+            send(http, "patch", "'key':'k','patch':{'merge':{'junk':true}}");
+        }
+        String put = "'key':'k','value':{'n':10},'document':" + asDocument + ",'ifMatch':" + listed.path("etag");
+
+        JsonNode stale = send(http, "put", put + ",'restore':true,'context':" + listed.path("context"));
+
+        JsonNode current = send(http, "get", "'key':'k'");
+        assertThat(current.at("/siblings/0/value")).hasToString(json("{'junk':true,'n':110}"));
+        assertThat(stale.path("status").asInt()).isEqualTo(412);
+        restore(http, put + ",'context':" + current.path("context"));
+        assertThat(send(http, "get", "'key':'k'").at("/siblings/0/value")).hasToString(json("{'n':10}"));
     }
 
     @Test

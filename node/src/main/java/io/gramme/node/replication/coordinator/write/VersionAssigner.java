@@ -97,7 +97,7 @@ final class VersionAssigner {
             return new AlreadyApplied(retry);
         }
         LiveView view = shard.liveView(local, bucket);
-        RequestFailure refusal = WriteConditions.check(request, view, route);
+        RequestFailure refusal = WriteConditions.check(request, local, view, route);
         boolean overwrites = context == null && !view.isNotFound();
         if (refusal == null && overwrites && request.requiresContext(bucket)) {
             refusal = refused(Reason.CONTEXT_REQUIRED, WriteConditions.CONTEXT_TO_OVERWRITE, 0);

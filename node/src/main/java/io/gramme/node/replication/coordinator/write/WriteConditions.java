@@ -68,8 +68,8 @@ final class WriteConditions {
     }
 
     /** Returns the failure if a precondition does not hold for the view, otherwise {@code null}. */
-    static @Nullable RequestFailure check(WriteRequest request, LiveView view, Route route) {
-        RequestFailure failure = checkEtags(request, view, route);
+    static @Nullable RequestFailure check(WriteRequest request, KeyRecord record, LiveView view, Route route) {
+        RequestFailure failure = checkEtags(request, record, view, route);
         if (failure == null && request.options().preconditions().rejectSiblings() && leavesSiblings(request, view)) {
             return conflict(
                     Reason.CONFLICT,
@@ -86,7 +86,7 @@ final class WriteConditions {
      */
     static @Nullable RequestFailure checkDocument(
             WriteRequest request, KeyRecord record, LiveView view, long nowMillis, Route route) {
-        RequestFailure failure = checkEtags(request, view, route);
+        RequestFailure failure = checkEtags(request, record, view, route);
         if (failure != null || !request.options().preconditions().rejectSiblings() || view.isNotFound()) {
             return failure;
         }
@@ -100,7 +100,8 @@ final class WriteConditions {
                 : null;
     }
 
-    private static @Nullable RequestFailure checkEtags(WriteRequest request, LiveView view, Route route) {
+    private static @Nullable RequestFailure checkEtags(
+            WriteRequest request, KeyRecord record, LiveView view, Route route) {
         Preconditions preconditions = request.options().preconditions();
         if (preconditions.ifNoneMatchAny() && !view.isNotFound()) {
             return conflict(Reason.PRECONDITION_FAILED, "the key exists", view, route);
@@ -109,7 +110,19 @@ final class WriteConditions {
             String detail = view.isNotFound() ? "the key does not exist" : "the key has a different ETag";
             return conflict(Reason.PRECONDITION_FAILED, detail, view, route);
         }
-        return null;
+        return isStaleRestore(request, record)
+                ? conflict(Reason.PRECONDITION_FAILED, "the document has changed since it was read", view, route)
+                : null;
+    }
+
+    /** A document's ETag recurs with its JSON, but entries that the context misses would mix with the saved value. */
+    private static boolean isStaleRestore(WriteRequest request, KeyRecord record) {
+        CausalContext context = request.context();
+        return request.options().mode().isRestore()
+                && !request.options().preconditions().ifMatch().isEmpty()
+                && context != null
+                && record.isDocument()
+                && !context.covers(record.context());
     }
 
     /**
