@@ -232,7 +232,7 @@ final class SnapshotCommand {
             try (OutputStream buffered = new BufferedOutputStream(out, BUFFER_BYTES)) {
                 snapshot.read((key, view) -> {
                     if (ExportFormatter.includes(key, view)) {
-                        buffered.write(lines.line(key, view));
+                        buffered.write(lines.line(key, view, snapshot.isDocument(key)));
                         keyCount.incrementAndGet();
                     }
                 });

@@ -124,6 +124,11 @@ public final class SnapshotMerger implements AutoCloseable {
         return readers.stream().mapToInt(SnapshotReader::damageCount).sum();
     }
 
+    /** Whether the key is a plain key or an item of a merge bucket. */
+    public boolean isDocument(Key key) {
+        return !key.isStrong() && buckets.siblings(key.bucket()) == Siblings.MERGE;
+    }
+
     /** Passes all keys to the sink and returns their number. */
     public long read(KeySink sink) throws IOException {
         long keyCount = 0;

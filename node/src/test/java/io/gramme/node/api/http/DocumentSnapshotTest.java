@@ -123,6 +123,20 @@ class DocumentSnapshotTest {
     }
 
     @Test
+    void anExportMarksOnlyTheKeysOfMergeBucketsAsDocuments() throws IOException {
+        a.createMergeBucket();
+        a.patch("hits?w=3", INCREMENT);
+        new SimHttpClient(cluster.data(0)).expect(204, "PUT /v1/kv/plain/k?w=3 1");
+
+        assertThat(export(List.of(cluster.nodes().snapshotPart(0))))
+                .hasSize(2)
+                .filteredOn(line -> line.contains("'document':true"))
+                .singleElement()
+                .asString()
+                .contains("'key':'hits'");
+    }
+
+    @Test
     void anExportHasItemsAndExpiriesButNoDeletedDocuments() throws IOException {
         a.createMergeBucket();
         a.patch("post/item?w=3&ttl=1h", "{'merge':{'price':1.50}}");
@@ -175,7 +189,8 @@ class DocumentSnapshotTest {
         List<String> lines = new ArrayList<>();
         ExportFormatter format = new ExportFormatter();
         try (SnapshotMerger snapshot = SnapshotMerger.open(parts, cluster.clock(1))) {
-            snapshot.read((key, view) -> lines.add(new String(format.line(key, view), UTF_8).replace('"', '\'')));
+            snapshot.read((key, view) ->
+                    lines.add(new String(format.line(key, view, snapshot.isDocument(key)), UTF_8).replace('"', '\'')));
         }
         return lines;
     }

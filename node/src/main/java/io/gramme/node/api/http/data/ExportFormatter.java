@@ -19,8 +19,12 @@ public final class ExportFormatter {
         return !key.isStrong() || !Leases.isLease(view.siblings().get(0).content());
     }
 
-    /** Returns the line, including its terminator, for a key with at least one value. */
-    public byte[] line(Key key, LiveView view) {
+    /**
+     * Returns the line, including its terminator, for a key with at least one value.
+     *
+     * @param isDocument whether an import may exceed a document's limits, and expects a merge bucket
+     */
+    public byte[] line(Key key, LiveView view, boolean isDocument) {
         ObjectNode document = Json.object();
         Json.putBytes(document, "bucket", key.bucket());
         Json.putKey(document, key);
@@ -30,6 +34,9 @@ public final class ExportFormatter {
             document.put("type", "item");
         } else if (key.isStrong()) {
             document.put("type", "strong");
+        }
+        if (isDocument) {
+            document.put("document", true);
         }
         return JsonLines.line(document).getBytes();
     }
