@@ -9,6 +9,7 @@ import io.gramme.ring.FeatureLevel;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Path operations, renewals and reserialized retries, in single requests and in batches. */
@@ -74,5 +75,32 @@ class PathOperationsRouteTest {
             assertThat(client.expectRejected(409, "older-members", KEY, patch)).contains("feature level 5");
         }
         client.patch(204, KEY, "{'merge':{'a':1}}");
+    }
+
+    /** The SDK sends a merge patch instead only after the outcome {@code none}. */
+    @Test
+    void belowFeatureLevel5TheRejectionOfASendersFirstAttemptIsDefinite() {
+        SimHttpCluster cluster = SimHttpCluster.startAt(FeatureLevel.SUPPORTED.atMost(4), 3, Map.of());
+        SimHttpClient http = DocumentClient.of(cluster, 0).withMergeBucket().http();
+        String set = "{'set':{'/a':1}}";
+        Map<List<String>, String> outcomes = Map.of(
+                List.of("Gramme-Sequence", "s:1"), "none",
+                List.of("Gramme-Sequence", "s:1", "Via", "1.1 proxy"), "none",
+                List.of("Gramme-Sequence", "s:1", "Gramme-Repeat", "true"), "unknown",
+                List.of("Idempotency-Key", "id"), "unknown");
+
+        outcomes.forEach((headers, outcome) -> {
+            String[] all = Stream.concat(
+                            headers.stream(), Stream.of("Content-Type", "application/vnd.gramme.patch+json"))
+                    .toArray(String[]::new);
+            StatusTableTest.assertProblem(
+                    http.send("PATCH " + KEY + " " + json(set), all), 409, "older-members", outcome);
+        });
+        JsonNode results = http.batch(
+                "",
+                Stream.of("'sequence':'s:2'", "'sequence':'s:2','repeat':true", "'idempotencyKey':'id'")
+                        .map(identity -> operation(identity + ",'patch':" + set))
+                        .toList());
+        assertThat(results.findValuesAsText("outcome")).containsExactly("none", "unknown", "unknown");
     }
 }

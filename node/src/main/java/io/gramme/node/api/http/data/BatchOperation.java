@@ -154,6 +154,11 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Action act
                 || (action instanceof Strong strong && strong.attempt().id() != null);
     }
 
+    /** Whether the operation is a valid patch with a sequence. */
+    boolean hasSender() {
+        return action instanceof Write write && write.mutation() instanceof Mutation.Patch patch && patch.sequenced();
+    }
+
     boolean isRestore() {
         return (action instanceof Write write
                         && write.writeOptions().options().mode().isRestore())

@@ -408,7 +408,7 @@ public final class BatchRoutes {
             json.put("status", problem.status());
             Problem reported = operation.name().equals("get")
                     ? problem
-                    : exchange.copyRisk(operation.hasId()).adjustOutcome(problem);
+                    : exchange.copyRisk(operation.hasId()).adjustOutcome(problem, operation.hasSender());
             reported = operation.repeat() ? reported.forRepeat() : reported;
             json.set("problem", reported.document(operation.name(), PATH, exchange.requestId()));
             return json;

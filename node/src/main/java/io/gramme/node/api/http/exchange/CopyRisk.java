@@ -48,12 +48,17 @@ public enum CopyRisk {
         return hasId && (repeat == null || RepeatHeader.isRepeat(repeat)) ? WITH_ID : NONE;
     }
 
-    /** Makes the outcome unknown if another copy may have succeeded. An invalid request fails in every copy. */
-    public Problem adjustOutcome(Problem problem) {
+    /**
+     * Makes the outcome unknown if another copy may have succeeded. An invalid request fails in every copy.
+     *
+     * @param hasSender whether the change is a patch with a sequence. Its client must rule copies out, and the SDK
+     *     relies on a definite {@code older-members} to send another form of the patch.
+     */
+    public Problem adjustOutcome(Problem problem, boolean hasSender) {
         if (this == WITHOUT_ID && REFUSALS.contains(problem.type())) {
             return problem.withUnknownOutcome();
         }
-        boolean dependsOnNode = problem.retryable() || problem.type().equals("older-members");
+        boolean dependsOnNode = problem.retryable() || (problem.type().equals("older-members") && !hasSender);
         return this != NONE && dependsOnNode ? problem.forCopy() : problem;
     }
 }

@@ -66,7 +66,7 @@ public final class HttpExchange {
     public static void reject(HttpServerRequest request, Problem problem, String requestId) {
         Problem reported = RepeatHeader.adjustOutcome(
                 CopyRisk.of(request.method(), request.path(), request::getHeader)
-                        .adjustOutcome(problem),
+                        .adjustOutcome(problem, request.getHeader(Headers.SEQUENCE) != null),
                 request.method(),
                 request.getHeader(Headers.REPEAT));
         if (problem.status() == 503) {
@@ -352,8 +352,8 @@ public final class HttpExchange {
             call.setHeader(HttpHeaders.RETRY_AFTER, "1");
         }
         call.setHeader(HttpHeaders.CONTENT_TYPE, Headers.PROBLEM_JSON);
-        Problem reported =
-                RepeatHeader.adjustOutcome(copyRisk().adjustOutcome(problem), method(), header(Headers.REPEAT));
+        Problem forCopies = copyRisk().adjustOutcome(problem, header(Headers.SEQUENCE) != null);
+        Problem reported = RepeatHeader.adjustOutcome(forCopies, method(), header(Headers.REPEAT));
         send(problem.status(), Json.bytes(reported.document(operation(), path(), requestId)), problem);
     }
 
