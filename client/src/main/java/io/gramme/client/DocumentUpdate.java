@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class DocumentUpdate<K, V> {
     static final int MAX_TRIES = 100;
-    private static final Set<String> UNSUPPORTED_PATCH = Set.of("invalid-patch", "older-members");
+    private static final Set<String> UNSUPPORTED_PATCH =
+            Set.of("invalid-patch", "older-members", "wrong-type", "value-too-large");
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(2), Duration.ofMillis(200));
 
     private final CompletableFuture<Optional<V>> result = new CompletableFuture<>();
@@ -121,8 +122,8 @@ final class DocumentUpdate<K, V> {
     }
 
     /**
-     * Puts the whole value only if no patch can express the change: a value is not JSON, the change has too many fields,
-     * or the cluster's feature level lacks renewals.
+     * Puts the whole value only if no patch can express the change: a value is no document, the change has too many fields
+     * or bytes, or the cluster's feature level lacks renewals.
      */
     private CompletableFuture<Void> patchOrPut(Read<V> read, byte[] before, V changed, WriteOptions conditional) {
         Supplier<CompletableFuture<Void>> put = () -> BucketUpdate.put(

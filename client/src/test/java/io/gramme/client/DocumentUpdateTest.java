@@ -117,7 +117,7 @@ class DocumentUpdateTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"400, invalid-patch", "409, older-members"})
+    @CsvSource({"400, invalid-patch", "409, older-members", "409, wrong-type", "413, value-too-large"})
     void aBucketsUpdatePutsConditionallyIfThePatchIsUnsupported(int status, String type) {
         updateThroughBucket(WriteOptions.defaults(), inMergeBucket("e", "{'other':1}"), problem(status, type), WRITTEN);
         assertThat(cluster.request(2).method()).isEqualTo("PUT");
