@@ -283,7 +283,8 @@ public final class AsyncBucket<K, V> {
      *
      * <p>In a merge bucket, the update works like {@link Documents#update(Object, Supplier, UnaryOperator,
      * WriteOptions)}: it writes only the changed fields, and starts again if the document has changed. That needs nodes
-     * of release 0.5.0.
+     * of release 0.5.0. A document without an expiry time does not get the bucket's TTL; pass {@link
+     * WriteOptions#withTtl} to give it one.
      *
      * @param initial supplies the value to change if the key has none
      * @param change computes the new value; may be called more than once and must not return {@code null}
