@@ -267,17 +267,53 @@ class BackupSimTest {
     @Test
     void aRestoredSnapshotBeginsANewGeneration() throws IOException {
         Moment snapshot = start(ClusterShape.of(3));
-        List<SimFiles> disks = new ArrayList<>();
-        for (int machine = 0; machine < 3; machine++) {
-            disks.add(SimSnapshots.restore(
-                    cluster.simulation().loop(),
-                    SimSnapshots.begin(cluster.node(machine).node()),
-                    cluster.machine(machine).disk()));
-        }
+        List<SimFiles> disks = takeSnapshot(1).get(0);
         fixture.putAll(6, 18, "lost");
         Moment beforeRestore = fixture.awaitBackedUp();
 
-        for (int machine = 0; machine < 3; machine++) {
+        restore(disks, snapshot);
+
+        assertNewGeneration(snapshot, beforeRestore);
+    }
+
+    /** Both restores begin the same term, and give each disk the same generation. */
+    @Test
+    void aSecondRestoreBeginsANewGenerationToo() throws IOException {
+        Moment snapshot = start(ClusterShape.of(3));
+        List<List<SimFiles>> copies = takeSnapshot(2);
+        restore(copies.get(0), snapshot);
+        cluster.run(Duration.ofSeconds(40));
+        fixture.putAll(6, 18, "lost");
+        Moment betweenRestores = fixture.awaitBackedUp();
+
+        restore(copies.get(1), snapshot);
+
+        fixture.assertRestores(fixture.awaitBackedUp());
+        fixture.assertRestores(betweenRestores);
+        assertThat(fixture.generations()).isEqualTo(3);
+    }
+
+    /** Returns sets of restored disks, each with one disk for every machine. */
+    private List<List<SimFiles>> takeSnapshot(int copies) throws IOException {
+        List<List<String>> parts = cluster.running().stream()
+                .map(node -> SimSnapshots.begin(node.node()))
+                .toList();
+        List<List<SimFiles>> sets = new ArrayList<>();
+        while (sets.size() < copies) {
+            List<SimFiles> disks = new ArrayList<>();
+            for (int machine = 0; machine < parts.size(); machine++) {
+                disks.add(SimSnapshots.restore(
+                        cluster.simulation().loop(),
+                        parts.get(machine),
+                        cluster.machine(machine).disk()));
+            }
+            sets.add(disks);
+        }
+        return sets;
+    }
+
+    private void restore(List<SimFiles> disks, Moment snapshot) throws IOException {
+        for (int machine = 0; machine < disks.size(); machine++) {
             cluster.machine(machine).kill(Crash.syncedOnly());
             cluster.machine(machine).insertDisk(disks.get(machine));
         }
@@ -285,8 +321,6 @@ class BackupSimTest {
         fixture.await("the nodes serve", cluster::allServing);
         fixture.values.clear();
         fixture.values.putAll(snapshot.values());
-
-        assertNewGeneration(snapshot, beforeRestore);
     }
 
     @Test

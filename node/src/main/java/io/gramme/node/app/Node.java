@@ -198,6 +198,7 @@ public final class Node {
     }
 
     private void connectListeners() {
+        rings.register().onTermVote(shards.notices()::onClusterRestored);
         rings.ringStore().onRing(this::onRing);
         publisher.setRingRequestListener(rings::fetchIfNewer);
         membership.setListener(new Membership.Listener() {

@@ -154,6 +154,10 @@ final class NodeShards {
                 config.repair().ledgerRetention().toMillis());
     }
 
+    NoticeService notices() {
+        return notices;
+    }
+
     private NodeFeeds connectFeeds(
             List<ShardCoordinator> shardCoordinators, Membership membership, BackgroundBudget budget) {
         return new NodeFeeds(

@@ -47,6 +47,9 @@ public final class NoticeService {
     /** How long a request for the end of the log waits for the log writer. */
     private static final long COMMIT_TIMEOUT_MILLIS = 1_500;
 
+    /** More than the clocks may differ, and less than a restored node waits before it proposes a new term. */
+    private static final long RESTORE_MARGIN_MILLIS = 3_000;
+
     private final Ports ports;
     private final Partitions partitions;
     private final long keepMillis;
@@ -58,6 +61,7 @@ public final class NoticeService {
     private final Set<Poll> awaitingCommits = new LinkedHashSet<>();
 
     private @Nullable ChangeLog log;
+    private long restoredMillis;
     private boolean awaitsWriter;
     private int activePolls;
     private boolean reading;
@@ -107,7 +111,7 @@ public final class NoticeService {
                     new FeedPosition(generation, position.position(), position.gapStart()),
                     end,
                     (int) ((endNanos - arrivedNanos) / 1_000_000),
-                    HybridClock.millis(ports.horizon().getAsLong()),
+                    Math.max(restoredMillis, HybridClock.millis(ports.horizon().getAsLong())),
                     keepMillis);
         }
 
@@ -135,6 +139,14 @@ public final class NoticeService {
     /** Starts serving once the store is open. */
     public void open(ChangeLog openedLog) {
         log = openedLog;
+    }
+
+    /**
+     * Makes feeds refuse older cursors for as long as this process runs. Their terms and generations do not suffice,
+     * because a second restore repeats those of the first.
+     */
+    public void onClusterRestored() {
+        restoredMillis = ports.clock().wallMillis() - RESTORE_MARGIN_MILLIS;
     }
 
     /** @param onReply receives {@code null} if the log cannot be read now */
