@@ -165,7 +165,15 @@ final class ClusterLink {
 
     private CliResponse fetchSourceAt(URI address) {
         try {
-            return requireCluster(BackupRoutes.require(http.send(address, CliRequest.get(BackupRoutes.SOURCE))));
+            CliResponse source =
+                    requireCluster(BackupRoutes.require(http.send(address, CliRequest.get(BackupRoutes.SOURCE))));
+            if (source.json().path("homeUnreachable").asBoolean()) {
+                throw new CommandFailure(
+                        ExitCodes.UNAVAILABLE,
+                        address + " is cut off from the home region, so its bucket settings, indexes and tokens may be"
+                                + " outdated");
+            }
+            return source;
         } catch (NodeHttp.NoNodeReachable e) {
             throw new CommandFailure(
                     e.exitCode(),

@@ -98,6 +98,18 @@ class ClusterLinkIT {
     }
 
     @Test
+    void pollsAndReportsMoveOnFromANodeThatIsCutOffFromTheHomeRegion() {
+        first.setMembers(first.node.address(), second.node.address());
+        link.fetchSource();
+        first.on("GET /v1/admin/backup/source", "{\"cluster\":\"ours\",\"homeUnreachable\":true}");
+
+        assertThat(link.fetchSource().has("homeUnreachable")).isFalse();
+        link.report(BackupRoutes.PROGRESS, Json.object());
+
+        assertThat(second.requests("PUT")).hasSize(1);
+    }
+
+    @Test
     void neverAdoptsAnotherClusterAtAnAdvertisedAdminAddress() {
         first.setMembers(second.node.address());
         second.become("theirs");

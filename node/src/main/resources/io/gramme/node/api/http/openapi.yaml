@@ -3036,6 +3036,7 @@ components:
         term: {type: integer, description: The term of the node's ring.}
         members: {type: integer, description: The number of members in the home region.}
         partitions: {type: integer}
+        homeUnreachable: {type: boolean, description: "Present if the node is cut off from the home region, so that an agent must use another node."}
         requiredLocation: {type: string, description: "The location that an admin has set. Agents of other locations stay idle, and their reports are ignored."}
         buckets: {type: array, items: {type: object, required: [settings], properties: {bucket: {type: string}, bucketBase64: {type: string}, settings: {type: object}}}}
         indexes: {type: array, items: {type: object, required: [name, fields], properties: {bucket: {type: string}, bucketBase64: {type: string}, name: {type: string}, fields: {type: array, items: {type: string}}}}}

@@ -69,6 +69,27 @@ class RegionHealthTest {
     }
 
     @Test
+    void aRegionThatIsCutOffFromTheHomeRegionMarksItsBackupSource() {
+        RegionFixture fixture = startCluster("eu:2,us:3");
+        fixture.runUntil("healthy", () -> reasons(fixture, 3).isEmpty());
+        assertThat(backupSource(fixture, 3).has("homeUnreachable")).isFalse();
+        fixture.cut("us");
+        fixture.run(Duration.ofSeconds(25));
+
+        new SimHttpClient(fixture.http.data(0)).expect(201, "PUT /v1/buckets/b {\"ttl\":\"1h\"}");
+
+        assertThat(backupSource(fixture, 0).has("homeUnreachable")).isFalse();
+        assertThat(backupSource(fixture, 3).findValuesAsText("bucket")).doesNotContain("b");
+        assertThat(backupSource(fixture, 3).path("homeUnreachable").asBoolean()).isTrue();
+    }
+
+    private static JsonNode backupSource(RegionFixture fixture, int node) {
+        return new SimHttpClient(fixture.http.admin(node))
+                .expect(200, "GET /v1/admin/backup/source")
+                .json();
+    }
+
+    @Test
     void reportsACutAndItsLagSeparatelyUntilTheRegionCatchesUp() {
         RegionFixture fixture = startCluster("eu:3,us:3");
         fixture.runUntil("healthy", () -> reasons(fixture, 0).isEmpty());

@@ -120,6 +120,11 @@ public final class BackupDocuments {
                 .put("time", backup.status().nowMillis())
                 .put("members", ring.members().inRegion(home).size())
                 .put("partitions", ring.shape().partitions().count());
+        if (RegionHealth.unreachableRegions(sources.views.current(), ring).stream()
+                .anyMatch(region -> region.id() == home)) {
+            // This is no refusal, because a restore in this region still needs the document's times.
+            json.put("homeUnreachable", true);
+        }
         if (!backup.status().requiredLocation().isEmpty()) {
             json.put("requiredLocation", backup.status().requiredLocation());
         }
