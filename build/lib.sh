@@ -28,6 +28,25 @@ await() { # SECONDS COMMAND...
   done
 }
 
+# Starts the conformance suite's cluster as $server, unless CONFORMANCE_NODES names one. Call it from the repository's root.
+start_conformance_cluster() {
+  if [ -z "${CONFORMANCE_NODES:-}" ]; then
+    client/conformance/run --serve >"$work/cluster" 2>&1 &
+    server=$!
+  fi
+}
+
+conformance_cluster_has_started() { grep -q CONFORMANCE_NODES= "$work/cluster" || ! kill -0 "$server"; }
+
+# Waits for that cluster, and exports its addresses.
+await_conformance_cluster() {
+  if [ -n "$server" ]; then
+    await 900 conformance_cluster_has_started
+    CONFORMANCE_NODES=$(sed -n 's/^export CONFORMANCE_NODES=//p' "$work/cluster" | grep .) || { cat "$work/cluster" >&2; return 1; }
+    export CONFORMANCE_NODES
+  fi
+}
+
 # An exit trap for scripts that use $gramme to run a local cluster in $work/nodes. It also resumes the process $paused
 # and stops the process $server, if they are set.
 remove_local_cluster() {
