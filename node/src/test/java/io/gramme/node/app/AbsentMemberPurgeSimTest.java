@@ -1,5 +1,7 @@
 package io.gramme.node.app;
 
+import static io.gramme.node.app.DocumentFixture.A;
+import static io.gramme.node.app.DocumentFixture.FALLBACK;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.runtime.sim.Crash;
@@ -124,6 +126,28 @@ class AbsentMemberPurgeSimTest {
         fixture.run(Duration.ofSeconds(10));
 
         assertThat(fixture.read(2, key, 3)).isInstanceOf(ReadResult.NotFound.class);
+    }
+
+    @Test
+    void keepsAnExpiredDocumentWhoseRenewalOnlyTheMemberHas() {
+        DocumentFixture document =
+                new DocumentFixture(4, "replication.r", "1", "repair.purgeAfter", "1m", "repair.interval", "20s");
+        document.put("{'user':'ann'}").ttl(Duration.ofSeconds(60)).w(3).succeedsAt(A);
+        SimFiles backup = document.node(A).spec.files.crashImage(Crash.syncedOnly());
+        document.isolate(A, FALLBACK);
+        document.run(Duration.ofSeconds(20));
+        document.patch("{'renew':true}").ttl(Duration.ofDays(1)).w(2).succeedsAt(A);
+        document.node(FALLBACK).kill();
+        document.node(A).kill();
+        document.node(A).spec.files = backup;
+        document.heal();
+        document.start(A);
+        document.run(PurgeFixture.PURGE_CYCLE);
+
+        document.start(FALLBACK);
+        document.run(Duration.ofSeconds(30));
+
+        assertThat(document.awaitConverged()).isEqualTo("{'user':'ann'}");
     }
 
     /** Purges the key while the member is down, and returns the owners' disks from before it was written. */

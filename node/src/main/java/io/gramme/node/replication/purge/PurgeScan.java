@@ -98,7 +98,10 @@ final class PurgeScan {
         }
         KeyRecord record = present.stored().record();
         long dueMillis = PurgeRules.saturatedAdd(PurgeRules.deadSinceMillis(record), ageMillis);
-        if (dueMillis <= nowMillis) {
+        if (dueMillis <= nowMillis && record.isDocument() && !allMembersUp) {
+            // A member may hold a renewal. It keeps the dots of the entries, so the ledger would reject it.
+            deferred++;
+        } else if (dueMillis <= nowMillis) {
             add(new PurgeItem(cursor.key(), header.versionHash(), false), header);
         } else if (Folding.fold(record, foldMillis) != null) {
             add(new PurgeItem(cursor.key(), Folding.digest(record, foldMillis), true), header);
