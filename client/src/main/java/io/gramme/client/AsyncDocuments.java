@@ -171,7 +171,6 @@ public final class AsyncDocuments<K, V> {
         Key fullKey = bucket.fullKey(key);
         requireNonNull(context, "the context is null: use Context.none() to patch the current document");
         return withFallback(
-                fullKey,
                 patch,
                 options,
                 form -> bucket.write(
@@ -185,13 +184,11 @@ public final class AsyncDocuments<K, V> {
 
     /** Sends a patch, and then its fallback if the cluster's feature level is too low. */
     private <T> CompletableFuture<T> withFallback(
-            Key key, EncodedPatch patch, WriteOptions options, Function<EncodedPatch, CompletableFuture<T>> send) {
+            EncodedPatch patch, WriteOptions options, Function<EncodedPatch, CompletableFuture<T>> send) {
         RequestDispatcher requests = bucket.callExecutor().requests();
         PatchFallbacks fallbacks = requests.patchFallbacks();
         EncodedPatch first = fallbacks.choose(
-                key,
                 patch.with(requireNonNull(options, AsyncBucket.NULL_OPTIONS)),
-                options,
                 requests.wire().nanos());
         if (first.fallbackJson() == null) {
             return send.apply(first);
@@ -214,7 +211,6 @@ public final class AsyncDocuments<K, V> {
             K key, EncodedPatch patch, WriteOptions options, Function<FinalResponse, T> decoder) {
         Key fullKey = bucket.fullKey(key);
         return withFallback(
-                fullKey,
                 patch,
                 options,
                 form -> sendAndRead(

@@ -17,19 +17,21 @@ record EncodedPatch(String json, boolean commutes, @Nullable String fallbackJson
         return new EncodedPatch("{\"inc\":{\"\":" + amount + "}}", true, null);
     }
 
-    /** Adds the renewal of the TTL if the options request it. */
+    /**
+     * Adds the renewal of the TTL if the options request it.
+     *
+     * <p>A patch with a request id takes its fallback form at every feature level. Any process may repeat it after the
+     * level has risen, and a receipt from below level 5 recognizes only the same bytes.
+     */
     EncodedPatch with(WriteOptions options) {
-        return options.renewsTtl()
-                ? new EncodedPatch("{\"renew\":true" + (equals(EMPTY) ? "" : ",") + json.substring(1), false, null)
-                : this;
+        if (options.renewsTtl()) {
+            return new EncodedPatch("{\"renew\":true" + (equals(EMPTY) ? "" : ",") + json.substring(1), false, null);
+        }
+        return options.requestId() == null ? this : fallback();
     }
 
     /** Returns the fallback, or this patch if it has none. */
     EncodedPatch fallback() {
         return fallbackJson == null ? this : new EncodedPatch(fallbackJson, commutes, null);
-    }
-
-    EncodedPatch withoutFallback() {
-        return new EncodedPatch(json, commutes, null);
     }
 }

@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  * counts as missing. A path through an array or a scalar fails with {@link WrongTypeException}. Use {@link #path} for
  * field names that are not constants.
  *
- * <p>A cluster below feature level 5 applies {@code set} and {@code unset} as a {@code merge}, which makes an object of
- * every field on the path.
+ * <p>Below feature level 5, {@code set} and {@code unset} are applied as a {@code merge}, which makes an object of every
+ * field on the path. The same holds at every level for a patch with a {@linkplain WriteOptions#withRequestId request
+ * id}, so that a repeat is recognized across an upgrade, unless the patch also replaces a field or renews the TTL.
  */
 public sealed interface Patch permits PatchBuilder {
     /** Returns a patch without operations, to which they can be added in a loop or under conditions. */

@@ -25,12 +25,12 @@ final class PatchBatchOperation implements BatchOperation {
     private final RequestDispatcher requests;
     private final Key key;
     private final WriteOptions options;
+    private final SentPatches.@Nullable Id id;
     /** The operation's JSON up to the patch. */
     private final String textBeforePatch;
 
     private final int bytes;
     private EncodedPatch patch;
-    private SentPatches.@Nullable Id id;
     private boolean isStarted;
     private SenderPool.@Nullable Sender sender;
     private @Nullable String sequence;
@@ -45,6 +45,7 @@ final class PatchBatchOperation implements BatchOperation {
         this.key = key;
         this.patch = patch.with(options);
         this.options = options;
+        this.id = options.requestId() == null ? null : SentPatches.Id.of(key, options.requestId(), bytesOf(this.patch));
         String text = json.put("idempotencyKey", options.requestId())
                 .put("ifMatch", options.etag())
                 .put("w", options.w())
@@ -62,9 +63,7 @@ final class PatchBatchOperation implements BatchOperation {
 
     /** Chooses between the patch and its fallback. Call it before each request that may contain the patch. */
     void chooseForm() {
-        patch = requests.patchFallbacks()
-                .choose(key, patch, options, requests.wire().nanos());
-        id = options.requestId() == null ? null : SentPatches.Id.of(key, options.requestId(), bytesOf(patch));
+        patch = requests.patchFallbacks().choose(patch, requests.wire().nanos());
     }
 
     /** Whether the cluster may reject the patch for its feature level, so that later operations on the key must wait. */

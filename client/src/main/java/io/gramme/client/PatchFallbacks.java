@@ -1,7 +1,5 @@
 package io.gramme.client;
 
-import io.gramme.ring.Key;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -16,30 +14,14 @@ final class PatchFallbacks {
     /** How long fallbacks are sent at once, before the client checks whether the level has risen. */
     static final Duration RECHECK_INTERVAL = Duration.ofSeconds(10);
 
-    private final SentPatches sentPatches;
     private volatile boolean isSupported;
     private volatile @Nullable Long rejectedNanos;
 
-    PatchFallbacks(SentPatches sentPatches) {
-        this.sentPatches = sentPatches;
-    }
-
     /** Returns the form to send first. */
-    EncodedPatch choose(Key key, EncodedPatch patch, WriteOptions options, long nowNanos) {
-        if (patch.fallbackJson() == null) {
-            return patch;
-        } else if (wasSent(key, patch, options)) {
-            return patch.withoutFallback();
-        }
+    EncodedPatch choose(EncodedPatch patch, long nowNanos) {
         Long sinceNanos = rejectedNanos;
         boolean wasRejected = !isSupported && sinceNanos != null && nowNanos - sinceNanos < RECHECK_INTERVAL.toNanos();
-        return wasRejected || wasSent(key, patch.fallback(), options) ? patch.fallback() : patch;
-    }
-
-    private boolean wasSent(Key key, EncodedPatch patch, WriteOptions options) {
-        SentPatches.Id id =
-                SentPatches.Id.of(key, options.requestId(), patch.json().getBytes(StandardCharsets.UTF_8));
-        return id != null && sentPatches.firstCallNanos(id) != null;
+        return wasRejected ? patch.fallback() : patch;
     }
 
     /** Whether the cluster has applied path operations. Its feature level never falls. */

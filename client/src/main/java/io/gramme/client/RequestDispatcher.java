@@ -34,7 +34,7 @@ final class RequestDispatcher {
     private final SinceVersions sinceVersions;
     private final SenderPool senders;
     private final SentPatches sentPatches = new SentPatches();
-    private final PatchFallbacks patchFallbacks = new PatchFallbacks(sentPatches);
+    private final PatchFallbacks patchFallbacks = new PatchFallbacks();
     private volatile boolean closed;
 
     /** @param tracer {@code null} if requests are not traced */

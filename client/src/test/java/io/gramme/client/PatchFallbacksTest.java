@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.client.VirtualWire.ScriptedResult;
 import io.gramme.client.json.Json;
-import io.gramme.ring.Key;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -62,34 +61,41 @@ class PatchFallbacksTest {
 
     @Test
     void aPatchThatMayHaveBeenAppliedKeepsItsForm() {
-        ScriptedResult rejected = problem(409, "older-members");
-        ScriptedCluster cluster = new ScriptedCluster(LOST, rejected, rejected);
+        ScriptedCluster cluster = new ScriptedCluster(LOST, problem(409, "older-members"));
+
+        assertThat(cluster.wire.run(cluster.client.documents("b").async().patch("k", PATCH)))
+                .isCompletedExceptionally();
+
+        assertThat(bodies(cluster)).containsExactly(BY_PATH, BY_PATH);
+    }
+
+    /** Another process may have sent the same id before the level rose. */
+    @Test
+    void aPatchWithARequestIdHasTheSameBodyAtEveryLevel() throws IOException {
+        ScriptedCluster cluster = new ScriptedCluster(WRITTEN, WRITTEN, WRITTEN, results("{\"status\":204}"));
+        Documents<String, JsonNode> documents = cluster.client.documents("b");
         WriteOptions once = WriteOptions.defaults().withRequestId("once");
 
-        for (int call = 0; call < 2; call++) {
-            assertThat(cluster.wire.run(cluster.client.documents("b").async().patch("k", PATCH, once)))
-                    .isCompletedExceptionally();
-        }
+        cluster.wire.run(documents.async().patch("k", PATCH, once));
+        cluster.wire.run(documents.async().patch("k", PATCH));
+        cluster.wire.run(documents.async().patchAndGet("other", PATCH, once));
+        Batch batch = cluster.client.batch();
+        batch.patch(documents, "third", PATCH, once);
+        cluster.wire.run(batch.send());
 
-        assertThat(bodies(cluster)).containsExactly(BY_PATH, BY_PATH, BY_PATH);
+        assertThat(bodies(cluster)).startsWith(BY_MERGE, BY_PATH, BY_MERGE);
+        assertThat(patches(cluster, 3)).containsExactly(BY_MERGE);
     }
 
     @Test
-    void triesPathOperationsAgainExceptForARepeatedCall() {
-        Key key = Key.of("b", "k");
+    void triesPathOperationsAgainAfterAnInterval() {
         EncodedPatch patch = new EncodedPatch("path", false, "merge");
-        WriteOptions once = WriteOptions.defaults().withRequestId("once");
-        SentPatches sent = new SentPatches();
-        PatchFallbacks fallbacks = new PatchFallbacks(sent);
-        sent.begin(SentPatches.Id.of(key, "once", "merge".getBytes(StandardCharsets.UTF_8)), 0);
+        PatchFallbacks fallbacks = new PatchFallbacks();
         fallbacks.onFallbackApplied(0);
         long laterNanos = PatchFallbacks.RECHECK_INTERVAL.toNanos();
 
-        assertThat(fallbacks.choose(key, patch, WriteOptions.defaults(), laterNanos - 1))
-                .isEqualTo(patch.fallback());
-        assertThat(fallbacks.choose(key, patch, WriteOptions.defaults(), laterNanos))
-                .isEqualTo(patch);
-        assertThat(fallbacks.choose(key, patch, once, laterNanos)).isEqualTo(patch.fallback());
+        assertThat(fallbacks.choose(patch, laterNanos - 1)).isEqualTo(patch.fallback());
+        assertThat(fallbacks.choose(patch, laterNanos)).isEqualTo(patch);
     }
 
     @Test
