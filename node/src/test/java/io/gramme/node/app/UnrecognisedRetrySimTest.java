@@ -12,6 +12,7 @@ import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.WriteRequest.RetryStatus;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.store.causality.DocumentEntry;
+import io.gramme.node.store.causality.LiveView;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,6 +63,34 @@ class UnrecognisedRetrySimTest {
         fixture.run(Duration.ofSeconds(90));
         fixture.increment(1).id(-4).as(RetryStatus.REPEAT).succeedsAt(A);
         assertThat(fixture.awaitConverged()).isEqualTo("112");
+    }
+
+    @Test
+    void aFailedConditionOfAPossibleCopyIsDefiniteUnlessReceiptsAfterItsContextWereEvicted() {
+        fixture.put("1").succeedsAt(A);
+        Write applied = conditionalCopy("{'merge':2}", -1);
+        applied.succeedsAt(A);
+        flood(A, FLOOD_PATCHES);
+        fixture.run(Duration.ofSeconds(1));
+        fixture.increment(1).succeedsAt(A);
+        Write overtaken = conditionalCopy("{'merge':9}", -2);
+        fixture.increment(1).succeedsAt(A);
+
+        for (int node : new int[] {A, B, FALLBACK}) {
+            assertThat(List.of(applied.failsAt(node), overtaken.failsAt(node)))
+                    .allMatch(failure -> failure.reason() == RequestFailure.Reason.PRECONDITION_FAILED)
+                    .extracting(RequestFailure::outcome)
+                    .containsExactly(Outcome.UNKNOWN, Outcome.NONE);
+        }
+    }
+
+    private Write conditionalCopy(String patch, long id) {
+        LiveView read = fixture.read(A);
+        return fixture.patch(patch)
+                .id(id)
+                .ifMatch(read.etag())
+                .context(read.context())
+                .as(RetryStatus.POSSIBLE_COPY);
     }
 
     @Test

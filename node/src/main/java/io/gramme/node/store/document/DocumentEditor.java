@@ -6,6 +6,7 @@ import io.gramme.node.store.causality.DocumentEntry.PatchReceipt;
 import io.gramme.node.store.causality.DocumentEntry.PatchTag;
 import io.gramme.node.store.causality.DocumentEntry.Share;
 import io.gramme.node.store.causality.Dot;
+import io.gramme.node.store.causality.HybridClock;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.Sibling;
 import io.gramme.node.store.causality.SiblingsMode;
@@ -125,6 +126,11 @@ public final class DocumentEditor {
     /** Whether the record may contain a patch that can still be retried, but has evicted its receipt. */
     public boolean hasEvictedRecentReceipt() {
         return evictedUntilMillis != 0 && nowMillis < evictedUntilMillis + PatchReceipts.RETENTION_MILLIS;
+    }
+
+    /** Like {@link #hasEvictedRecentReceipt}, for a patch whose coordinator had seen the context. */
+    public boolean hasEvictedReceiptAfter(CausalContext context) {
+        return hasEvictedRecentReceipt() && evictedUntilMillis >= HybridClock.millis(context.hlc());
     }
 
     /** Applies a patch completely or not at all. */

@@ -338,9 +338,11 @@ final class PatchCommit {
         if (failure == null && needsContext && !view.isNotFound()) {
             failure = Failures.refused(Reason.CONTEXT_REQUIRED, WriteConditions.CONTEXT_TO_OVERWRITE, 0, route);
         }
-        return failure == null
-                ? null
-                : WriteConditions.allowForCopy(request, failure, editor.hasEvictedRecentReceipt());
+        // Only a write that can remove waits for its context, which makes its receipt newer than the context.
+        CausalContext seen = patch.patch.canRemove() ? request.context() : null;
+        boolean mayHaveForgotten =
+                seen == null ? editor.hasEvictedRecentReceipt() : editor.hasEvictedReceiptAfter(seen);
+        return failure == null ? null : WriteConditions.allowForCopy(request, failure, mayHaveForgotten);
     }
 
     private void replicate(
