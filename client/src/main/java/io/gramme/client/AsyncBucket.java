@@ -282,9 +282,8 @@ public final class AsyncBucket<K, V> {
      * a TTL. A bucket's default TTL restarts, as with every write. The content type is that of the codec.
      *
      * <p>In a merge bucket, the update works like {@link Documents#update(Object, Supplier, UnaryOperator,
-     * WriteOptions)}: it writes only the changed fields, and starts again if the document has changed. That needs nodes
-     * of release 0.5.0. A document without an expiry time does not get the bucket's TTL; pass {@link
-     * WriteOptions#withTtl} to give it one.
+     * WriteOptions)}: it writes only the changed fields, and starts again if the document has changed. Below feature
+     * level 5, it may write the whole document.
      *
      * @param initial supplies the value to change if the key has none
      * @param change computes the new value; may be called more than once and must not return {@code null}

@@ -2,7 +2,6 @@ package io.gramme.client;
 
 import static java.util.Objects.requireNonNull;
 
-import io.gramme.client.transport.RawAnswer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -102,7 +101,7 @@ final class DocumentUpdate<K, V> {
         WriteOptions conditional = options.ifMatch(current.etag());
         CompletableFuture<?> written = replacesPut
                 ? patchOrPut(read, before, changed, conditional)
-                : patch(diff(read, before, changed), conditional);
+                : patch(diff(read, before, changed), Context.none(), conditional);
         return written.thenApply(ignored -> Optional.of(changed));
     }
 
@@ -115,10 +114,10 @@ final class DocumentUpdate<K, V> {
                 json -> codec.encode(codec.decode(json, codec.contentType())));
     }
 
-    private CompletableFuture<Void> patch(EncodedPatch patch, WriteOptions conditional) {
+    private CompletableFuture<Void> patch(EncodedPatch patch, Context context, WriteOptions conditional) {
         return patch.equals(EncodedPatch.EMPTY) && !conditional.renewsTtl()
                 ? CompletableFuture.completedFuture(null)
-                : documents.send(key, patch, Context.none(), conditional).thenAccept(written -> {});
+                : documents.send(key, patch, context, conditional).thenAccept(written -> {});
     }
 
     /**
@@ -126,18 +125,20 @@ final class DocumentUpdate<K, V> {
      * or bytes, or the cluster's feature level lacks renewals.
      */
     private CompletableFuture<Void> patchOrPut(Read<V> read, byte[] before, V changed, WriteOptions conditional) {
-        Supplier<CompletableFuture<Void>> put = () -> BucketUpdate.put(
-                        documents.bucket(), key, changed, ReplacedVersions.of(read.response, read.nanos), conditional)
-                .thenAccept(written -> {});
+        ReplacedVersions replaced = ReplacedVersions.of(read.response, read.nanos);
+        Supplier<CompletableFuture<Void>> put =
+                () -> BucketUpdate.put(documents.bucket(), key, changed, replaced, conditional)
+                        .thenAccept(written -> {});
         EncodedPatch patch;
         try {
             patch = diff(read, before, changed);
         } catch (RuntimeException notJson) {
             return put.get();
         }
-        RawAnswer raw = read.response.raw();
-        boolean hasBucketTtl = raw.header("gramme-expires") != null && ReplacedVersions.parseTtl(raw) == null;
-        return patch(patch, hasBucketTtl || options.ttl() != null ? conditional.renewingTtl() : conditional)
+        // A renewal applies the bucket's TTL or none, as a put does. A read does not show whether the bucket has one.
+        boolean keepsExpiry = options.ttl() == null && replaced.ttl() != null;
+        // With the context, a busy document can rule out that a proxy's copy of the patch made the condition fail.
+        return patch(patch, replaced.context(), keepsExpiry ? conditional : conditional.renewingTtl())
                 .exceptionallyCompose(failure -> Bucket.cause(failure) instanceof GrammeException rejection
                                 && rejection.outcome() == Outcome.NONE
                                 && UNSUPPORTED_PATCH.contains(
@@ -154,7 +155,8 @@ final class DocumentUpdate<K, V> {
     private void onWriteEnded(int tryNumber, Optional<V> value, @Nullable Throwable failure) {
         if (failure == null) {
             result.complete(value);
-        } else if (Bucket.cause(failure) instanceof PreconditionFailedException rejection
+        } else if (Bucket.cause(failure) instanceof GrammeException rejection
+                && (rejection instanceof PreconditionFailedException || rejection instanceof ConflictException)
                 && rejection.outcome() == Outcome.NONE
                 && tryNumber < MAX_TRIES) {
             CallExecutor calls = documents.bucket().callExecutor();

@@ -93,7 +93,7 @@ class DocumentUpdateTest {
         assertThat(updated.title).isEqualTo("new");
         assertThat(cluster.request(3).method()).isEqualTo("PATCH");
         assertThat(cluster.request(3).headers()).containsEntry("If-Match", "e2");
-        assertThat(cluster.request(3).body()).isEqualTo(bytes("{'merge':{'views':2}}"));
+        assertThat(cluster.request(3).body()).isEqualTo(bytes("{'renew':true,'merge':{'views':2}}"));
     }
 
     @Test
@@ -114,6 +114,26 @@ class DocumentUpdateTest {
         assertThat(cluster.request(1).body()).isEqualTo(renewal);
         updateThroughBucket(WriteOptions.defaults(), withOwnTtl, WRITTEN);
         assertThat(cluster.request(1).body()).isEqualTo(bytes("{'merge':{'views':1}}"));
+    }
+
+    @Test
+    void aBucketsUpdateGivesADocumentWithoutExpiryTheBucketsTtl() {
+        updateThroughBucket(WriteOptions.defaults(), inMergeBucket("e", "{}"), WRITTEN);
+
+        assertThat(cluster.request(1).body()).isEqualTo(bytes("{'renew':true,'merge':{'views':1}}"));
+        assertThat(cluster.request(1).target()).doesNotContain("ttl");
+    }
+
+    @Test
+    void aBucketsUpdateSendsItsContextAndStartsAgainIfACounterHasChanged() {
+        updateThroughBucket(
+                WriteOptions.defaults(),
+                inMergeBucket("e", "{}", "gramme-context", "c1"),
+                problem(409, "conflict"),
+                inMergeBucket("e", "{}", "gramme-context", "c2"),
+                WRITTEN);
+
+        assertThat(cluster.request(3).headers()).containsEntry("Gramme-Context", "c2");
     }
 
     @ParameterizedTest
