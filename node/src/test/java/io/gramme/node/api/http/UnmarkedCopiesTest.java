@@ -178,6 +178,29 @@ class UnmarkedCopiesTest {
     }
 
     @Test
+    void aNodeWithoutStrongKeysDoesNotRuleOutACopyAtAnotherNode() {
+        SimHttpClient disabled = new SimHttpClient(SimHttpCluster.start(1).data(0));
+
+        assertProblem(disabled.send(ADD, ID), 409, "strong-disabled", "unknown");
+        assertProblem(disabled.send(ADD, "Via", "1.1 proxy"), 409, "strong-disabled", "unknown");
+        disabled.expectRejected(409, "strong-disabled", ADD);
+    }
+
+    @Test
+    void aNodeWithoutTheMergeSettingDoesNotRuleOutACopyAtAnotherNode() {
+        DocumentClient documents = new DocumentClient(client);
+        String key = "/v1/kv/posts/42";
+        String patch = DocumentClient.INCREMENT_VIEWS;
+
+        assertProblem(documents.send(key, patch, ID), 409, "wrong-type", "unknown");
+        assertProblem(documents.send(key, patch, "Via", "1.1 proxy"), 409, "wrong-type", "unknown");
+        documents.expectRejected(409, "wrong-type", key, patch, "Idempotency-Key", "a", "Gramme-Repeat", "false");
+
+        client.expect(201, "PUT /v1/buckets/posts {\"siblings\":\"lww\"}");
+        documents.expectRejected(409, "wrong-type", key, patch, ID);
+    }
+
+    @Test
     void anInvalidRequestFailsInEveryCopy() {
         client.expectRejected(400, "invalid-parameter", "POST " + KEY + "?add=x", ID);
     }

@@ -25,6 +25,9 @@ public enum CopyRisk {
     private static final Set<String> REFUSALS =
             Set.of("precondition-failed", "conflict", "context-required", "lock-held", "lock-lost");
 
+    /** The refusals of a node that a setting has not reached. With an id, the coordinator decides their outcome. */
+    private static final Set<String> MISSING_SETTINGS = Set.of("strong-disabled", "wrong-type");
+
     static CopyRisk of(HttpMethod method, @Nullable String path, Function<CharSequence, @Nullable String> headers) {
         if (!RepeatHeader.isMutating(method) || path == null || path.startsWith("/v1/admin/")) {
             return NONE;
@@ -55,7 +58,7 @@ public enum CopyRisk {
      *     relies on a definite {@code older-members} to send another form of the patch.
      */
     public Problem adjustOutcome(Problem problem, boolean hasSender) {
-        if (this == WITHOUT_ID && REFUSALS.contains(problem.type())) {
+        if (this == WITHOUT_ID && (REFUSALS.contains(problem.type()) || MISSING_SETTINGS.contains(problem.type()))) {
             return problem.withUnknownOutcome();
         }
         boolean dependsOnNode = problem.retryable() || (problem.type().equals("older-members") && !hasSender);

@@ -12,6 +12,7 @@ import io.gramme.node.cluster.transport.Refusal;
 import io.gramme.node.cluster.transport.Refusal.NotServed;
 import io.gramme.node.cluster.transport.Transport.Responder;
 import io.gramme.node.replication.coordinator.Mutation;
+import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.node.replication.coordinator.ServingCheck;
@@ -94,17 +95,18 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
             // The setting proves that the cluster has reached the level, even if the new ring has not arrived here.
             return null;
         }
-        return !route.ring().level().allows(FeatureLevel.DOCUMENTS)
-                ? UnavailableFeature.documents(route.ring())
-                : Failures.refused(
-                        Reason.WRONG_TYPE,
-                        "only a bucket with the setting siblings=merge accepts patches; "
-                                + (siblings == null
-                                        ? "set it with gramme bucket set"
-                                        : "this bucket has another permanent value, so choose a new bucket")
-                                + ", or use PUT",
-                        0,
-                        route);
+        if (!route.ring().level().allows(FeatureLevel.DOCUMENTS)) {
+            return UnavailableFeature.documents(route.ring());
+        }
+        String remedy = siblings == null
+                ? "set it with gramme bucket set"
+                : "this bucket has another permanent value, so choose a new bucket";
+        String detail = "only a bucket with the setting siblings=merge accepts patches; " + remedy + ", or use PUT";
+        RequestFailure refusal = Failures.refused(Reason.WRONG_TYPE, detail, 0, route);
+        // A node that already has the setting may have applied another copy.
+        return siblings == null && request.options().retryStatus() == WriteRequest.RetryStatus.POSSIBLE_COPY
+                ? refusal.withOutcome(Outcome.UNKNOWN)
+                : refusal;
     }
 
     /** Coordinates a write that another node forwarded. It is never forwarded again. */
