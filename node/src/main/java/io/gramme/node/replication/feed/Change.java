@@ -1,6 +1,7 @@
 package io.gramme.node.replication.feed;
 
 import io.gramme.node.store.causality.LiveView;
+import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.Sibling;
 import io.gramme.ring.Key;
 import java.util.List;
@@ -41,11 +42,11 @@ public record Change(Key key, @Nullable LiveView view, Kind kind, boolean docume
         }
     }
 
-    /** The size of the values. */
+    /** The approximate size of the values, including their metadata. */
     long valueBytes() {
         long bytes = 0;
         for (Sibling sibling : view == null ? List.<Sibling>of() : view.siblings()) {
-            bytes += sibling.content().value().length();
+            bytes += RecordCodec.sizeBound(sibling.content());
         }
         return bytes;
     }

@@ -8,6 +8,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A running change feed: slow and disconnected consumers, tokens, draining and metrics. */
@@ -86,6 +89,26 @@ class ChangeResponseTest {
                 .isEqualTo(writes);
         onLoop(feed.request()::resumeReading);
         cluster.await("the rest arrives", () -> feed.ofType("value").size(), count -> count == 10);
+    }
+
+    @Test
+    void metadataCountsTowardsTheSizeOfAPage() {
+        String cursor = SimFeed.lastCursor(once(Map.of()));
+        String put = "{'op':'put','bucket':'shop','key':'k%d','text':'','metadata':{'m':'" + "x".repeat(8_000) + "'}}";
+        for (int sibling = 0; sibling < 20; sibling++) {
+            new SimHttpClient(cluster.data(0))
+                    .batch("", IntStream.range(0, 64).mapToObj(put::formatted).toList());
+        }
+
+        SimFeed feed = follow("?cursor=" + cursor, Map.of());
+        cluster.await(
+                "all keys arrive",
+                () -> Set.copyOf(SimFeed.keys(feed.response())).size(),
+                count -> count == 64);
+
+        assertThat(Stream.of(feed.response().text().split("\"type\":\"cursor\"", -1))
+                        .map(String::length))
+                .allMatch(pageBytes -> pageBytes < 9 * MEBIBYTE);
     }
 
     @Test
