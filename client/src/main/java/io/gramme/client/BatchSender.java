@@ -3,7 +3,9 @@ package io.gramme.client;
 import io.gramme.client.json.Json;
 import io.gramme.ring.Key;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -27,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@code Gramme-Repeat} applies to a whole request, so patches that repeat an earlier call get requests of their
  * own.
+ *
+ * <p>A get that a node refuses as overloaded is sent again until the request timeout has passed, unless it would then
+ * follow a later operation on its key.
  */
 record BatchSender(CallExecutor calls) {
     private static final String BODY_PREFIX = "{\"operations\":[";
@@ -38,13 +43,16 @@ record BatchSender(CallExecutor calls) {
 
     static final int MAX_PATCHES_PER_KEY = 64;
 
+    /** The {@code number}th request in a row that follows refused gets. None starts after the deadline. */
+    private record Retry(int number, long deadlineNanos) {}
+
     CompletableFuture<Void> send(List<BatchOperation> operations) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        send(operations, done);
+        send(operations, null, done);
         return done;
     }
 
-    private void send(List<BatchOperation> operations, CompletableFuture<Void> done) {
+    private void send(List<BatchOperation> operations, @Nullable Retry retry, CompletableFuture<Void> done) {
         List<BatchOperation> part = new ArrayList<>();
         List<BatchOperation> deferred = new ArrayList<>();
         Map<Key, Integer> patchCounts = new HashMap<>();
@@ -77,27 +85,35 @@ record BatchSender(CallExecutor calls) {
         long deadlineNanos = patchCounts.isEmpty()
                 ? calls.requests().deadlineNanos()
                 : calls.requests().patchDeadlineNanos(nowNanos);
+        Retry next = retry == null
+                ? new Retry(1, calls.requests().deadlineNanos())
+                : new Retry(retry.number + 1, retry.deadlineNanos);
         calls.send(
                         "batch",
                         null,
                         repeatHeader == null ? call(part, false) : repeat.get(),
                         new CallExecutor.Retries(repeat, deadlineNanos),
                         response -> parseResults(response, part.size()))
-                .thenApply(results -> deliver(part, results))
+                .thenCompose(results -> deliver(part, results, next))
                 .thenCompose(unfinished -> patchesDone.handle((ignored, patchFailure) -> unfinished))
                 .whenComplete((toResend, failure) -> {
                     if (failure != null) {
-                        part.forEach(operation -> calls.nearCaches().onEnd(operation, null));
-                        part.forEach(operation -> operation.fail(Bucket.cause(failure)));
-                        deferred.forEach(operation -> operation.fail(unsentFailure(Bucket.cause(failure))));
+                        fail(part, deferred, Bucket.cause(failure));
                         done.completeExceptionally(failure);
                     } else if (toResend.isEmpty() && deferred.isEmpty()) {
                         done.complete(null);
                     } else {
+                        boolean retriesGets = toResend.stream().anyMatch(BatchOperation::isRead);
                         toResend.addAll(deferred);
-                        send(toResend, done);
+                        send(toResend, retriesGets ? next : null, done);
                     }
                 });
+    }
+
+    private void fail(List<BatchOperation> sent, List<BatchOperation> unsent, Throwable failure) {
+        sent.forEach(operation -> calls.nearCaches().onEnd(operation, null));
+        sent.forEach(operation -> operation.fail(failure));
+        unsent.forEach(operation -> operation.fail(unsentFailure(failure)));
     }
 
     private static void chooseForms(List<BatchOperation> operations) {
@@ -172,8 +188,40 @@ record BatchSender(CallExecutor calls) {
         return new Results(results, response);
     }
 
-    /** Delivers the results, and returns the operations that must be sent again. */
-    private List<BatchOperation> deliver(List<BatchOperation> part, Results results) {
+    /** Returns the positions of the gets that were refused as overloaded, and that no later operation has overtaken. */
+    private static BitSet refusedGets(List<BatchOperation> part, Results results) {
+        BitSet refused = new BitSet();
+        Set<Key> overtakenKeys = new HashSet<>();
+        for (int i = part.size() - 1; i >= 0; i--) {
+            Json result = results.entries.get(i);
+            if (part.get(i).isRead()
+                    && BatchResults.status(result) >= 500
+                    && ErrorMapper.isOverloaded(BatchResults.toResponse(result))) {
+                refused.set(i, !overtakenKeys.contains(part.get(i).key()));
+            } else {
+                overtakenKeys.add(part.get(i).key());
+            }
+        }
+        return refused;
+    }
+
+    /** Delivers the results, and returns the operations that must be sent again, after the pause for refused gets. */
+    private CompletableFuture<List<BatchOperation>> deliver(List<BatchOperation> part, Results results, Retry next) {
+        RequestDispatcher requests = calls.requests();
+        BitSet refused = refusedGets(part, results);
+        if (!refused.isEmpty() && requests.settings().maxAttempts() > 1) {
+            Duration pause =
+                    requests.backoff().delayBefore(next.number, requests.wire().random());
+            if (pause.toNanos() < next.deadlineNanos - requests.wire().nanos()
+                    && requests.retryBudget().tryAcquire()) {
+                List<BatchOperation> toResend = deliverExcept(part, results, refused);
+                return calls.onUserExecutor(requests.completeAfter(pause)).thenApply(elapsed -> toResend);
+            }
+        }
+        return CompletableFuture.completedFuture(deliverExcept(part, results, new BitSet()));
+    }
+
+    private List<BatchOperation> deliverExcept(List<BatchOperation> part, Results results, BitSet retried) {
         List<BatchOperation> toResend = new ArrayList<>();
         RegionRouter regions = calls.requests().regions();
         for (int i = 0; i < part.size(); i++) {
@@ -182,7 +230,7 @@ record BatchSender(CallExecutor calls) {
             }
             try {
                 calls.nearCaches().onEnd(part.get(i), results.entries.get(i));
-                if (!part.get(i).onResult(results.entries.get(i), results.response)) {
+                if (retried.get(i) || !part.get(i).onResult(results.entries.get(i), results.response)) {
                     toResend.add(part.get(i));
                 }
             } catch (RuntimeException | Error e) {

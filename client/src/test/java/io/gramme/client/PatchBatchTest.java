@@ -168,8 +168,8 @@ class PatchBatchTest {
         Bucket<String, String> plain = cluster.client.bucket("plain", Codec.utf8(), Codec.utf8());
         CompletableFuture<WriteResult> put = batch.put(plain, "a", "1", Context.none());
         CompletableFuture<Siblings<String>> get = batch.get(plain, "b");
-        String overloaded = "{\"status\":503,\"problem\":" + problem("overloaded", "none") + "}";
-        send(ScriptedResult.reset(1), results(1, overloaded, overloaded));
+        String failed = "{\"status\":503,\"problem\":" + problem("not-enough-replicas", "none") + "}";
+        send(ScriptedResult.reset(1), results(1, failed, failed));
 
         assertThat(((GrammeException) failure(cluster, put)).outcome()).isEqualTo(Outcome.UNKNOWN);
         assertThat(((GrammeException) failure(cluster, get)).outcome()).isEqualTo(Outcome.NONE);

@@ -158,7 +158,7 @@ public final class FindCommand implements Runnable {
                 .add("r", r)
                 .add("timeout", cli.timeout);
         CliRequest request = CliRequest.get(IndexCommand.path("/v1/find/", bucket, index) + query);
-        CliResponse response = cli.http(KeyLister.TIMEOUT).send(cli.baseUris(), request);
+        CliResponse response = KeyLister.sendPageRequest(cli, request);
         if (response.status() == 400 && from != null && to != null) {
             explainBounds(from, to);
         }

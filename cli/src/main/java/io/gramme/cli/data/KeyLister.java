@@ -108,13 +108,24 @@ final class KeyLister {
                 .add("items", scope == Scope.PLAIN_AND_ITEMS ? "true" : null)
                 .add("timeout", cli.timeout);
         String path = (scope == Scope.STRONG ? "/v1/strong/" : "/v1/kv/") + KeyName.percentEncode(bucket);
+        return sendPageRequest(cli, CliRequest.get(path + query));
+    }
+
+    /**
+     * Requests a page of a list, range or find, and repeats it within the timeout while the node is overloaded. Other
+     * clients' reads can fill the node's memory for a moment, and output to a pipe cannot resume.
+     */
+    static CliResponse sendPageRequest(CliContext cli, CliRequest request) {
+        long deadlineNanos = System.nanoTime() + cli.timeoutOr(TIMEOUT).toNanos();
         for (int attempt = 1; ; attempt++) {
-            CliResponse response = cli.http(TIMEOUT).send(cli.baseUris(), CliRequest.get(path + query));
-            // Other clients' reads can fill the node's memory for a moment, and an export to a pipe cannot resume.
-            if (attempt == StepSender.MAX_ATTEMPTS || !response.problemType().equals("overloaded")) {
+            CliResponse response = cli.http(TIMEOUT).send(cli.baseUris(), request);
+            Duration pause = response.retryAfter(Duration.ofSeconds(1));
+            if (attempt == StepSender.MAX_ATTEMPTS
+                    || !response.problemType().equals("overloaded")
+                    || pause.toNanos() >= deadlineNanos - System.nanoTime()) {
                 return response;
             }
-            Await.pause(response.retryAfter(Duration.ofSeconds(1)));
+            Await.pause(pause);
         }
     }
 

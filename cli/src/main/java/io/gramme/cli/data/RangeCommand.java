@@ -112,7 +112,7 @@ public final class RangeCommand implements Runnable {
                 .add("r", r)
                 .add("timeout", cli.timeout);
         CliRequest request = CliRequest.get("/v1/items/" + name.path() + query);
-        return CollectionSupport.requireSupported(cli.http(KeyLister.TIMEOUT).send(cli.baseUris(), request))
+        return CollectionSupport.requireSupported(KeyLister.sendPageRequest(cli, request))
                 .orFail();
     }
 

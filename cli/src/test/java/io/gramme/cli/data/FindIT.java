@@ -138,4 +138,20 @@ class FindIT {
         node.on(FIND, 200, Map.of(), "{\"rows\":[{\"key\":\"a\",\"term\":[" + number + "]}]}");
         assertThat(find("-o", "json").out()).contains(number);
     }
+
+    @Test
+    void repeatsAPageThatAnOverloadedNodeRefuses() {
+        node.on(FIND, 503, Map.of("Retry-After", "0"), "{\"type\":\"x/overloaded\"}");
+        node.enqueue(FIND, 200, Map.of(), ROW);
+
+        assertThat(find("--keys-only").out()).isEqualTo("a\n");
+    }
+
+    @Test
+    void doesNotWaitForAnOverloadedNodeBeyondTheTimeout() {
+        node.on(FIND, 503, Map.of("Retry-After", "10"), "{\"type\":\"x/overloaded\"}");
+        node.enqueue(FIND, 200, Map.of(), ROW);
+
+        assertThat(find("--timeout", "9s").err()).contains("overloaded");
+    }
 }

@@ -277,4 +277,12 @@ class ItemsIT {
         assertThat(run("export", "b").code()).isEqualTo(ExitCodes.UNAVAILABLE);
         assertThat(requests(PROBE)).hasSize(1 + StepSender.MAX_ATTEMPTS);
     }
+
+    @Test
+    void aRangeRepeatsAPageThatAnOverloadedNodeRefuses() {
+        node.on(RANGE, 503, Map.of("Retry-After", "0"), "{\"type\":\"x/overloaded\"}");
+        node.enqueue(RANGE, 200, Map.of(), "{\"items\":[{\"sort\":\"a\"}]}");
+
+        assertThat(run("range", "b/k", "--keys-only").out()).isEqualTo("a\n");
+    }
 }
