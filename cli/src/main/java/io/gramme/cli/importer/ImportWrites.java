@@ -244,10 +244,17 @@ final class ImportWrites {
                             + " any expiry and fields that the file lacks");
         }
         boolean withContext = settings.replace() && (target == Target.RECORD || target == Target.LAST_WRITER);
-        Map<String, String> headers = withContext && stored.hasNonNull("context")
+        Map<String, String> context = stored.hasNonNull("context")
                 ? Map.of(CONTEXT, stored.path("context").asText())
                 : Map.of();
-        return writeSiblings(name, List.of(desired.get(0).withNewId()), headers)
+        // A context fails if a counter has changed since the read, so a document gets one only if its bucket requires
+        // it.
+        return put(name, desired.get(0).withNewId(), withContext ? context : Map.of())
+                .thenCompose(response ->
+                        target == Target.DOCUMENT && response.status() == ImportRequests.HTTP_PRECONDITION_REQUIRED
+                                ? put(name, desired.get(0).withNewId(), context)
+                                : CompletableFuture.completedFuture(response))
+                .thenAccept(ImportWrites::requireStored)
                 .thenRun(() -> replaced.addAndGet(others.isEmpty() ? 0 : 1));
     }
 

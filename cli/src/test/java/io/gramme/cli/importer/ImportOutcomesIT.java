@@ -217,6 +217,19 @@ class ImportOutcomesIT {
     }
 
     @Test
+    void aReplacedDocumentGetsAContextOnlyIfItsBucketRequiresOne() throws IOException {
+        setSiblings("merge");
+        givenStored("1");
+        node.on("PUT /v1/kv/b/k", 412, Map.of(), "")
+                .enqueue("PUT /v1/kv/b/k", 428, Map.of(), "")
+                .enqueue("PUT /v1/kv/b/k", 204, Map.of(), "");
+        assertThat(importText(line("k", "2"), "--replace").out()).contains("1 values replaced");
+        assertThat(puts())
+                .extracting(put -> put.headers().get("Gramme-Context"))
+                .containsExactly(null, null, "C");
+    }
+
+    @Test
     void anLwwBucketIsOverwrittenWithAWarningAndACount() throws IOException {
         setSiblings("lww");
         givenStored("20");
