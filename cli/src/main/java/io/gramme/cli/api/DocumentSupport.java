@@ -87,4 +87,9 @@ public final class DocumentSupport {
         }
         return response;
     }
+
+    /** Whether a merge bucket has refused a value that any other bucket accepts, given a problem's type or its URI. */
+    public static boolean isInvalidDocument(String problemType) {
+        return problemType.matches("(.*/)?(invalid-patch|document-too-large)");
+    }
 }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.Await;
 import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.DocumentSupport;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.command.UnexpectedErrors;
@@ -205,8 +206,8 @@ final class RestoreWriter implements AutoCloseable {
         if (status / 100 == 2 || (status == 412 && isAlreadyApplied(change))) {
             change.operations.remove(0);
             change.attempts = 0;
-        } else if (status != 412
-                && KEY_FAILURES.contains(status)
+        } else if (DocumentSupport.isInvalidDocument(
+                        result.path("problem").path("type").asText())
                 && change.next().remove("document") != null) {
             // A document that has outgrown every limit is still readable as a plain value.
             console.warn(describe(change.next()) + " is restored as a plain value, not as a document: " + detail);

@@ -40,9 +40,6 @@ final class ImportRequests {
     private static final long BASE_BACKOFF_MILLIS = 200;
     private static final int MAX_CACHED_BUCKETS = 1_000;
 
-    /** The problem types with which a merge bucket refuses a value that any other bucket accepts. */
-    private static final Set<String> INVALID_DOCUMENT_PROBLEMS = Set.of("invalid-patch", "document-too-large");
-
     /** The statuses for a value, key, content type or metadata that exceeds a limit or is unsupported. */
     private static final Set<Integer> UNFIT_VALUE_STATUSES = Set.of(413, 414, 415, 431);
 
@@ -160,7 +157,7 @@ final class ImportRequests {
         CliResponse response = new CliResponse(node, status, answer.headers(), answer.body());
         CommandFailure refusal = name.requireSupported(response).failure();
         String message = String.valueOf(refusal.getMessage());
-        if (INVALID_DOCUMENT_PROBLEMS.contains(response.problemType())) {
+        if (DocumentSupport.isInvalidDocument(response.problemType())) {
             throw new RejectedRecord(refusal.exitCode(), message, "correct the line, or " + NEW_BUCKET_ADVICE);
         }
         if (UNFIT_VALUE_STATUSES.contains(status) || response.problemType().equals("too-many-siblings")) {

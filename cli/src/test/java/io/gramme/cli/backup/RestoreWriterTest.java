@@ -17,6 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RestoreWriterTest {
     private static final int LOST = 0;
@@ -24,6 +26,8 @@ class RestoreWriterTest {
             + "{'op':'put','bucket':'b','key':'k','text':'second'}]";
 
     private final List<JsonNode> sent = new ArrayList<>();
+    private String operationsOfKey = TWO_SIBLINGS;
+    private String problem = "";
 
     /** Writes one key to a node that responds with these statuses, and returns the conflicts. */
     private List<String> write(String storedText, int... statuses) throws IOException {
@@ -33,13 +37,14 @@ class RestoreWriterTest {
             if (status == LOST) {
                 throw new CommandFailure(ExitCodes.TIMEOUT, "no response");
             }
-            String body = "{'results':[{'status':" + status + ",'siblings':[{'text':'" + storedText + "'}]}]}";
+            String body = "{'results':[{'status':" + status + ",'problem':{'type':'x/" + problem
+                    + "'},'siblings':[{'text':'" + storedText + "'}]}]}";
             return new CliResponse(URI.create("http://127.0.0.1"), 200, Map.of(), json(body));
         };
         PrintStream discarded = new PrintStream(OutputStream.nullOutputStream());
         try (RestoreWriter writer =
                 new RestoreWriter(node, operation -> 0, new CliContext(discarded, discarded).console(), 1)) {
-            writer.add(json(TWO_SIBLINGS));
+            writer.add(json(operationsOfKey));
             writer.finish();
             return writer.conflicts();
         }
@@ -76,6 +81,22 @@ class RestoreWriterTest {
 
         sent.clear();
         assertThat(write("another", LOST, 412, 200, 204)).containsExactly("b/k");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "400, invalid-patch, true",
+        "409, document-too-large, true",
+        "409, too-late, false",
+        "409, conflict, false"
+    })
+    void onlyADocumentThatAMergeBucketCannotHoldBecomesAPlainValue(int status, String type, boolean becomesPlain)
+            throws IOException {
+        operationsOfKey = "[{'op':'put','bucket':'b','key':'k','value':1,'document':true,'ifNoneMatch':'*'}]";
+        problem = type;
+
+        assertThat(write("", LOST, status, 204).isEmpty()).isEqualTo(becomesPlain);
+        assertThat(sent.stream().anyMatch(put -> !put.has("document"))).isEqualTo(becomesPlain);
     }
 
     @Test
