@@ -196,8 +196,7 @@ final class SnapshotCommand {
             if (!Files.isDirectory(directory)) {
                 throw new IOException(directory + " is not a directory");
             }
-            NioFiles files = new NioFiles(directory);
-            parts.add(new SnapshotMerger.NodeDirectory(directory.toString(), files, NodeDisk.Cell.BUCKETS.in(files)));
+            parts.add(SnapshotParts.of(directory.toString(), new NioFiles(directory)));
         }
         return parts;
     }

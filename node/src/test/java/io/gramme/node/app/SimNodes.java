@@ -261,7 +261,7 @@ public final class SimNodes {
     public SnapshotMerger.NodeDirectory snapshotPart(int node) throws IOException {
         SimFiles part = backUp(node);
         SimSnapshots.copyFileList(disk(node), part);
-        return new SnapshotMerger.NodeDirectory(specs.get(node).name, part, NodeDisk.Cell.BUCKETS.in(part));
+        return SnapshotParts.of(specs.get(node).name, part);
     }
 
     /** Replaces the disk of a stopped node. */

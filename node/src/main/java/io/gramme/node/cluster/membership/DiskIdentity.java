@@ -107,7 +107,7 @@ public record DiskIdentity(
     }
 
     /** Throws {@link IllegalArgumentException} if the bytes were not produced by {@link #encode}. */
-    static DiskIdentity decode(byte[] bytes) {
+    public static DiskIdentity decode(byte[] bytes) {
         if (bytes.length != BYTES || bytes[0] != VERSION) {
             throw new IllegalArgumentException("not an identity of version " + VERSION);
         }

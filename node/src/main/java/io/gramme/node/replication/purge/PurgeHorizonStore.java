@@ -18,11 +18,17 @@ public final class PurgeHorizonStore {
 
     /** @param stored the cell's content at startup, if any */
     public PurgeHorizonStore(int partitions, Optional<byte[]> stored, CellWriter cell, SerialExecutor controlLoop) {
-        this.horizons = new long[partitions];
+        this.horizons = decode(partitions, stored);
         this.cell = cell;
         this.controlLoop = controlLoop;
-        stored.ifPresent(bytes -> ByteBuffer.wrap(bytes).asLongBuffer().get(horizons, 0, bytes.length / Long.BYTES));
         this.newestOfAll = Arrays.stream(horizons).max().orElse(0);
+    }
+
+    /** Returns the horizons in a cell's content, by partition. */
+    public static long[] decode(int partitions, Optional<byte[]> stored) {
+        long[] decoded = new long[partitions];
+        stored.ifPresent(bytes -> ByteBuffer.wrap(bytes).asLongBuffer().get(decoded, 0, bytes.length / Long.BYTES));
+        return decoded;
     }
 
     /** Returns the newest horizon of any partition. */

@@ -5,6 +5,7 @@ import io.gramme.node.cluster.transport.PurgeMessage.PurgedKey;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LedgerEntry;
 import io.gramme.node.store.causality.MalformedRecordException;
+import io.gramme.node.store.causality.PurgeLedgerCodec;
 import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.storage.ChangeCause;
 import io.gramme.node.store.storage.Header;

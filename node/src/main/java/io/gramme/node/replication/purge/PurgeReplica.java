@@ -15,6 +15,7 @@ import io.gramme.node.store.causality.KeyRecord.Trimmed;
 import io.gramme.node.store.causality.LedgerEntry;
 import io.gramme.node.store.causality.LedgerEntry.Kind;
 import io.gramme.node.store.causality.MalformedRecordException;
+import io.gramme.node.store.causality.PurgeLedgerCodec;
 import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.causality.StoredRecord;
 import io.gramme.node.store.storage.ChangeCause;

@@ -9,6 +9,7 @@ import io.gramme.node.replication.handoff.Hints;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.MalformedRecordException;
+import io.gramme.node.store.causality.PurgeLedgerCodec;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.document.DocumentRenderer;
@@ -19,7 +20,9 @@ import io.gramme.node.store.storage.mapdb.MapDbRuns;
 import io.gramme.ring.Key;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
@@ -32,10 +35,11 @@ import org.jspecify.annotations.Nullable;
  * again.
  */
 public final class SnapshotMerger implements AutoCloseable {
-    /** The owners' copies, and the hints for owners that were down. */
-    private static final List<KeySpace> SPACES = List.of(KeySpace.LIVE, KeySpace.HINT);
+    /** The owners' copies, the hints for owners that were down, and the ledger, which rejects purged versions. */
+    private static final List<KeySpace> SPACES = List.of(KeySpace.LEDGER, KeySpace.LIVE, KeySpace.HINT);
 
     private final List<SnapshotReader> readers = new ArrayList<>();
+    private final List<Trust> trusts = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
     private final StoredBuckets buckets = new StoredBuckets();
     private final Clock clock;
@@ -50,7 +54,26 @@ public final class SnapshotMerger implements AutoCloseable {
      * @param name the directory's name, for messages
      * @param buckets the cell in it that holds the bucket settings
      */
-    public record NodeDirectory(String name, Files files, DurableCell buckets) {}
+    public record NodeDirectory(String name, Files files, DurableCell buckets, TrustReader trust) {}
+
+    /**
+     * A part's knowledge of the purges whose ledger entries have expired.
+     *
+     * @param unchecked the partitions in which a restored node had not yet looked for purged records
+     * @param horizons the purge horizons of the partitions of which the node was an intact owner
+     */
+    public record Trust(Set<Integer> unchecked, Map<Integer, Long> horizons) {
+        public static final Trust UNKNOWN = new Trust(Set.of(), Map.of());
+    }
+
+    /** Reads a part's {@link Trust}. */
+    @FunctionalInterface
+    public interface TrustReader {
+        Trust read() throws IOException;
+    }
+
+    /** @param isUnchecked whether the records are from an unchecked partition */
+    private record Cursor(SnapshotReader.Records records, boolean isUnchecked) {}
 
     /** Receives the keys, in partition order. */
     @FunctionalInterface
@@ -71,6 +94,7 @@ public final class SnapshotMerger implements AutoCloseable {
                 }
                 ClusterManifest.read(directory.files, "").ifPresent(manifests::add);
                 merger.readBuckets(directory);
+                merger.readTrust(directory);
             }
             merger.checkConsistency(manifests);
             return merger;
@@ -88,6 +112,16 @@ public final class SnapshotMerger implements AutoCloseable {
             warnings.add("the bucket settings in " + directory.name
                     + " cannot be read: a key of a bucket with siblings: lww may"
                     + " have older values in addition to the newest");
+        }
+    }
+
+    private void readTrust(NodeDirectory directory) {
+        try {
+            trusts.add(directory.trust.read());
+        } catch (IOException | IllegalArgumentException e) {
+            trusts.add(Trust.UNKNOWN);
+            warnings.add("the metadata in " + directory.name + " cannot be read: if a node had just been restored, the"
+                    + " export may contain deleted keys");
         }
     }
 
@@ -140,25 +174,22 @@ public final class SnapshotMerger implements AutoCloseable {
     }
 
     private long read(int partition, long nowMillis, KeySink sink) throws IOException {
-        PriorityQueue<SnapshotReader.Records> cursors = new PriorityQueue<>(SnapshotReader.Records::compareKeys);
-        for (SnapshotReader reader : readers) {
+        PriorityQueue<Cursor> cursors =
+                new PriorityQueue<>(Comparator.comparing(Cursor::records, SnapshotReader.Records::compareKeys));
+        long horizon = 0;
+        for (int part = 0; part < readers.size(); part++) {
+            Trust trust = trusts.get(part);
+            horizon = Math.max(horizon, trust.horizons.getOrDefault(partition, 0L));
             for (KeySpace space : SPACES) {
-                add(cursors, reader.records(space, partition));
+                add(
+                        cursors,
+                        new Cursor(readers.get(part).records(space, partition), trust.unchecked.contains(partition)));
             }
         }
         long keyCount = 0;
         while (!cursors.isEmpty()) {
-            Key key = cursors.element().key();
-            KeyRecord merged = null;
-            while (!cursors.isEmpty() && cursors.element().key().equals(key)) {
-                SnapshotReader.Records cursor = cursors.remove();
-                KeyRecord record = decodeRecord(cursor);
-                if (record != null) {
-                    merged = merged == null ? record : KeyRecord.merge(merged, record);
-                }
-                cursor.next();
-                add(cursors, cursor);
-            }
+            Key key = cursors.element().records.key();
+            KeyRecord merged = mergeCopies(key, cursors, horizon);
             LiveView view = merged == null ? null : liveView(merged, buckets.siblings(key.bucket()), nowMillis);
             if (view != null && !view.isNotFound()) {
                 sink.onKey(key, view);
@@ -168,17 +199,42 @@ public final class SnapshotMerger implements AutoCloseable {
         return keyCount;
     }
 
+    /**
+     * Advances the cursors past a key, and merges its copies. Like a restored node's check, it leaves out an unchecked
+     * copy that an intact owner may have purged. Among the copies of a strong key, their positions decide.
+     */
+    private @Nullable KeyRecord mergeCopies(Key key, PriorityQueue<Cursor> cursors, long horizon) {
+        KeyRecord merged = null;
+        KeyRecord possiblyPurged = null;
+        while (!cursors.isEmpty() && cursors.element().records.key().equals(key)) {
+            Cursor cursor = cursors.remove();
+            KeyRecord record = decodeRecord(cursor.records);
+            if (record != null && cursor.isUnchecked && horizon > 0 && (key.isStrong() || record.hlc() <= horizon)) {
+                possiblyPurged = merge(possiblyPurged, record);
+            } else {
+                merged = merge(merged, record);
+            }
+            cursor.records.next();
+            add(cursors, cursor);
+        }
+        return key.isStrong() && merged != null ? merge(merged, possiblyPurged) : merged;
+    }
+
+    private static @Nullable KeyRecord merge(@Nullable KeyRecord first, @Nullable KeyRecord second) {
+        return first == null ? second : second == null ? first : KeyRecord.merge(first, second);
+    }
+
     private static LiveView liveView(KeyRecord record, @Nullable Siblings setting, long nowMillis) {
         return setting == Siblings.MERGE || record.isDocument()
                 ? DocumentRenderer.view(record, nowMillis)
                 : record.liveAt(nowMillis, setting == Siblings.LWW ? SiblingsMode.LWW : SiblingsMode.KEEP);
     }
 
-    private static void add(PriorityQueue<SnapshotReader.Records> cursors, SnapshotReader.Records cursor) {
-        if (cursor.isAtRecord()) {
+    private static void add(PriorityQueue<Cursor> cursors, Cursor cursor) {
+        if (cursor.records.isAtRecord()) {
             cursors.add(cursor);
         } else {
-            cursor.close();
+            cursor.records.close();
         }
     }
 
@@ -189,9 +245,11 @@ public final class SnapshotMerger implements AutoCloseable {
             if (payload == null) {
                 return null;
             }
-            return cursor.space() == KeySpace.HINT
-                    ? Hints.recordOf(payload).record()
-                    : RecordCodec.decodeStored(payload).record();
+            return switch (cursor.space()) {
+                case HINT -> Hints.recordOf(payload).record();
+                case LEDGER -> PurgeLedgerCodec.decode(payload).asRecord();
+                case LIVE, RETIRED -> RecordCodec.decodeStored(payload).record();
+            };
         } catch (MalformedRecordException e) {
             cursor.markDamaged();
             return null;

@@ -120,7 +120,7 @@ public final class SimHttpCluster {
         return nodes.node(node);
     }
 
-    Clock clock(int node) {
+    public Clock clock(int node) {
         return servers.get(node).inputs().services().clock();
     }
 

@@ -8,6 +8,7 @@ import io.gramme.node.replication.coordinator.TestCluster;
 import io.gramme.node.replication.coordinator.TestCluster.TestNode;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.LedgerEntry;
+import io.gramme.node.store.causality.PurgeLedgerCodec;
 import io.gramme.node.store.causality.SipHash;
 import io.gramme.node.store.storage.Header;
 import io.gramme.node.store.storage.KeySpace;

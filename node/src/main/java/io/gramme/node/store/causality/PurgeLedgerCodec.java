@@ -1,12 +1,7 @@
-package io.gramme.node.replication.purge;
+package io.gramme.node.store.causality;
 
 import io.gramme.common.bytes.ByteSink;
-import io.gramme.node.store.causality.ByteSource;
-import io.gramme.node.store.causality.ContextCodec;
-import io.gramme.node.store.causality.LedgerEntry;
 import io.gramme.node.store.causality.LedgerEntry.Kind;
-import io.gramme.node.store.causality.MalformedRecordException;
-import io.gramme.node.store.causality.StrongBallot;
 
 /**
  * The canonical encoding of a purge ledger entry. The first byte is the format version.
@@ -15,7 +10,7 @@ import io.gramme.node.store.causality.StrongBallot;
  * entry = 1 | kind (0 purged, 1 trimmed, 2 a purged strong key) | context | [ballot]
  * </pre>
  */
-final class PurgeLedgerCodec {
+public final class PurgeLedgerCodec {
     private static final int VERSION = 1;
     private static final int PURGED = 0;
     private static final int TRIMMED = 1;
@@ -23,7 +18,7 @@ final class PurgeLedgerCodec {
 
     private PurgeLedgerCodec() {}
 
-    static byte[] encode(LedgerEntry entry) {
+    public static byte[] encode(LedgerEntry entry) {
         ByteSink sink = new ByteSink(32);
         sink.fixed8(VERSION);
         StrongBallot ballot = entry.ballot();
@@ -36,7 +31,7 @@ final class PurgeLedgerCodec {
     }
 
     /** @throws MalformedRecordException if the encoding is not canonical */
-    static LedgerEntry decode(byte[] payload) throws MalformedRecordException {
+    public static LedgerEntry decode(byte[] payload) throws MalformedRecordException {
         ByteSource source = new ByteSource(payload, 0);
         int version = source.fixed8();
         int kind = source.fixed8();
