@@ -20,11 +20,11 @@ import java.util.stream.Stream;
 
 /** A backup in a directory, whose commits a test writes itself. JSON is given with single quotes. */
 final class WrittenBackup {
-    private static final String GENERATION = Names.nextGeneration(null, "0123456789abcdef");
-
     final Path location;
     private final Path keyFile;
     private final Repository repository;
+    private String generation = Names.nextGeneration(null, "0123456789abcdef");
+    private long startedMillis = 1;
     private String buckets = "";
     private String indexes = "";
     private String parent;
@@ -62,6 +62,14 @@ final class WrittenBackup {
         indexes = ",'indexes':[" + String.join(",", definitions) + "]";
     }
 
+    /** Makes the following commits a new generation, whose feed began at this time. */
+    void beginGeneration(long atMillis) {
+        generation = Names.nextGeneration(generation, "0123456789abcdef");
+        startedMillis = atMillis;
+        parent = null;
+        sequence = 0;
+    }
+
     /** Commits events as complete until their time, and returns the file that holds them. */
     Path commit(long atMillis, String... events) throws IOException {
         DataBuffer buffer = new DataBuffer();
@@ -71,20 +79,20 @@ final class WrittenBackup {
             highestToken = Math.max(highestToken, entry.fence());
         }
         String id = "%015x".formatted(++sequence);
-        String data = Names.data(GENERATION, id + "d");
+        String data = Names.data(generation, id + "d");
         String metadata = "{'tokens':{},'buckets':[" + buckets + "]" + indexes + "}";
         Commit commit = new Commit(
-                Names.commit(GENERATION, sequence, id + "c"),
+                Names.commit(generation, sequence, id + "c"),
                 parent,
                 repository.cluster(),
                 1,
                 atMillis,
                 events.length == 0 ? List.of() : List.of(repository.putData(data, buffer)),
                 List.of(new Commit.Mark(atMillis, atMillis)),
-                repository.putMetadata(Names.data(GENERATION, id + "e"), Json.read(metadata.replace('\'', '"'))),
+                repository.putMetadata(Names.data(generation, id + "e"), Json.read(metadata.replace('\'', '"'))),
                 Map.of("west", 1_500L),
                 highestToken,
-                new Commit.Totals(1, 0, 0),
+                new Commit.Totals(startedMillis, 0, 0),
                 List.of());
         repository.putCommit(commit);
         parent = commit.name();

@@ -122,6 +122,38 @@ public final class Catalog {
         return earliest;
     }
 
+    /**
+     * The entries after a cluster time. They may include earlier states, such as those of a later generation's copy.
+     *
+     * @param generations oldest first; they can only be read and measured
+     * @param completeMillis the first gap between generations, or else the end of the backup. A new generation's copy
+     *     omits the keys that were deleted in a gap
+     */
+    public record Changes(List<RestorePoint> generations, long completeMillis) {}
+
+    /** Finds the entries of all generations after a cluster time. */
+    public Changes changesAfter(long millis) throws IOException {
+        Deque<Generation> oldestFirst = new ArrayDeque<>();
+        for (String name : newestFirst()) {
+            oldestFirst.addFirst(read(name));
+            if (oldestFirst.getFirst().at(millis) != null) {
+                break;
+            }
+        }
+        List<RestorePoint> points = new ArrayList<>();
+        long completeMillis = millis;
+        for (Generation generation : oldestFirst) {
+            RestorePoint end = generation.at(Long.MAX_VALUE);
+            if (end != null) {
+                points.add(end.after(millis));
+                if (generation.startedMillis() <= completeMillis) {
+                    completeMillis = Math.max(completeMillis, end.completeMillis());
+                }
+            }
+        }
+        return new Changes(points, completeMillis);
+    }
+
     /** A generation with a lower term than its predecessor is a copy of nodes that were declared lost, and comes last. */
     private Deque<String> newestFirst() throws IOException {
         Deque<String> names = new ArrayDeque<>();

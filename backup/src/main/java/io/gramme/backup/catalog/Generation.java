@@ -68,6 +68,11 @@ final class Generation {
         return name;
     }
 
+    /** The time from which the generation's feed reports changes, or 0. */
+    long startedMillis() {
+        return startedMillis;
+    }
+
     /** The time of the newest readable commit, or 0. */
     long lastMillis() {
         return lastMillis;

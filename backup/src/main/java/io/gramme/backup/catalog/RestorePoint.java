@@ -93,6 +93,12 @@ public final class RestorePoint {
         return new RestorePoint(chain.subList(first, chain.size()), atMillis, completeMillis);
     }
 
+    /** Returns a point with only the commits after a cluster time. */
+    RestorePoint after(long millis) {
+        return new RestorePoint(
+                chain.stream().filter(commit -> commit.at() > millis).toList(), atMillis, completeMillis);
+    }
+
     /** The stored size of the objects, for a progress report. */
     public long bytes() {
         return chain.stream()

@@ -152,12 +152,26 @@ final class LiveCluster {
         return source().path("time").asLong();
     }
 
-    /** How far the slowest other region's writes are behind; {@link Long#MAX_VALUE} if that is not known. */
+    /** The highest lag towards the home region or the contacted one; {@link Long#MAX_VALUE} if one is not known. */
     long regionLagMillis() {
-        JsonNode lags = source().path("regionLagMillis");
-        return lags.size() < ring.path("regions").size() - 1
+        long towardsHome = highestLag(Json.list(source().path("regionLagMillis"), JsonNode::asLong));
+        if (ring.path("regions").size() < 2) {
+            return towardsHome;
+        }
+        List<Long> towardsLocal = admin.fetch("/v1/admin/regions")
+                .path("regions")
+                .valueStream()
+                .flatMap(region -> region.path("lag").valueStream())
+                .filter(lag -> lag.path("to").equals(ring.path("region")))
+                .map(lag -> Math.round(1_000 * lag.path("seconds").asDouble()))
+                .toList();
+        return Math.max(towardsHome, highestLag(towardsLocal));
+    }
+
+    private long highestLag(List<Long> lagsOfOtherRegions) {
+        return lagsOfOtherRegions.size() < ring.path("regions").size() - 1
                 ? Long.MAX_VALUE
-                : lags.valueStream().mapToLong(JsonNode::asLong).max().orElse(0);
+                : lagsOfOtherRegions.stream().reduce(0L, Math::max);
     }
 
     ObjectNode settings(String bucket) {

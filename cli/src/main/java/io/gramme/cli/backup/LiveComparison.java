@@ -27,7 +27,6 @@ import java.util.TreeSet;
  */
 final class LiveComparison {
     private static final int MAX_REPORTED_KEYS = 20;
-    private static final byte[] CHANGED = {};
 
     private final List<String> examples = new ArrayList<>();
     private long compared;
@@ -80,12 +79,12 @@ final class LiveComparison {
                         "the backup changed to another generation or agent during the comparison",
                         "run the same command again");
             }
-            changes.read(repository, null, entry -> table.put(Column.LATER, entry.key(), CHANGED), bytes -> {});
+            changes.read(repository, null, entry -> table.put(Column.CHANGED, entry.key(), new byte[0]), bytes -> {});
             SavedSettings settings = SavedSettings.read(repository, after);
             SavedSettings earlier = SavedSettings.read(repository, before);
             LiveComparison comparison = new LiveComparison();
             table.drain((key, row) -> {
-                if (row.containsKey(Column.LATER) || !settings.siblings(key).equals(earlier.siblings(key))) {
+                if (row.containsKey(Column.CHANGED) || !settings.siblings(key).equals(earlier.siblings(key))) {
                     comparison.skipped++;
                 } else {
                     comparison.compare(

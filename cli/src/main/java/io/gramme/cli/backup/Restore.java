@@ -43,8 +43,11 @@ final class Restore {
     /** How far a node's clock, and thus a token, may be ahead of the cluster's time. */
     private static final long TOKEN_MARGIN_MILLIS = 10_000;
 
-    /** After this time, the same command in place is a new restore, whose TTLs are shifted again. */
-    private static final long IN_PLACE_RESUME_MILLIS = Duration.ofDays(1).toMillis();
+    /**
+     * This long after its last run, the same command is a new restore. It shifts TTLs again, and refuses a target that
+     * is not empty, whose missing keys clients may have deleted meanwhile.
+     */
+    private static final long RESUME_MILLIS = Duration.ofDays(1).toMillis();
 
     private static final long NOTABLE_LAG_MILLIS = 10_000;
 
@@ -60,6 +63,8 @@ final class Restore {
     private final long startMillis;
     private final long untilMillis;
     private boolean resuming;
+    /** With {@code --until}, the time after which the backup may lack changes. */
+    private long changesKnownMillis = Long.MAX_VALUE;
     /** The options with which a repeated command selects the same times. */
     private String times = "";
 
@@ -116,7 +121,7 @@ final class Restore {
                     cluster.majority());
             try (RestorePlan plan = new RestorePlan(rules, cli.console())) {
                 table.drain(plan::add);
-                ObjectNode report = confirm(point, until, plan);
+                ObjectNode report = confirm(point, plan);
                 if (!command.dryRun) {
                     execute(plan, report, checkpoint, tokens, fenceMillis != 0);
                 }
@@ -125,7 +130,7 @@ final class Restore {
         }
     }
 
-    /** The lists omit another region's unreplicated writes, and the backup cannot undo their loss. */
+    /** The lists omit the writes that have not reached this region, and the backup those that have not reached home. */
     private void checkRegions() {
         if (cluster.regionLagMillis() <= NOTABLE_LAG_MILLIS) {
             return;
@@ -151,13 +156,19 @@ final class Restore {
                         .toString());
         Properties saved = Objects.requireNonNullElseGet(checkpoint.load(), Properties::new);
         long startedMillis = Long.parseLong(saved.getProperty("started", "0"));
-        resuming = startedMillis > 0 && (!command.inPlace || startMillis - startedMillis < IN_PLACE_RESUME_MILLIS);
+        resuming = startMillis - Long.parseLong(saved.getProperty("lastRun", "0")) < RESUME_MILLIS;
         if (resuming) {
             note.putAll(saved);
             cli.console().note("resuming the restore that began at " + PointInTime.format(startedMillis));
         } else {
             note.setProperty("started", Long.toString(startMillis));
         }
+        if (!resuming && startedMillis > 0) {
+            cli.console()
+                    .note("the restore that began at " + PointInTime.format(startedMillis)
+                            + " is not resumed, because its last run began over a day ago");
+        }
+        note.setProperty("lastRun", Long.toString(startMillis));
         return checkpoint;
     }
 
@@ -216,8 +227,28 @@ final class Restore {
         if (until != null) {
             selection.download(
                     cli.console(), repository, until, entry -> put(table, Column.LATER, entry.key(), entry.line()));
+            markChangedKeys(table);
         }
         return buckets;
+    }
+
+    /**
+     * Finds the keys that changed after {@code --until}, which the live state does not show if it is the same again.
+     * Events repeat, and a new generation copies every key, so only the time of the write itself counts.
+     */
+    private void markChangedKeys(ScratchTable table) throws IOException {
+        if (!command.noUndo) {
+            BackupSelection.awaitCommit(catalog, startMillis, startMillis);
+        }
+        Catalog.Changes changes = catalog.changesAfter(untilMillis);
+        changesKnownMillis = changes.completeMillis();
+        for (RestorePoint generation : changes.generations()) {
+            selection.download(cli.console(), repository, generation, entry -> {
+                if (StoredValue.lastModifiedMillis(StoredValue.parseLine(entry.line())) > untilMillis) {
+                    put(table, Column.CHANGED, entry.key(), new byte[0]);
+                }
+            });
+        }
     }
 
     private void put(ScratchTable table, Column column, KeyId key, byte[] line) throws IOException {
@@ -275,7 +306,7 @@ final class Restore {
     }
 
     /** Shows the plan, and returns it as a document if it may be executed. */
-    private ObjectNode confirm(RestorePoint point, @Nullable RestorePoint until, RestorePlan plan) {
+    private ObjectNode confirm(RestorePoint point, RestorePlan plan) {
         if (plan.changedStrongKeys > 0 && !cluster.hasStrongKeys()) {
             throw refusal(
                     "the backup has strong keys, which are not enabled in this cluster",
@@ -301,9 +332,8 @@ final class Restore {
         report.putArray("conflictingKeys");
         report.put("changedSettings", newSettings.size()).put("createdIndexes", indexes.count());
         StringBuilder text = new StringBuilder("state " + BackupSelection.describe(point) + "\n");
-        if (until != null) {
-            text.append("sparing writes after " + PointInTime.format(untilMillis) + " and deletes after "
-                    + PointInTime.format(until.atMillis()) + "\n");
+        if (command.until != null) {
+            text.append("sparing writes and deletes after " + PointInTime.format(untilMillis) + "\n");
         }
         newSettings.forEach((bucket, settings) ->
                 text.append("settings of " + PrintableName.escapeControls(bucket) + ": " + settings + "\n"));
@@ -343,6 +373,12 @@ final class Restore {
             cli.console()
                     .warn("the backup was behind: writes of the last " + behindMillis / 1_000
                             + " s before that time may be missing");
+        }
+        if (changesKnownMillis < startMillis && plan.changedKeys > 0) {
+            cli.console()
+                    .warn(
+                            "the backup may lack changes after " + PointInTime.format(changesKnownMillis)
+                                    + ", so the restore may not spare a key that was deleted, or changed and changed back, since then");
         }
         if (plan.expiredKeys > 0 && !command.shiftTtl) {
             cli.console().warn("values that have expired since are left out; --shift-ttl restores them");

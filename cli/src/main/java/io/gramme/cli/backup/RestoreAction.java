@@ -24,12 +24,14 @@ enum RestoreAction {
      *
      * @param saved the state to restore, in the order in which it is written
      * @param until the only state that may be overwritten, or {@code null} for any
+     * @param changedSince whether the key is known to have changed since that state, even if it has returned to it
      */
-    static RestoreAction decide(List<StoredValue> saved, @Nullable List<StoredValue> until, List<StoredValue> live) {
+    static RestoreAction decide(
+            List<StoredValue> saved, @Nullable List<StoredValue> until, List<StoredValue> live, boolean changedSince) {
         if (StoredValue.same(saved, live)) {
             return KEEP;
         }
-        if (until != null && !StoredValue.same(until, live)) {
+        if (until != null && (changedSince || !StoredValue.same(until, live))) {
             boolean isHalfRestored = !live.isEmpty()
                     && live.size() < saved.size()
                     && StoredValue.same(live, saved.subList(0, live.size()))

@@ -74,7 +74,10 @@ final class RestorePlan implements Closeable {
         boolean mayOverwrite = rules.command.inPlace ? rules.command.until == null : isMerge && saved.size() > 1;
         JsonNode untilLine = StoredValue.parseLine(row.get(ScratchTable.Column.LATER));
         RestoreAction action = RestoreAction.decide(
-                saved, mayOverwrite ? null : StoredValue.visible(untilLine, siblings, rules.nowMillis), live);
+                saved,
+                mayOverwrite ? null : StoredValue.visible(untilLine, siblings, rules.nowMillis),
+                live,
+                row.containsKey(ScratchTable.Column.CHANGED));
         if (action != RestoreAction.KEEP && StoredValue.lastModifiedMillis(untilLine) > rules.untilMillis) {
             action = RestoreAction.SPARE;
         }

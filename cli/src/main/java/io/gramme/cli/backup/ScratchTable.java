@@ -28,6 +28,8 @@ final class ScratchTable implements Closeable {
         SAVED,
         /** The saved state at a later time. */
         LATER,
+        /** Has an empty line if the backup shows a later write or delete. */
+        CHANGED,
         LIVE
     }
 

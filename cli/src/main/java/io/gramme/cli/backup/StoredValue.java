@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,13 +35,12 @@ record StoredValue(ByteBuffer bytes, String contentType, JsonNode metadata, long
                 : 0;
     }
 
-    /** The time of a line's newest sibling, or 0 if it has none. */
+    /** The time of a line's newest sibling or of its delete, or 0 if it has neither. */
     static long lastModifiedMillis(JsonNode line) {
-        return line.path("siblings")
-                .valueStream()
-                .filter(sibling -> sibling.has("lastModified"))
-                .mapToLong(sibling ->
-                        Instant.parse(sibling.path("lastModified").asText()).toEpochMilli())
+        return Stream.concat(Stream.of(line), line.path("siblings").valueStream())
+                .filter(version -> version.has("lastModified"))
+                .mapToLong(version ->
+                        Instant.parse(version.path("lastModified").asText()).toEpochMilli())
                 .max()
                 .orElse(0);
     }

@@ -39,7 +39,15 @@ class RestoreActionTest {
         "ab, ab, a, SPARE"
     })
     void overwritesOnlyTheAccidentAndHalfRestoredKeys(String saved, String until, String live, RestoreAction expected) {
-        assertThat(RestoreAction.decide(siblings(saved), until == null ? null : siblings(until), siblings(live)))
+        assertThat(RestoreAction.decide(siblings(saved), until == null ? null : siblings(until), siblings(live), false))
+                .isEqualTo(expected);
+    }
+
+    @ParameterizedTest(name = "saved {0}, until {1}, live {2}: {3}")
+    @CsvSource({"a, -, -, SPARE", "a, x, x, SPARE", "-, x, x, SPARE", "a, -, a, KEEP", "abc, -, a, REPLACE"})
+    void sparesAKeyThatHasChangedUnlessTheRestoreItselfChangedIt(
+            String saved, String until, String live, RestoreAction expected) {
+        assertThat(RestoreAction.decide(siblings(saved), siblings(until), siblings(live), true))
                 .isEqualTo(expected);
     }
 }

@@ -1,0 +1,161 @@
+package io.gramme.cli;
+
+import static io.gramme.cli.WrittenBackup.deleted;
+import static io.gramme.cli.WrittenBackup.event;
+import static io.gramme.cli.WrittenBackup.value;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.cli.InProcessCli.Result;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The decisions of a restore that depend on time, with a fake node whose clock the tests set. */
+class RestorePlanIT {
+    private static final long BEFORE = 1_767_225_600_000L;
+    private static final long ACCIDENT = BEFORE + 1_000;
+    private static final long UNTIL = BEFORE + 2_000;
+    private static final long NOW = BEFORE + 600_000;
+    private static final String UNDO = "b --in-place --dry-run -v --at " + BEFORE + " --until " + UNTIL;
+    private static final String LACKS_CHANGES = "may lack changes after ";
+
+    @TempDir
+    Path directory;
+
+    private FakeNode node;
+    private WrittenBackup backup;
+
+    @BeforeEach
+    void start() throws IOException {
+        System.setProperty("gramme.dir", directory.resolve("home").toString());
+        node = new FakeNode();
+        backup = new WrittenBackup(directory, "ours");
+        setRing("");
+        setTime(NOW);
+        setLiveKeys("");
+        on("GET /v1/buckets/b", "{}");
+    }
+
+    @AfterEach
+    void stop() {
+        node.close();
+        System.clearProperty("gramme.dir");
+    }
+
+    private void on(String request, String json) {
+        node.on(request, 200, Map.of(), json.replace('\'', '"'));
+    }
+
+    private void setRing(String members) {
+        on(
+                "GET /v1/ring",
+                "{'cluster':'ours','n':1,'rows':[[0]]%s,'members':[{'index':0,'id':'1','name':'n1','state':'alive',"
+                                .formatted(members)
+                        + "'data':'%1$s','admin':'%1$s'}]}".formatted(node.address()));
+    }
+
+    private void setTime(long millis) {
+        on("GET /v1/admin/backup/source", "{'time':" + millis + ",'regionLagMillis':{'west':0}}");
+    }
+
+    private void setLiveKeys(String entries) {
+        on("GET /v1/kv/b", "{'keys':[" + entries + "]}");
+    }
+
+    private Result restore(String arguments) {
+        return InProcessCli.run(
+                List.of(("backup restore " + arguments + backup.options() + " -e " + node.address()).split(" ")));
+    }
+
+    private static String sibling(String text, long millis) {
+        return "{'text':'" + text + "','lastModified':'" + Instant.ofEpochMilli(millis) + "'}";
+    }
+
+    private static String deletedAt(String key, long millis) {
+        return deleted("b", "'key':'" + key + "','lastModified':'" + Instant.ofEpochMilli(millis) + "'");
+    }
+
+    @Test
+    void sparesKeysThatHaveReturnedToTheirStateAfterTheAccident() throws IOException {
+        String junk = sibling("junk", ACCIDENT);
+        List<String> keys = List.of("recreated", "coalesced", "repeated", "back", "copied");
+        backup.commit(BEFORE, keys.stream().map(key -> value("b", key, "old")).toArray(String[]::new));
+        backup.commit(
+                UNTIL,
+                deletedAt("recreated", ACCIDENT),
+                deletedAt("coalesced", ACCIDENT),
+                deletedAt("repeated", ACCIDENT),
+                event("b", "back", junk),
+                event("b", "copied", junk));
+        backup.commit(
+                UNTIL + 10_000, event("b", "recreated", sibling("new", UNTIL + 1)), deletedAt("repeated", ACCIDENT));
+        backup.beginGeneration(UNTIL + 9_000);
+        backup.commit(UNTIL + 20_000, event("b", "back", junk), event("b", "copied", junk));
+        String junkAgain = sibling("junk", NOW);
+        backup.commit(NOW, deleted("b", "recreated"), deletedAt("coalesced", NOW), event("b", "back", junkAgain));
+        setLiveKeys("{'key':'back','siblings':[" + junkAgain + "]},{'key':'copied','siblings':[" + junk + "]}");
+
+        assertThat(restore(UNDO).err())
+                .contains(
+                        "spare b/recreated",
+                        "spare b/coalesced",
+                        "spare b/back",
+                        "create b/repeated",
+                        "replace b/copied")
+                .doesNotContain(LACKS_CHANGES);
+    }
+
+    @Test
+    void warnsIfTheBackupEndsEarlyOrHasAGapBetweenGenerations() throws IOException {
+        backup.commit(BEFORE, value("b", "k", "old"));
+        backup.commit(UNTIL + 1_000, deletedAt("k", ACCIDENT));
+        String warning = LACKS_CHANGES + Instant.ofEpochMilli(UNTIL + 1_000);
+        assertThat(restore(UNDO + " --no-undo").err()).contains("create b/k", warning);
+
+        backup.beginGeneration(UNTIL + 2_000);
+        backup.commit(NOW);
+        assertThat(restore(UNDO).err()).contains("create b/k", warning);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"west, 9.5, false", "west, 20, true", "elsewhere, 0, true"})
+    void refusesInPlaceThroughARegionThatIsBehindTheHomeRegion(String to, double seconds, boolean isRefused)
+            throws IOException {
+        backup.commit(BEFORE, value("b", "k", "old"));
+        setRing(",'region':'west','regions':[{'name':'home'},{'name':'west'}]");
+        on(
+                "GET /v1/admin/regions",
+                "{'regions':[{'name':'home','lag':[{'to':'" + to + "','seconds':" + seconds
+                        + "}]},{'name':'west','lag':[{'to':'home','seconds':0}]}]}");
+
+        Result result = restore("b --in-place --dry-run --latest");
+
+        assertThat(result.code()).as("%s", result).isEqualTo(isRefused ? 1 : 0);
+        assertThat(result.err().contains("another region is cut off or behind")).isEqualTo(isRefused);
+    }
+
+    @Test
+    void resumesIntoABucketOnlyWithinADayOfTheLastRun() throws IOException {
+        backup.commit(BEFORE, value("saved", "k", "old"));
+        on("POST /v1/batch", "{'results':[{'status':412}]}");
+        String arguments = "saved --into b -y --at " + BEFORE;
+        assertThat(restore(arguments).err()).contains("the restore is incomplete");
+        setLiveKeys("{'key':'other','siblings':[{'text':'of a client'}]}");
+
+        for (int hours : List.of(20, 40)) {
+            setTime(NOW + Duration.ofHours(hours).toMillis());
+            assertThat(restore(arguments).err()).contains("resuming", "the restore is incomplete");
+        }
+        setTime(NOW + Duration.ofHours(65).toMillis());
+        assertThat(restore(arguments).err()).contains("is not resumed", "is not empty");
+    }
+}
