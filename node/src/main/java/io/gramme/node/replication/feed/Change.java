@@ -15,11 +15,19 @@ import org.jspecify.annotations.Nullable;
  * @param document whether the value was rendered from a document
  * @param fence the fence of a strong key, or 0
  * @param lockToken the token of a strong key's lease, or of a recent one that has ended; otherwise 0
+ * @param lastWriteMillis the time of the last write or delete of a key without a value; otherwise, or if unknown, 0
  */
-public record Change(Key key, @Nullable LiveView view, Kind kind, boolean document, long fence, long lockToken) {
-    /** A change of a key that is neither a document nor strong. */
+public record Change(
+        Key key,
+        @Nullable LiveView view,
+        Kind kind,
+        boolean document,
+        long fence,
+        long lockToken,
+        long lastWriteMillis) {
+    /** A change without the details that only the cluster's feed reports. */
     public Change(Key key, @Nullable LiveView view, Kind kind) {
-        this(key, view, kind, false, 0, 0);
+        this(key, view, kind, false, 0, 0, 0);
     }
 
     /** Whether the key has a value, and why not. */

@@ -12,6 +12,7 @@ import io.gramme.node.replication.coordinator.read.ReadCore;
 import io.gramme.node.replication.coordinator.read.ReadOperation;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
+import io.gramme.node.store.causality.HybridClock;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.Sibling;
@@ -75,14 +76,22 @@ record StateRead(Key key, int budgetMillis, RequestTimeline timeline) implements
         long nowMillis = shard.ports.clock().wallMillis();
         LiveView view = shard.liveView(record, shard.ports.buckets().settings(key.bucket()));
         Change change = view.isNotFound()
-                ? new Change(key, null, removalKind(record))
-                : new Change(key, view, Change.Kind.VALUE, isRendered(view, record), 0, 0);
+                ? new Change(key, null, removalKind(record), false, 0, 0, lastWriteMillis(record))
+                : new Change(key, view, Change.Kind.VALUE, isRendered(view, record), 0, 0, 0);
         return new Read(change, LastReadSummary.of(store.records().versionHash(record), record, view, nowMillis));
     }
 
     /** A merge bucket may also return a value that was stored before it became one. That has a dot of the record. */
     private static boolean isRendered(LiveView view, KeyRecord record) {
         return record.sibling(view.siblings().get(0).dot()) == null;
+    }
+
+    /** Of a purged key, only the timestamp in its ledger entry remains. */
+    private static long lastWriteMillis(KeyRecord record) {
+        return record.siblings().stream()
+                .mapToLong(version -> version.content().lastModifiedMillis())
+                .max()
+                .orElse(HybridClock.millis(record.hlc()));
     }
 
     /** The newest version decides. The receipts and resets of a live document are tombstones too. */

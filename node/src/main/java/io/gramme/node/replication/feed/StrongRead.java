@@ -30,11 +30,14 @@ final class StrongRead {
                 : new LiveView(List.of(version), CausalContext.EMPTY);
         Change.Kind kind = view == null ? Change.Kind.DELETED : Change.Kind.VALUE;
         long lockToken = isLease ? Leases.token(content) : state.lockToken();
+        long lastWriteMillis = view == null ? content.lastModifiedMillis() : 0;
         // A new dot causes an event. Every change of a fence or a token has one, even if the key remains deleted.
         CausalContext context = CausalContext.of(
                 VersionVector.EMPTY, withLocks ? List.of(version.dot()) : List.of(), state.timestamp());
         return new StateRead.Read(
-                withLocks ? new Change(key, view, kind, false, state.fence(), lockToken) : new Change(key, view, kind),
+                withLocks
+                        ? new Change(key, view, kind, false, state.fence(), lockToken, lastWriteMillis)
+                        : new Change(key, view, kind),
                 new LastReadSummary(
                         0,
                         context,

@@ -64,7 +64,7 @@ final class ProposalBatch {
         this.fence = baseState.highestFencingToken();
         this.leaseMillis = remainingMillis;
         if (remainingMillis <= 0) {
-            store(Content.deletion(nowMillis), nextTimestamp(0));
+            store(implicitTombstone(), nextTimestamp(0));
         }
     }
 
@@ -111,7 +111,7 @@ final class ProposalBatch {
         long number = refusal == null ? applyChange(command, newTimestamp) : 0;
         if (refusal != null && value() == null) {
             // The age of a tombstone decides when it is purged, with its receipts.
-            store(Content.deletion(nowMillis), newTimestamp);
+            store(implicitTombstone(), newTimestamp);
         }
         Receipt receipt = new Receipt(
                 proposal.fingerprint(), newTimestamp, actor(), refusal == null ? 0 : refusal.code(), number);
@@ -244,6 +244,11 @@ final class ProposalBatch {
         return new Content(false, bytes, template.contentType(), template.metadata(), nowMillis, expiryMillis, false);
     }
 
+    /** No client has deleted the key, so it keeps the time of its last write, by which a restore spares keys. */
+    private Content implicitTombstone() {
+        return Content.deletion(version == null ? 0 : version.content().lastModifiedMillis());
+    }
+
     private void store(Content content, long newTimestamp) {
         version = new Sibling(new Dot(actor(), newTimestamp), newTimestamp, content, null, List.of());
         changed = true;
@@ -304,7 +309,7 @@ final class ProposalBatch {
     /** Builds the new record. If nothing changed, it is the same version at a new position. */
     KeyRecord buildRecord() {
         if (version == null) {
-            store(Content.deletion(nowMillis), nextTimestamp(0));
+            store(implicitTombstone(), nextTimestamp(0));
         }
         StrongState state = new StrongState(ballot, fence, baseState.receipts().with(receipts, nowMillis));
         return state.toRecord(Invariants.checkNotNull(version, "a version was just stored"), nextTimestamp(0));

@@ -936,7 +936,7 @@ paths:
 
         ```json
         {"type":"value","bucket":"cart","key":"17","siblings":[…]}
-        {"type":"deleted","bucket":"jobs","key":"9","strong":true,"fence":7,"reason":"deleted"}
+        {"type":"deleted","bucket":"jobs","key":"9","strong":true,"fence":7,"lastModified":"2026-09-21T14:12:53.120Z","reason":"deleted"}
         {"type":"lock","bucket":"jobs","key":"report","token":117309440000000000,"expires":"2026-09-21T14:13:53Z"}
         ```
 
@@ -947,6 +947,7 @@ paths:
         | `strong` | The key is a strong key. |
         | `document` | The value was rendered from a document. A value from before its bucket began to merge has no such mark. |
         | `fence` | The highest fencing token that a write of the strong key has carried. The initial copy omits deleted keys, and so their fences. |
+        | `lastModified` | In a `deleted` event, the time of the key's last write or delete, unless the cluster has forgotten it. |
         | `token`, `expires` | A lock's fencing token and the end of its lease. After a recent release, a `lock` event precedes the key's state. |
 
         A cursor line has these further members. Times are the cluster's, in milliseconds since 1970.

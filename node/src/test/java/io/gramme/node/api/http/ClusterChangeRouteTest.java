@@ -12,10 +12,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The feed of the whole cluster, and the option for strong keys, over HTTP. */
 class ClusterChangeRouteTest {
     private static final String COPY = "/v1/changes?from=start&follow=false";
+    private static final String CHANGES = "/v1/changes?follow=false&cursor=";
     private static final byte[] EMPTY_BODY = {};
 
     private SimHttpCluster cluster = SimHttpCluster.start(3);
@@ -96,6 +99,60 @@ class ClusterChangeRouteTest {
         JsonNode event = SimFeed.ofType(cluster.data(0).get(COPY), "value").get(0);
         assertThat(Instant.parse(event.at("/siblings/0/lastModified").asText()).toEpochMilli())
                 .isBetween(beforeMillis, afterMillis);
+    }
+
+    /** The put and the delete have one event, which only this time distinguishes from a repeated earlier one. */
+    @ParameterizedTest
+    @ValueSource(strings = {"/v1/kv/a/k", "/v1/kv/docs/k", "/v1/strong/a/k"})
+    void aDeletedKeyHasTheTimeOfItsDelete(String path) {
+        cluster.withStrongKeys();
+        put("/v1/buckets/docs", "application/json", "{\"siblings\":\"merge\"}");
+        String cursor = SimFeed.lastCursor(cluster.data(0).get(COPY));
+        put(path, "application/json", "{\"a\":1}");
+        cluster.run(Duration.ofSeconds(1));
+        long beforeMillis = cluster.clock(0).wallMillis();
+        send("DELETE", path.contains("strong") ? path : path + "?force=true", "", Map.of());
+        long afterMillis = cluster.clock(0).wallMillis();
+        cluster.run(Duration.ofSeconds(5));
+
+        assertDeletedKeyWasLastModified(cursor, beforeMillis, afterMillis);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/v1/kv/a/k", "/v1/strong/a/k"})
+    void anExpiredKeyHasTheTimeOfItsPut(String path) {
+        cluster.withStrongKeys();
+        String cursor = SimFeed.lastCursor(cluster.data(0).get(COPY));
+        long beforeMillis = cluster.clock(0).wallMillis();
+        put(path + "?ttl=1s", "text/plain", "v");
+        long afterMillis = cluster.clock(0).wallMillis();
+        cluster.run(Duration.ofSeconds(5));
+
+        assertDeletedKeyWasLastModified(cursor, beforeMillis, afterMillis);
+    }
+
+    @Test
+    void aPurgedKeyHasTheTimeOfItsDelete() {
+        cluster = SimHttpCluster.start(3, Map.of("repair.purgeAfter", "1m", "replication.partitions", "8"));
+        String cursor = SimFeed.lastCursor(cluster.data(0).get(COPY));
+        put("/v1/kv/a/k?w=3", "text/plain", "v");
+        cluster.run(Duration.ofSeconds(1));
+        long beforeMillis = cluster.clock(0).wallMillis();
+        send("DELETE", "/v1/kv/a/k?force=true", "", Map.of());
+        long afterMillis = cluster.clock(0).wallMillis();
+        cluster.run(Duration.ofMinutes(4));
+
+        assertThat(cluster.data(0).get(CHANGES + cursor).text()).contains("\"purged\"");
+        assertDeletedKeyWasLastModified(cursor, beforeMillis, afterMillis);
+    }
+
+    private void assertDeletedKeyWasLastModified(String cursor, long fromMillis, long untilMillis) {
+        assertThat(SimFeed.ofType(cluster.data(0).get(CHANGES + cursor), "deleted"))
+                .isNotEmpty()
+                .allSatisfy(event -> assertThat(
+                                Instant.parse(event.required("lastModified").asText())
+                                        .toEpochMilli())
+                        .isBetween(fromMillis, untilMillis));
     }
 
     @Test

@@ -131,6 +131,11 @@ public final class ChangeFormat {
         if (change.fence() != 0) {
             out.writeNumberField("fence", change.fence());
         }
+        if (change.lastWriteMillis() != 0) {
+            out.writeStringField(
+                    "lastModified",
+                    Instant.ofEpochMilli(change.lastWriteMillis()).toString());
+        }
         if (view == null) {
             out.writeStringField("reason", change.kind().text());
         } else {
