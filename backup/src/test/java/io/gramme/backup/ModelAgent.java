@@ -22,6 +22,7 @@ final class ModelAgent implements AgentPorts {
     boolean paused;
 
     boolean storeHangs;
+    boolean adminUnreachable;
     long clockOffsetMillis;
     int pages;
 
@@ -71,7 +72,8 @@ final class ModelAgent implements AgentPorts {
 
     @Override
     public void fetchSource(int term, Consumer<JsonNode> onResponse, Consumer<String> onFailure) {
-        responses.add(() -> onResponse.accept(cluster.source()));
+        responses.add(
+                adminUnreachable ? () -> onFailure.accept("no response") : () -> onResponse.accept(cluster.source()));
     }
 
     @Override

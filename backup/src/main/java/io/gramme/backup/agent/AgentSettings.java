@@ -31,6 +31,11 @@ public record AgentSettings(
         return commitMillis / 5;
     }
 
+    /** How long after its time a response with the cluster's state counts as current. */
+    long sourceLifetimeMillis() {
+        return pollMillis() * 3 / 2;
+    }
+
     /** How long a feed may go without progress before another node is tried. */
     long stallMillis() {
         return takeoverMillis / 2;

@@ -39,7 +39,7 @@ final class GenerationWriter {
     private int term;
     private @Nullable Commit head;
     private @Nullable Source pendingSource;
-    private JsonNode metadata;
+    private Source adoptedSource;
     private @Nullable JsonNode storedMetadata;
     private @Nullable DataObject metadataObject;
     private long commitDueMillis;
@@ -58,7 +58,7 @@ final class GenerationWriter {
         this.session = session;
         this.name = name;
         this.head = head;
-        this.metadata = session.source().metadata();
+        this.adoptedSource = session.source();
         this.uploads = new Uploads(context, this::proceed);
         this.totals = head == null ? new Commit.Totals(0, 0, 0) : head.totals();
         this.term = head == null ? 0 : head.term();
@@ -155,8 +155,8 @@ final class GenerationWriter {
                 totals.started() == 0 ? atMillis : totals.started(),
                 totals.copyBytes() + (isCopy ? bytes : 0),
                 totals.changeBytes() + (isCopy ? 0 : bytes));
-        mark();
         adoptMetadata();
+        mark();
         if (buffer.size() >= context.settings().objectBytes()) {
             storeBuffer();
         }
@@ -172,14 +172,17 @@ final class GenerationWriter {
     /** Settings and tokens join the sequence only at their own time, and a change is committed at once. */
     private void adoptMetadata() {
         if (pendingSource != null && pendingSource.timeMillis() <= atMillis) {
-            commitDueMillis = metadata.equals(pendingSource.metadata()) ? commitDueMillis : context.now();
-            metadata = pendingSource.metadata();
+            commitDueMillis =
+                    adoptedSource.metadata().equals(pendingSource.metadata()) ? commitDueMillis : context.now();
+            adoptedSource = pendingSource;
             pendingSource = null;
         }
     }
 
     private void mark() {
-        long completeMillis = atMillis;
+        // The feed may advance while no admin port responds, but the backup then lacks newer settings and tokens.
+        long completeMillis = Math.min(
+                atMillis, adoptedSource.timeMillis() + context.settings().sourceLifetimeMillis());
         for (FeedPart part : parts) {
             if (part.position().copying()) {
                 return;
@@ -213,7 +216,7 @@ final class GenerationWriter {
         if (buffer.size() > 0) {
             storeBuffer();
         }
-        JsonNode current = metadata;
+        JsonNode current = adoptedSource.metadata();
         if (!current.equals(storedMetadata)) {
             storedMetadata = current;
             String object = Names.data(name, context.ports().randomId());
