@@ -43,6 +43,7 @@ final class WaitCommand implements Runnable {
         }
     }
 
+    private static final int INDEXES_LEVEL = 5;
     private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration UNLIMITED = Duration.ofDays(365);
     private static final Duration REDRAW_INTERVAL = Duration.ofSeconds(2);
@@ -58,10 +59,11 @@ final class WaitCommand implements Runnable {
             names = "--for",
             paramLabel = "GOAL",
             converter = GoalConverter.class,
-            description = "ready (the default): all members serve requests. no-transfers: no partition is moving."
-                    + " balanced: in addition, all removed nodes have left the ring and no region is filling or leaving, so it will not change by itself."
-                    + " caught-up: every region has the writes that were acknowledged before this command started."
-                    + " healthy: the status reports no problem, so restored nodes have also been repaired.")
+            description =
+                    "ready (the default): all members serve requests. no-transfers: no partition is moving."
+                            + " balanced: in addition, all removed nodes have left the ring and no region is filling or leaving, so it will not change by itself."
+                            + " caught-up: every region has the writes that were acknowledged before this command started."
+                            + " healthy: the status shows the cluster as healthy, so restored nodes have been repaired, and no node is building a secondary index. Backups do not count.")
     Goal goal = Goal.ready;
 
     WaitCommand(CliContext cli) {
@@ -153,13 +155,7 @@ final class WaitCommand implements Runnable {
                         RegionStatus.listOf(RegionsCommand.fetch(AdminClient.of(cli, http, null))), waited);
             }
             if (goal == Goal.healthy) {
-                ClusterStatus cluster = AdminClient.of(cli, http, null).fetchStatus();
-                if (cluster.healthy()) {
-                    return "";
-                }
-                return cluster.problems().isEmpty()
-                        ? "partitions lack owners"
-                        : cluster.problems().get(0).text();
+                return describeUnhealthy(AdminClient.of(cli, http, null));
             }
             Ring ring = poller.fetch();
             if (!epoch.isEmpty() && RingPoller.isBefore(ring.epoch(), epoch)) {
@@ -176,6 +172,24 @@ final class WaitCommand implements Runnable {
             }
             return String.valueOf(failure.getMessage());
         }
+    }
+
+    /** An index build is no problem in the status, but finds may fail if another node stops before it has ended. */
+    private static String describeUnhealthy(AdminClient admin) {
+        ClusterStatus cluster = admin.fetchStatus();
+        if (!cluster.healthy()) {
+            return cluster.problems().isEmpty()
+                    ? "partitions lack owners"
+                    : cluster.problems().get(0).text();
+        }
+        for (Member member : cluster.members()) {
+            if (cluster.featureLevel() >= INDEXES_LEVEL
+                    && member.isAlive()
+                    && admin.connectTo(member).fetchMetrics().sum("gramme_indexes_building") > 0) {
+                return member.name() + " is building a secondary index";
+            }
+        }
+        return "";
     }
 
     private String describeNotReady(NodeHttp http, List<Member> members) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.common.bytes.ByteSink;
+import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.cluster.transport.FindMessage.IndexesPush;
 import io.gramme.node.cluster.transport.FindMessage.IndexesReply;
 import io.gramme.node.store.terms.IndexSpec;
@@ -193,6 +194,47 @@ class IndexDefinitionsTest {
         NODES.forEach(node -> cluster.nodes().replaceDisk(node, disks.get(node)));
         cluster.startNodes(0, 1, 2);
         cluster.await("the restored index is complete", () -> find(1, ""), "xy"::equals);
+    }
+
+    /** {@code gramme cluster wait --for healthy} relies on the gauge, because the status ignores builds. */
+    @Test
+    void aNodeThatLostItsIndexFilesReportsTheBuildAsSoonAsItServes() throws IOException {
+        for (int i = 0; i < 40; i++) {
+            client(0).expect(204, "PUT /v1/kv/b/k" + i + "?w=3 {\"a\":1,\"b\":\"" + "x".repeat(60_000) + "\"}");
+        }
+        client(0).expect(201, define("i", "/a"));
+        awaitBuilt();
+        cluster.nodes().kill(2);
+        deleteFiles(cluster.nodes().disk(2), "index");
+        cluster.startWithoutWaiting(2);
+        cluster.nodes().stallBackground(2);
+        cluster.await(
+                "the node is ready", () -> cluster.admin(2).get("/health/ready").status(), status -> status == 200);
+
+        assertThat(hasBuilt(2)).isFalse();
+        assertThat(cluster.admin(2).get("/metrics").text()).contains("\ngramme_indexes_building 1\n");
+    }
+
+    private static void deleteFiles(SimFiles disk, String directory) throws IOException {
+        for (String group : disk.list(directory)) {
+            for (String file : disk.list(directory + "/" + group)) {
+                disk.delete(directory + "/" + group + "/" + file);
+            }
+        }
+    }
+
+    @Test
+    void aNodeThatMissedACreationHasTheIndexBeforeItServesTheBackupsSource() {
+        cluster.nodes().kill(2);
+        client(0).expect(201, define("i", "/a"));
+        cluster.run(Duration.ofSeconds(60));
+        cluster.startWithoutWaiting(2);
+        Response source = cluster.admin(2).get("/v1/admin/backup/source");
+        for (int i = 0; i < 5_000 && source.status() != 200; i++) {
+            cluster.run(Duration.ofMillis(1));
+            source = cluster.admin(2).get("/v1/admin/backup/source");
+        }
+        assertThat(source.json().path("indexes")).hasSize(1);
     }
 
     @Test
