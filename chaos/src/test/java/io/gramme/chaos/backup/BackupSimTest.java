@@ -278,19 +278,129 @@ class BackupSimTest {
 
     /** Both restores begin the same term, and give each disk the same generation. */
     @Test
-    void aSecondRestoreBeginsANewGenerationToo() throws IOException {
+    void aSecondRestoreBeginsANewGenerationAlthoughAllNodesRestartFirst() throws IOException {
+        Moment betweenRestores = restoreTwice(() -> {});
+        cluster.run(Duration.ofSeconds(20));
+        killAll();
+        cluster.startAll();
+
+        assertThirdGeneration(betweenRestores);
+    }
+
+    @Test
+    void aSecondRestoreBeginsANewGenerationAlthoughTheCursorIsFromALaterRing() throws IOException {
+        Moment betweenRestores = restoreTwice(() -> {
+            fixture.commit(new PlanEdit.SetReplicas(fixture.ring().region().name(), 2));
+            awaitMoves();
+        });
+
+        assertThirdGeneration(betweenRestores);
+    }
+
+    /** Returns the last moment that the agent backed up before it was killed. */
+    private Moment restoreTwice(Runnable afterFirst) throws IOException {
         Moment snapshot = start(ClusterShape.of(3));
         List<List<SimFiles>> copies = takeSnapshot(2);
         restore(copies.get(0), snapshot);
         cluster.run(Duration.ofSeconds(40));
+        afterFirst.run();
         fixture.putAll(6, 18, "lost");
         Moment betweenRestores = fixture.awaitBackedUp();
+        agent.kill();
 
         restore(copies.get(1), snapshot);
+        fixture.await("a new term has begun", () -> fixture.ring().epoch().term() == 2);
+        return betweenRestores;
+    }
 
+    private void assertThirdGeneration(Moment betweenRestores) throws IOException {
+        fixture.backup.startAgent();
         fixture.assertRestores(fixture.awaitBackedUp());
         fixture.assertRestores(betweenRestores);
         assertThat(fixture.generations()).isEqualTo(3);
+    }
+
+    private void killAll() {
+        cluster.machines().forEach(machine -> machine.kill(Crash.syncedOnly()));
+    }
+
+    /** The nodes that serve the agent in the end were not restored, and have joined in the new term. */
+    @Test
+    void aSecondRestoreThatResumesThroughARecoveryBeginsANewGeneration() throws IOException {
+        Moment snapshot = start(ClusterShape.of(3));
+        List<List<SimFiles>> copies = takeSnapshot(2);
+        recoverFromOneDisk(copies.get(0).get(0), snapshot);
+        fixture.putAll(6, 18, "lost");
+        Moment betweenRestores = fixture.awaitBackedUp();
+        agent.kill();
+
+        recoverFromOneDisk(copies.get(1).get(0), snapshot);
+        cluster.machine(0).kill(Crash.syncedOnly());
+        fixture.machine = cluster.machines().size() - 1;
+
+        assertThirdGeneration(betweenRestores);
+    }
+
+    /** Restores the first node, declares the others lost, and replaces them with new machines. */
+    private void recoverFromOneDisk(SimFiles disk, Moment snapshot) throws IOException {
+        killAll();
+        cluster.machine(0).insertDisk(disk);
+        cluster.start(0);
+        cluster.run(Duration.ofSeconds(30));
+        List<String> lost = List.of("n2", "n3");
+        assertThat(fixture.operate((plans, onResult) -> plans.recover(lost, onResult)))
+                .isInstanceOf(PlanResult.Decided.class);
+        List<PlanEdit> edits = new ArrayList<>();
+        for (String name : lost) {
+            int replacement = cluster.addMachine(NodeMetrics.NONE);
+            cluster.start(replacement);
+            cluster.run(Duration.ofSeconds(5));
+            edits.add(new PlanEdit.Replace(name, cluster.node(replacement).id().toString()));
+        }
+        fixture.operate((plans, onResult) -> plans.stage(edits.get(0), onResult));
+        fixture.commit(edits.get(1));
+        awaitMoves();
+        cluster.run(Duration.ofSeconds(30));
+        fixture.values.clear();
+        fixture.values.putAll(snapshot.values());
+    }
+
+    @Test
+    void aNodeThatIsRestoredLaterThanTheClusterEndsNoGeneration() throws IOException {
+        Moment snapshot = start(ClusterShape.of(3));
+        List<List<SimFiles>> copies = takeSnapshot(2);
+        restore(copies.get(0), snapshot);
+        cluster.run(Duration.ofSeconds(40));
+        fixture.awaitBackedUp();
+        agent.kill();
+        fixture.putAll(6, 18, "second");
+
+        restoreLastNode(copies.get(1));
+        fixture.backup.startAgent();
+
+        assertNewGeneration(snapshot);
+    }
+
+    @Test
+    void aNodeThatIsRestoredTwiceDoesNotRepeatItsDiskGeneration() throws IOException {
+        start(ClusterShape.of(3));
+        List<List<SimFiles>> copies = takeSnapshot(2);
+        int first = restoreLastNode(copies.get(0));
+        fixture.putAll(6, 18, "second");
+
+        assertThat(restoreLastNode(copies.get(1))).isGreaterThan(first);
+        fixture.assertRestores(fixture.awaitBackedUp());
+        assertThat(fixture.generations()).isEqualTo(1);
+    }
+
+    /** Returns the generation of the restored disk. */
+    private int restoreLastNode(List<SimFiles> disks) throws IOException {
+        cluster.machine(2).kill(Crash.syncedOnly());
+        cluster.run(Duration.ofSeconds(10));
+        cluster.machine(2).insertDisk(disks.get(2));
+        cluster.start(2);
+        cluster.run(Duration.ofSeconds(40));
+        return cluster.node(2).node().identity().current().generation();
     }
 
     /** Returns sets of restored disks, each with one disk for every machine. */

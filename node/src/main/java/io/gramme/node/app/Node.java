@@ -131,8 +131,7 @@ public final class Node {
         String nonce = Integer.toHexString(ports.randomness().fork("tasks").nextInt(1 << 24));
         this.tasks = new Tasks(ports.clock(), nonce);
         NodeShard.Shared shared = shared();
-        this.shards = new NodeShards(
-                config, shared, membership, tasks, disk.untrustedPartitions().orElse(new byte[0]));
+        this.shards = new NodeShards(config, shared, membership, tasks, disk);
         this.rebalancer = RebalancerWiring.create(
                 config,
                 ports,
@@ -198,7 +197,7 @@ public final class Node {
     }
 
     private void connectListeners() {
-        rings.register().onTermVote(shards.notices()::onClusterRestored);
+        rings.ringStore().onNewTerm(shards.termStart()::onNewTerm);
         rings.ringStore().onRing(this::onRing);
         publisher.setRingRequestListener(rings::fetchIfNewer);
         membership.setListener(new Membership.Listener() {
@@ -210,6 +209,7 @@ public final class Node {
             @Override
             public void onAnnouncement(Announcement announcement, NodeId from) {
                 metadataMaps.onAnnouncement(announcement, from);
+                shards.termStart().onAnnouncement(announcement);
             }
 
             @Override
@@ -244,6 +244,7 @@ public final class Node {
                     ring, ClusterSettings.joinParameters(config, secret, ring.ring(), membership.self(), disk.peers()));
             metadataMaps.start();
         }
+        shards.termStart().announce();
         shards.trust().onRing(ring.ring(), identity.current());
         activation.onRing(ring.ring(), keys);
         onReady(this::checkForUnjoinedKeys);

@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  * meta/doubts      untrusted partitions: lost or restored, and not repaired yet
  * meta/keys        hash keys fixed at bootstrap
  * meta/fences      purge horizons
+ * meta/term        the time at which the ring's term began, after a restore or recovery
  * meta/lags        the last lag reports of all members, if there are several regions
  * meta/promises    the highest ballot for the strong keys of each partition
  * </pre>
@@ -62,6 +63,7 @@ record NodeDisk(
         Optional<byte[]> backup,
         Optional<byte[]> indexes,
         Optional<byte[]> horizons,
+        Optional<byte[]> termStart,
         Optional<byte[]> untrustedPartitions,
         SavedOwnerships savedRoles,
         byte[] lagReports,
@@ -87,6 +89,7 @@ record NodeDisk(
         PARTITION_OWNERSHIP("tenures", "this node's partition roles"),
         UNTRUSTED_PARTITIONS("doubts", "the list of untrusted partitions"),
         PROMISES("promises", "the promises for strong keys"),
+        TERM_START("term", "the start of the ring's term"),
         LAG_REPORTS("lags", "the lag reports"),
         KEYS("keys", "the cluster's keys");
 
@@ -190,6 +193,7 @@ record NodeDisk(
                 Cell.BACKUP.in(files).read(),
                 Cell.INDEXES.in(files).read(),
                 Cell.PURGE_HORIZONS.in(files).read(),
+                Cell.TERM_START.in(files).read(),
                 Cell.UNTRUSTED_PARTITIONS.in(files).read(),
                 SavedOwnerships.read(Cell.PARTITION_OWNERSHIP.in(files)),
                 SavedReports.read(Cell.LAG_REPORTS.in(files)),

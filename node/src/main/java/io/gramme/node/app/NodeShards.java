@@ -17,6 +17,7 @@ import io.gramme.node.replication.coordinator.service.Coordinators;
 import io.gramme.node.replication.coordinator.service.ShardCoordinator;
 import io.gramme.node.replication.feed.NodeFeeds;
 import io.gramme.node.replication.feed.NoticeService;
+import io.gramme.node.replication.feed.TermStart;
 import io.gramme.node.replication.find.Finds;
 import io.gramme.node.replication.handoff.Drain;
 import io.gramme.node.replication.handoff.HintTarget;
@@ -58,10 +59,10 @@ final class NodeShards {
     private final NodeRequests requests;
     private final RejoinMonitor rejoins;
     private final NoticeService notices;
+    private final TermStart termStart;
     private final NodeFeeds feeds;
 
-    /** @param savedUntrusted the untrusted partitions that an earlier process saved */
-    NodeShards(GrammeConfig config, NodeShard.Shared node, Membership membership, Tasks tasks, byte[] savedUntrusted) {
+    NodeShards(GrammeConfig config, NodeShard.Shared node, Membership membership, Tasks tasks, NodeDisk disk) {
         this.config = config;
         this.ports = node.ports();
         this.all = IntStream.range(0, ports.shards().size())
@@ -93,7 +94,7 @@ final class NodeShards {
                         .map(shard -> new NodeTrust.ShardHandle(
                                 shard.trust(), shard.loop().loop()))
                         .toList(),
-                savedUntrusted);
+                disk.untrustedPartitions().orElse(new byte[0]));
         trust.onUntrusted(hasUntrusted -> membership.onCondition(Condition.UNTRUSTED, hasUntrusted));
         this.repair = new NodeRepair(
                 new NodeRepair.Ports(
@@ -115,6 +116,8 @@ final class NodeShards {
                 node.slowSyncs());
         this.rejoins = monitorRejoins(node, membership);
         this.notices = serveNotices(node, membership);
+        this.termStart = new TermStart(
+                ports.clock(), NodeDisk.Cell.TERM_START.writer(ports), membership::announce, disk.termStart());
         this.feeds = connectFeeds(shardCoordinators, membership, node.budget());
     }
 
@@ -154,10 +157,6 @@ final class NodeShards {
                 config.repair().ledgerRetention().toMillis());
     }
 
-    NoticeService notices() {
-        return notices;
-    }
-
     private NodeFeeds connectFeeds(
             List<ShardCoordinator> shardCoordinators, Membership membership, BackgroundBudget budget) {
         return new NodeFeeds(
@@ -166,6 +165,7 @@ final class NodeShards {
                         shardCoordinators,
                         coordinators,
                         notices,
+                        termStart,
                         partitions(),
                         member -> membership.member(member).map(MemberView::marks),
                         () -> awaitsNewTerm(membership)),
@@ -259,6 +259,10 @@ final class NodeShards {
     /** Returns the entry point for finds, for use on the shard's event loop. */
     Finds finds(int shard) {
         return finds.get(shard);
+    }
+
+    TermStart termStart() {
+        return termStart;
     }
 
     NodeFeeds feeds() {

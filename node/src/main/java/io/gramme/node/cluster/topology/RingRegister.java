@@ -45,7 +45,6 @@ public final class RingRegister {
     private final Ports ports;
     private final RingStore ringStore;
     private final AcceptorShell acceptor;
-    private Runnable onTermVote = () -> {};
     private boolean proposing;
 
     /**
@@ -64,11 +63,6 @@ public final class RingRegister {
         this.ringStore = ringStore;
         this.acceptor = acceptor;
         ringStore.onRing(this::onRing);
-    }
-
-    /** Sets the listener that runs when this node is asked to accept the new term of a restored cluster. */
-    public void onTermVote(Runnable listener) {
-        onTermVote = listener;
     }
 
     /**
@@ -224,9 +218,6 @@ public final class RingRegister {
     void handle(Request request, Consumer<Reply> onReply) {
         if (request instanceof Request.Learn learn) {
             ringStore.offer(learn.decision().value().bytes());
-        }
-        if (request instanceof Request.Accept && mayVoteForTerm(request.id())) {
-            onTermVote.run();
         }
         Decision before = acceptor.newestDecision();
         acceptor.handle(request, mayVote(request.id()) || mayVoteForTerm(request.id()), onReply);

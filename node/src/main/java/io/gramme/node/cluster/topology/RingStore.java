@@ -16,6 +16,7 @@ import io.gramme.ring.codec.RingDelta;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +37,7 @@ public final class RingStore {
     private @Nullable KnownRing newest;
     private @Nullable KnownRing known;
     private final RingDeltas deltas = new RingDeltas();
+    private IntConsumer onNewTerm = term -> {};
     private boolean disputed;
     private String lastProblem = "";
 
@@ -107,6 +109,11 @@ public final class RingStore {
     /** Adds a listener for every ring that takes effect after this call. */
     public void onRing(Consumer<KnownRing> listener) {
         listeners.add(listener);
+    }
+
+    /** Sets the listener that receives a higher term before its ring is written. A node's first ring does not count. */
+    public void onNewTerm(IntConsumer listener) {
+        onNewTerm = listener;
     }
 
     /** Runs a task once a previously offered ring of that epoch, or a newer one, is in effect on this node. */
@@ -232,6 +239,7 @@ public final class RingStore {
         KnownRing before = newest;
         if (before != null && next.ring().epoch().term() > before.ring().epoch().term()) {
             disputed = false;
+            onNewTerm.accept(next.ring().epoch().term());
         }
         newest = next;
         cell.write(RingCodec.encode(next.ring()), () -> {

@@ -78,7 +78,7 @@ public sealed interface FeedMessage extends Message {
      * @param logEnd the fsynced end of the log, {@code endAfterMillis} or more after the request arrived, or {@link
      *     #NO_END}
      * @param purgeHorizonMillis the newest timestamp among the entries that the member has dropped from its purge
-     *     ledger, or the time at which the cluster was restored if that is later
+     *     ledger
      * @param retentionMillis how long the member keeps the entries of its purge ledger
      */
     record Notices(

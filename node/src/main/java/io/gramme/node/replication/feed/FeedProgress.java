@@ -71,7 +71,7 @@ final class FeedProgress {
                     + minLedgerKeepMillis / 1_000 + " s (repair.ledgerKeep)";
         } else if (ledgerHorizonMillis > Math.max(purgeHorizonMillis, wallMillis - behindMillis)) {
             lossReason =
-                    "the cluster has forgotten changes after the cursor, because it was restored or its clock has jumped";
+                    "the cluster has forgotten deletes that are newer than the cursor, because its clock has jumped";
         }
         purgeHorizonMillis = Math.max(purgeHorizonMillis, ledgerHorizonMillis);
     }

@@ -19,10 +19,12 @@ import org.jspecify.annotations.Nullable;
 public final class Feeds {
     private static final int RETRY_MILLIS = 1_000;
 
+    private final TermStart termStart;
     private final FeedPorts ports;
     private final Set<Feed> open = new LinkedHashSet<>();
 
-    Feeds(FeedPorts ports) {
+    Feeds(TermStart termStart, FeedPorts ports) {
+        this.termStart = termStart;
         this.ports = ports;
         ports.shard().views().onChange((before, after) -> List.copyOf(open).forEach(Feed::onViewChanged));
         ports.shard().gate().onDrain(() -> List.copyOf(open).forEach(feed -> feed.fail(draining())));
@@ -73,12 +75,25 @@ public final class Feeds {
             String detail = "a feed cannot have " + request.selection().parts() + " parts, because the cluster has "
                     + partitions + " partitions; use at most that many";
             return RequestFailure.of(Reason.INVALID_PARAMETER, Outcome.NONE, detail);
-        } else if (request.start() instanceof FeedCursor cursor
-                && cursor.region() != ring.region().id()) {
+        }
+        return request.start() instanceof FeedCursor cursor ? cursorRefusal(ring, cursor) : null;
+    }
+
+    private @Nullable RequestFailure cursorRefusal(Ring ring, FeedCursor cursor) {
+        TermStart.Verdict verdict = termStart.check(cursor, ports.wallMillis());
+        if (cursor.region() != ring.region().id()) {
             ports.metrics().cursorTooOld();
             return wrongRegionFailure(ring, cursor);
-        } else if (request.start() instanceof FeedCursor cursor
-                && cursor.epoch().isAfter(ring.epoch())) {
+        } else if (verdict == TermStart.Verdict.DISCARDED_HISTORY) {
+            ports.metrics().cursorTooOld();
+            String detail = "the cluster has been restored since the cursor was made; start again with from=start";
+            return RequestFailure.of(Reason.CURSOR_TOO_OLD, Outcome.NONE, detail)
+                    .withCause(RequestFailure.Cause.CHANGES_LOST);
+        } else if (verdict == TermStart.Verdict.UNDECIDED) {
+            return retryable(
+                    Reason.STALE,
+                    "this node cannot tell yet whether the cursor predates a restore of the cluster; retry");
+        } else if (cursor.epoch().isAfter(ring.epoch())) {
             return retryable(
                     Reason.STALE,
                     "the cursor is from ring " + cursor.epoch() + ", but this node has ring " + ring.epoch()

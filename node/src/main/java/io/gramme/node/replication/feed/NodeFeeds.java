@@ -29,6 +29,7 @@ public final class NodeFeeds {
             List<ShardCoordinator> shards,
             List<Coordinator> coordinators,
             NoticeService notices,
+            TermStart termStart,
             Partitions partitions,
             Function<NodeId, Optional<DiskWatermarks>> announcedMarks,
             BooleanSupplier restoreUndecided) {}
@@ -45,13 +46,15 @@ public final class NodeFeeds {
             ShardCoordinator coordinator = parts.shards().get(shardIndex);
             coordinator.register(
                     StateRead.class, (read, route, onResult) -> read.start(coordinator.shard(), route, onResult));
-            feeds.add(new Feeds(new FeedPorts(
-                    coordinator.shard().ports,
-                    parts.loops().get(shardIndex),
-                    parts.coordinators().get(shardIndex),
-                    new MemberLogs(parts, shardIndex, localLog),
-                    limits,
-                    budget.forLoop(parts.loops().get(shardIndex)))));
+            feeds.add(new Feeds(
+                    parts.termStart(),
+                    new FeedPorts(
+                            coordinator.shard().ports,
+                            parts.loops().get(shardIndex),
+                            parts.coordinators().get(shardIndex),
+                            new MemberLogs(parts, shardIndex, localLog),
+                            limits,
+                            budget.forLoop(parts.loops().get(shardIndex)))));
         }
     }
 

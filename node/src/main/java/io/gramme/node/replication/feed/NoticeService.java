@@ -47,9 +47,6 @@ public final class NoticeService {
     /** How long a request for the end of the log waits for the log writer. */
     private static final long COMMIT_TIMEOUT_MILLIS = 1_500;
 
-    /** More than the clocks may differ, and less than a restored node waits before it proposes a new term. */
-    private static final long RESTORE_MARGIN_MILLIS = 3_000;
-
     private final Ports ports;
     private final Partitions partitions;
     private final long keepMillis;
@@ -61,7 +58,6 @@ public final class NoticeService {
     private final Set<Poll> awaitingCommits = new LinkedHashSet<>();
 
     private @Nullable ChangeLog log;
-    private long restoredMillis;
     private boolean awaitsWriter;
     private int activePolls;
     private boolean reading;
@@ -111,7 +107,7 @@ public final class NoticeService {
                     new FeedPosition(generation, position.position(), position.gapStart()),
                     end,
                     (int) ((endNanos - arrivedNanos) / 1_000_000),
-                    Math.max(restoredMillis, HybridClock.millis(ports.horizon().getAsLong())),
+                    HybridClock.millis(ports.horizon().getAsLong()),
                     keepMillis);
         }
 
@@ -139,14 +135,6 @@ public final class NoticeService {
     /** Starts serving once the store is open. */
     public void open(ChangeLog openedLog) {
         log = openedLog;
-    }
-
-    /**
-     * Makes feeds refuse older cursors for as long as this process runs. Their terms and generations do not suffice,
-     * because a second restore repeats those of the first.
-     */
-    public void onClusterRestored() {
-        restoredMillis = ports.clock().wallMillis() - RESTORE_MARGIN_MILLIS;
     }
 
     /** @param onReply receives {@code null} if the log cannot be read now */
