@@ -318,7 +318,7 @@ final class Restore {
                     ExitCodes.NOT_FOUND,
                     "the backup has no selected key of " + selection.name + " at "
                             + PointInTime.format(point.atMillis()),
-                    "check the name and the time");
+                    "check the name; for a deleted key, pass --at with a time before the delete");
         }
         ObjectNode report = Json.object()
                 .put("at", point.atMillis())
