@@ -158,4 +158,17 @@ class RestorePlanIT {
         setTime(NOW + Duration.ofHours(65).toMillis());
         assertThat(restore(arguments).err()).contains("is not resumed", "is not empty");
     }
+
+    /** Otherwise a restore that takes over a day could never be resumed. */
+    @Test
+    void countsTheDayForResumingFromTheWritesOfTheLastRunNotFromItsStart() throws IOException {
+        backup.commit(BEFORE, value("saved", "k", "old"));
+        on("POST /v1/batch", "{'results':[{'status':412}]}");
+        String arguments = "saved --into b -y --at " + BEFORE;
+        assertThat(restore(arguments).err()).contains("the restore is incomplete");
+
+        setTime(NOW + Duration.ofDays(1).toMillis());
+
+        assertThat(restore(arguments).err()).contains("resuming");
+    }
 }

@@ -49,6 +49,8 @@ final class Restore {
      */
     private static final long RESUME_MILLIS = Duration.ofDays(1).toMillis();
 
+    private static final long NOTE_REFRESH_MILLIS = Duration.ofMinutes(1).toMillis();
+
     private static final long NOTABLE_LAG_MILLIS = 10_000;
 
     private final CliContext cli;
@@ -61,7 +63,9 @@ final class Restore {
     private final Properties note = new Properties();
     private final Map<String, JsonNode> newSettings = new TreeMap<>();
     private final long startMillis;
+    private final long startNanos = System.nanoTime();
     private final long untilMillis;
+    private long noteDueMillis;
     private boolean resuming;
     /** With {@code --until}, the time after which the backup may lack changes. */
     private long changesKnownMillis = Long.MAX_VALUE;
@@ -166,7 +170,7 @@ final class Restore {
         if (!resuming && startedMillis > 0) {
             cli.console()
                     .note("the restore that began at " + PointInTime.format(startedMillis)
-                            + " is not resumed, because its last run began over a day ago");
+                            + " is not resumed, because it was interrupted over a day ago");
         }
         note.setProperty("lastRun", Long.toString(startMillis));
         return checkpoint;
@@ -404,7 +408,7 @@ final class Restore {
         long fencesRaisedNanos = System.nanoTime();
         newSettings.forEach(cluster::putSettings);
         indexes.execute();
-        long conflicts = write(plan, report);
+        long conflicts = write(plan, report, checkpoint);
         if (hasFences) {
             cli.console().note("waiting until new fencing tokens exceed the restored fences");
             long elapsedMillis = (System.nanoTime() - fencesRaisedNanos) / 1_000_000;
@@ -427,13 +431,26 @@ final class Restore {
     }
 
     /** Returns the number of conflicts. */
-    private long write(RestorePlan plan, ObjectNode report) throws IOException {
-        try (RestoreWriter writer =
-                new RestoreWriter(cluster::sendBatch, cluster::firstOwner, cli.console(), plan.changedKeys)) {
+    private long write(RestorePlan plan, ObjectNode report, ResumeCheckpoint checkpoint) throws IOException {
+        RestoreWriter.Sender sender = (turn, operations) -> {
+            refreshNote(checkpoint);
+            return cluster.sendBatch(turn, operations);
+        };
+        try (RestoreWriter writer = new RestoreWriter(sender, cluster::firstOwner, cli.console(), plan.changedKeys)) {
             plan.writeTo(writer);
             writer.finish();
             report.set("conflictingKeys", Json.of(writer.conflicts()));
             return writer.conflictCount() + plan.occupiedKeys;
+        }
+    }
+
+    /** Keeps a run that takes over a day resumable. The writer's threads call it. */
+    private synchronized void refreshNote(ResumeCheckpoint checkpoint) {
+        long nowMillis = startMillis + (System.nanoTime() - startNanos + 999_999) / 1_000_000;
+        if (nowMillis >= noteDueMillis) {
+            noteDueMillis = nowMillis + NOTE_REFRESH_MILLIS;
+            note.setProperty("lastRun", Long.toString(nowMillis));
+            checkpoint.save(note);
         }
     }
 
