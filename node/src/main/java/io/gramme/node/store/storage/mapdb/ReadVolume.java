@@ -29,6 +29,10 @@ final class ReadVolume extends RunVolume {
     private final ByteBuffer[] slices;
     private final DataInput2.ByteBuffer[] inputs;
     private final boolean[] verified;
+
+    /** The pages whose last checksum was wrong. Only a scrub reads them again, so that searches do not wait in vain. */
+    private final boolean[] corrupt;
+
     private boolean opening = true;
     private int lastAccessedPage;
     private LoadedRanges loadedRanges = LoadedRanges.NONE;
@@ -57,6 +61,7 @@ final class ReadVolume extends RunVolume {
             inputs[i] = new DataInput2.ByteBuffer(slices[i], 0);
         }
         verified = new boolean[side.pageCount()];
+        corrupt = new boolean[side.pageCount()];
     }
 
     /** Enables page reads. Until this call, MapDB's reads are served from the side file. */
@@ -92,9 +97,8 @@ final class ReadVolume extends RunVolume {
     }
 
     private @Nullable IndexDamage verify(int page, ByteBuffer bytes) {
-        return bytes.limit() == RunFormat.PAGE_BYTES && RunFormat.crc(bytes) == side.pageChecksums()[page]
-                ? null
-                : damageOf(page, "checksum");
+        corrupt[page] = bytes.limit() != RunFormat.PAGE_BYTES || RunFormat.crc(bytes) != side.pageChecksums()[page];
+        return corrupt[page] ? damageOf(page, "checksum") : null;
     }
 
     @Override
@@ -149,6 +153,9 @@ final class ReadVolume extends RunVolume {
         // An offset read from an unreadable page may be out of range, so check it before recording the page.
         boolean isVerified = verified[page];
         lastAccessedPage = page;
+        if (corrupt[page]) {
+            throw new DamagedPageException(damageOf(page, "checksum"));
+        }
         long position = (long) page << RunFormat.PAGE_SHIFT;
         ByteBuffer bytes;
         try {

@@ -17,6 +17,7 @@ import io.gramme.node.store.storage.RunBuild;
 import io.gramme.node.store.storage.RunScrub;
 import io.gramme.node.store.storage.RunStore;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -167,6 +168,23 @@ class RunDamageTest {
         });
 
         assertThat(run.get(expected.firstKey())).isInstanceOf(IndexLookup.Damaged.class);
+        run.close();
+    }
+
+    @Test
+    void doesNotReadACorruptPageAgainForASearch() throws Exception {
+        SimFiles files = pristine.crashImage(Crash.everything());
+        files.flipBit(RUN_FILE, 100, 0);
+        IndexRun run = runStore(files).open(RUN);
+        assertThat(run.get(expected.firstKey())).isInstanceOf(IndexLookup.Damaged.class);
+        List<Long> positions = new ArrayList<>();
+        run.readThrough((file, position, length, isScan) -> {
+            positions.add(position);
+            return null;
+        });
+
+        assertThat(run.get(expected.firstKey())).isInstanceOf(IndexLookup.Damaged.class);
+        assertThat(positions).doesNotContain(0L);
         run.close();
     }
 
