@@ -212,7 +212,7 @@ final class BackupOracle implements AgentTap {
     private void check(SimBackup backup, RestorePoint point) throws IOException {
         observers.coverage().accept(CoverageEvent.BACKUP_RESTORED);
         Function<Key, List<Change>> restored = restore(backup, point);
-        Set<String> regions = pages.regionsCompleteAt(point.completeMillis());
+        Set<String> regions = pages.regionsCompleteAt(point.completeMillis(), point.atMillis());
         long completeNanos = pages.earliestNanos(point.completeMillis(), point.atMillis());
         long atNanos = pages.latestNanos(point.atMillis());
         if (regions.isEmpty()) {

@@ -14,8 +14,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The pages that were sent to any agent. It traces restored entries to reads, and cluster times to true times. */
 final class DeliveredPages {
@@ -25,7 +28,7 @@ final class DeliveredPages {
     private static final long DRIFT_DIVISOR = 500;
 
     private final Map<Key, List<Event>> events = new HashMap<>();
-    private final Map<Long, Set<String>> regionsByComplete = new HashMap<>();
+    private final NavigableMap<Long, List<Report>> reportsByComplete = new TreeMap<>();
 
     /** How far the clocks of the serving nodes were ahead of the true time. */
     private final LongSummaryStatistics offsetsMillis = new LongSummaryStatistics();
@@ -35,6 +38,9 @@ final class DeliveredPages {
     /** @param wallMillis the serving node's clock when it sent the event */
     private record Event(Change change, Entry entry, long wallMillis) {}
 
+    /** A page after the initial copy, with its cluster time. */
+    private record Report(String region, long atMillis) {}
+
     /** Returns whether the page's entries match its changes. */
     boolean add(RunningNode node, FeedPage sent, Page parsed, long nowMillis) {
         long wallMillis = node.wallMillis();
@@ -42,9 +48,9 @@ final class DeliveredPages {
         if (parsed.position().copying()) {
             lastCopyMillis = nowMillis;
         } else {
-            regionsByComplete
-                    .computeIfAbsent(parsed.position().complete(), unused -> new TreeSet<>())
-                    .add(node.effectiveRegion());
+            reportsByComplete
+                    .computeIfAbsent(parsed.position().complete(), unused -> new ArrayList<>())
+                    .add(new Report(node.effectiveRegion(), parsed.atMillis()));
         }
         int next = 0;
         for (Change change : sent.changes()) {
@@ -83,9 +89,17 @@ final class DeliveredPages {
         return (lastCopyMillis + 1) * NANOS_PER_MILLI;
     }
 
-    /** The regions whose feeds have reported this completeness time. */
-    Set<String> regionsCompleteAt(long completeMillis) {
-        return regionsByComplete.getOrDefault(completeMillis, Set.of());
+    /**
+     * The regions whose feeds have reported this completeness time. An agent whose settings are outdated claims less
+     * than its feeds, so a time that none has reported belongs to those that had passed it by {@code atMillis}.
+     */
+    Set<String> regionsCompleteAt(long completeMillis, long atMillis) {
+        Stream<Report> reports = reportsByComplete.containsKey(completeMillis)
+                ? reportsByComplete.get(completeMillis).stream()
+                : reportsByComplete.tailMap(completeMillis).values().stream()
+                        .flatMap(List::stream)
+                        .filter(report -> report.atMillis <= atMillis);
+        return reports.map(Report::region).collect(Collectors.toSet());
     }
 
     /** The earliest true time that a completeness time can mean, if it was reported by {@code atMillis}. */
