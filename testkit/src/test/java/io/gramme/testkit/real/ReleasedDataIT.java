@@ -37,6 +37,7 @@ class ReleasedDataIT {
     private static final int KEYS = 50;
     private static final String SETTINGS = "{\"siblings\":\"lww\",\"latency\":\"37ms\"}";
     private static final List<String> RELEASES_WITHOUT_LATENCY = List.of("0.1.0", "0.2.0");
+    private static final List<String> RELEASES_WITH_ONLY_PLAIN_KEYS = List.of("0.1.0", "0.2.0", "0.3.0", "0.4.0");
 
     static Stream<String> releases() throws IOException {
         return Files.readAllLines(RELEASED.resolve("releases.txt")).stream().map(line -> line.split(" ")[0]);
@@ -48,7 +49,7 @@ class ReleasedDataIT {
         Path zip = RELEASED.resolve("data-" + version + ".zip");
         String home = System.getProperty("golden." + version);
         if (home != null) {
-            recordDataDirectory(Path.of(home), zip);
+            recordDataDirectory(version, Path.of(home), zip);
         }
         try (RealCluster cluster = createCluster()) {
             RealNode node = cluster.node(1);
@@ -70,6 +71,9 @@ class ReleasedDataIT {
             if (!RELEASES_WITHOUT_LATENCY.contains(version)) {
                 assertThat(document).contains("\"37ms\"");
             }
+            if (!RELEASES_WITH_ONLY_PLAIN_KEYS.contains(version)) {
+                new EveryKindOfKey(cluster).verify();
+            }
         }
     }
 
@@ -85,7 +89,7 @@ class ReleasedDataIT {
         return client.bucket("golden", Codec.utf8(), Codec.utf8());
     }
 
-    private static void recordDataDirectory(Path home, Path zip) throws IOException {
+    private static void recordDataDirectory(String version, Path home, Path zip) throws IOException {
         try (RealCluster cluster = createCluster()) {
             RealNode node = cluster.node(1).release(home).start();
             cluster.awaitReady();
@@ -108,6 +112,9 @@ class ReleasedDataIT {
                     Map.of("Content-Type", "application/json"),
                     SETTINGS.getBytes(StandardCharsets.UTF_8));
             assertThat(cluster.exchange(node, settings).status()).isBetween(200, 204);
+            if (!RELEASES_WITH_ONLY_PLAIN_KEYS.contains(version)) {
+                new EveryKindOfKey(cluster).write();
+            }
             node.kill();
             pack(node.dataDirectory(), zip);
         }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class ReleasedProgramIT {
     private static final Path RELEASED = Path.of("../build/released");
     private static final List<String> PROGRAMS =
-            List.of("program-0.1.0/", "program-0.2.0/", "program-0.3.0/", "program-0.4.0/");
+            List.of("program-0.1.0/", "program-0.2.0/", "program-0.3.0/", "program-0.4.0/", "program-0.5.0/");
 
     @Test
     void runsUnchanged(RealCluster cluster) throws Exception {
