@@ -29,6 +29,9 @@ final class ModelCluster {
     long millis = START_MILLIS;
     /** Cursors of other terms are refused. */
     int term = 1;
+
+    long ring = 1;
+    int home;
     /** How far the second part is behind. */
     long lagMillis;
 
@@ -63,6 +66,7 @@ final class ModelCluster {
         ObjectNode source = JsonNodeFactory.instance.objectNode();
         source.put("cluster", id).put("time", millis).put("members", PARTS).put("partitions", 8);
         source.put("requiredLocation", requiredLocation).put("term", term);
+        source.put("ring", ring).put("home", home);
         source.put("tokens", "tokens at " + setting).putArray("buckets").add(setting);
         source.putArray("indexes").add("index at " + setting);
         ObjectNode backup = source.putObject("backup").put("state", stopped ? "stopped" : "on");
@@ -116,6 +120,7 @@ final class ModelCluster {
             cursor.put("cursor", cursorTerm + " " + next + " " + copiedUntil)
                     .put("cluster", id)
                     .put("term", term);
+            cursor.put("ring", ring).put("home", home);
             cursor.put("at", millis).put("complete", completeMillis).put("copying", !copiedUntil.equals(COPIED));
             if (part == 2 && lagMillis > 0) {
                 cursor.putArray("silent").add("n2");

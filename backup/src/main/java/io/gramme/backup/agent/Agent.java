@@ -72,7 +72,7 @@ public final class Agent {
             logState("Ignoring a node: " + e.getMessage());
             return;
         }
-        if (!context.acceptsTerm(source.term())) {
+        if (!context.accepts(source.home())) {
             logState("Ignoring a node whose ring is older than the backup's. If the cluster was restored from an older"
                     + " snapshot, give it a new location.");
             return;

@@ -8,6 +8,7 @@ final class AgentContext {
     private final Repository repository;
     private final AgentSettings settings;
     private int term;
+    private Home home = Home.UNKNOWN;
 
     AgentContext(AgentPorts ports, Repository repository, AgentSettings settings) {
         this.ports = ports;
@@ -34,6 +35,15 @@ final class AgentContext {
     /** The highest ring term of any node or commit so far. */
     int term() {
         return term;
+    }
+
+    /**
+     * Notes a node's ring, and returns whether its term and its home region are current. A plan can drop a home region
+     * that is cut off without a new term, and its nodes then still serve the cluster's feed.
+     */
+    boolean accepts(Home seen) {
+        home = seen.isNewerThan(home) ? seen : home;
+        return acceptsTerm(seen.term()) && seen.region() == home.region();
     }
 
     /**

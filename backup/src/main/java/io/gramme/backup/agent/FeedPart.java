@@ -87,7 +87,7 @@ final class FeedPart {
         if (!page.cluster().equals(context.repository().cluster())) {
             retry("the node belongs to another cluster (" + page.cluster() + ")");
             return;
-        } else if (!context.acceptsTerm(page.term())) {
+        } else if (!context.accepts(page.home())) {
             retry("the node has an outdated ring");
             return;
         } else if (page.atMillis() < atMillis - MAX_STEP_BACK_MILLIS) {

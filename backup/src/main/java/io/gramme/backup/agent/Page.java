@@ -18,8 +18,12 @@ import org.jspecify.annotations.Nullable;
  * @param silent the members whose logs the serving node cannot read
  */
 public record Page(
-        List<Entry> entries, String cluster, int term, long atMillis, Commit.Part position, List<String> silent) {
+        List<Entry> entries, String cluster, Home home, long atMillis, Commit.Part position, List<String> silent) {
     private static final ObjectMapper JSON = new ObjectMapper();
+
+    public int term() {
+        return home.term();
+    }
 
     /** Assembles pages from the lines of one response. May run on that connection's thread. */
     public static final class Reader {
@@ -63,7 +67,7 @@ public record Page(
             Page page = new Page(
                     entries,
                     event.path("cluster").asText(),
-                    event.path("term").asInt(),
+                    Home.parse(event),
                     event.path("at").asLong(),
                     position,
                     silent);

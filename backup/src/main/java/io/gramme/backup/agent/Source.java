@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Source(
         String cluster,
-        int term,
+        Home home,
         long timeMillis,
         long clockOffsetMillis,
         int parts,
@@ -33,6 +33,10 @@ record Source(
         long agentSilentMillis,
         Set<String> damaged) {
     private static final int MAX_PARTS = 16;
+
+    int term() {
+        return home.term();
+    }
 
     static Source parse(JsonNode json, long wallMillis) {
         ObjectNode metadata = JsonNodeFactory.instance.objectNode();
@@ -53,7 +57,7 @@ record Source(
                 Math.min(json.path("members").asInt(), json.path("partitions").asInt());
         return new Source(
                 json.path("cluster").asText(),
-                json.path("term").asInt(),
+                Home.parse(json),
                 json.path("time").asLong(),
                 json.path("time").asLong() - wallMillis,
                 Math.max(1, Math.min(MAX_PARTS, parts)),

@@ -9,7 +9,9 @@ import io.gramme.node.cluster.transport.FeedMessage;
 import io.gramme.node.cluster.transport.Request;
 import io.gramme.node.cluster.transport.RoundMessage;
 import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.feed.FeedCursor;
 import io.gramme.node.replication.feed.FeedStart;
+import io.gramme.ring.Epoch;
 import io.gramme.ring.plan.Edit;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -53,6 +55,19 @@ class RegionSurfaceSimTest {
         fixture.heal();
         fixture.runUntil("the missed change arrives", () -> consumer.valuesByKey.containsKey("missed"));
         assertThat(fixture.crossRegion.count(FeedMessage.class)).isZero();
+    }
+
+    @Test
+    void aNodeWithAnOlderRingDoesNotRefuseTheCursorOfAnotherRegionForGood() {
+        FeedCursor issued =
+                openFeed(0, FeedStart.Initial.NOW).awaitCaughtUp().lastPage().cursor();
+        Epoch later = new Epoch(issued.epoch().term(), issued.epoch().number() + 1);
+
+        FeedConsumer consumer = openFeed(
+                3,
+                new FeedCursor(later, issued.region(), issued.completeUntilMillis(), 0, issued.positions(), null, 0));
+
+        assertThat(consumer.failure.reason()).isEqualTo(RequestFailure.Reason.STALE);
     }
 
     @Test

@@ -81,7 +81,8 @@ public final class Feeds {
 
     private @Nullable RequestFailure cursorRefusal(Ring ring, FeedCursor cursor) {
         TermStart.Verdict verdict = termStart.check(cursor, ports.wallMillis());
-        if (cursor.region() != ring.region().id()) {
+        // An outdated ring may lack the cursor's region, or still have a region that was dropped.
+        if (cursor.region() != ring.region().id() && !cursor.epoch().isAfter(ring.epoch())) {
             ports.metrics().cursorTooOld();
             return wrongRegionFailure(ring, cursor);
         } else if (verdict == TermStart.Verdict.DISCARDED_HISTORY) {

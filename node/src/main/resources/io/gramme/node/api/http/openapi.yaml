@@ -956,6 +956,7 @@ paths:
         |---|---|
         | `cluster` | The cluster's id. |
         | `term` | The term of the node's ring. A node with a lower term than another was declared lost, and its data is outdated. |
+        | `ring`, `home` | That ring's number, and the id of its home region. A node is also outdated if a later ring has another home. |
         | `at` | A time after the reads of all earlier events. |
         | `complete` | Every change that a majority of its owners had stored by this time has been delivered, apart from an unfinished initial copy. |
         | `copied` | An estimate of the finished fraction of the initial copy, from 0 to 1. The copy runs within the background budget. |
@@ -3035,6 +3036,8 @@ components:
         cluster: {type: string}
         time: {type: integer, format: int64}
         term: {type: integer, description: The term of the node's ring.}
+        ring: {type: integer, format: int64, description: That ring's number.}
+        home: {type: integer, description: The id of its home region.}
         members: {type: integer, description: The number of members in the home region.}
         partitions: {type: integer}
         homeUnreachable: {type: boolean, description: "Present if the node is cut off from the home region, so that an agent must use another node."}

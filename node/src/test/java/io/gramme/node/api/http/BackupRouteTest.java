@@ -310,6 +310,8 @@ class BackupRouteTest {
         cluster.data(1).send("PUT", "/v1/buckets/%FF", "{\"w\":1}");
         JsonNode source = ok(2, "GET", SOURCE, "");
         assertThat(source.path("members").asInt()).isEqualTo(3);
+        assertThat(source.path("ring").asLong()).isPositive();
+        assertThat(source.path("home").asInt(-1)).isZero();
         assertThat(source.path("buckets").toString().replace('"', '\''))
                 .isEqualTo("[{'bucket':'cart','settings':{'siblings':'lww','ttl':'3600000ms'}},"
                         + "{'bucketBase64':'/w==','settings':{'w':1}}]");

@@ -248,6 +248,8 @@ class ClusterChangeRouteTest {
         assertThat(last.path("at").asLong()).isBetween(nowMillis - 2_000, nowMillis);
         assertThat(last.path("complete").asLong()).isBetween(1L, last.path("at").asLong());
         assertThat(last.path("copied").asDouble(-1)).isBetween(0.0, 1.0);
+        assertThat(last.path("ring").asLong()).isPositive();
+        assertThat(last.path("home").asInt(-1)).isZero();
         assertThat(last.path("cluster").asText())
                 .isEqualTo(cluster.node(0)
                         .views(0)

@@ -117,6 +117,8 @@ public final class BackupDocuments {
         ObjectNode json = Json.object()
                 .put("cluster", ring.shape().cluster().toString())
                 .put("term", ring.epoch().term())
+                .put("ring", ring.epoch().number())
+                .put("home", home)
                 .put("time", backup.status().nowMillis())
                 .put("members", ring.members().inRegion(home).size())
                 .put("partitions", ring.shape().partitions().count());

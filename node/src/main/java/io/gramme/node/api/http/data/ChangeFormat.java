@@ -184,6 +184,8 @@ public final class ChangeFormat {
             out.writeNumberField("at", cluster.wallMillis().getAsLong());
             out.writeNumberField("complete", page.cursor().completeUntilMillis());
             out.writeNumberField("copied", page.copied());
+            out.writeNumberField("ring", page.cursor().epoch().number());
+            out.writeNumberField("home", page.cursor().region());
         }
         endEvent(out);
     }

@@ -1,0 +1,24 @@
+package io.gramme.backup.agent;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+/**
+ * The home region according to a node's ring.
+ *
+ * @param ring the number of that ring within its term
+ * @param region the region's id
+ */
+public record Home(int term, long ring, int region) {
+    static final Home UNKNOWN = new Home(-1, 0, 0);
+
+    static Home parse(JsonNode json) {
+        return new Home(
+                json.path("term").asInt(),
+                json.path("ring").asLong(),
+                json.path("home").asInt());
+    }
+
+    boolean isNewerThan(Home other) {
+        return term != other.term ? term > other.term : ring > other.ring;
+    }
+}
