@@ -14,6 +14,7 @@ final class SentReplica implements QuorumTracker.Replica {
     /** The state of resending the record with the "target missed" mark. */
     State missMarkState = State.NONE;
 
+    private boolean counts = true;
     private State state = State.PENDING;
     private boolean durable;
     private boolean ambiguous;
@@ -37,6 +38,13 @@ final class SentReplica implements QuorumTracker.Replica {
 
     static SentReplica fallback(int node, int[] owners) {
         return new SentReplica(node, owners);
+    }
+
+    /** A coordinator that is no owner. The ring can change while it prepares a write, even one with a strict quorum. */
+    static SentReplica hintingCoordinator(int node, int[] owners, boolean sloppy) {
+        SentReplica replica = fallback(node, owners);
+        replica.counts = sloppy;
+        return replica;
     }
 
     void markAcked(boolean onDisk) {
@@ -94,10 +102,10 @@ final class SentReplica implements QuorumTracker.Replica {
 
     @Override
     public void countIn(SlotTally tally) {
-        if (isFallback()) {
-            tally.addFallback(node, hintedFor);
-        } else {
+        if (!isFallback()) {
             tally.addOwner(node);
+        } else if (counts) {
+            tally.addFallback(node, hintedFor);
         }
     }
 }

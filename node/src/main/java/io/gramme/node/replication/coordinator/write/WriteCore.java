@@ -61,7 +61,7 @@ final class WriteCore {
         int[] skipped = skippedOwners(owners);
         if (!preferences.selfIsOwner()) {
             // The hint covers all owners, even those that may still respond, so one that fails already has a fallback.
-            tracker.add(SentReplica.fallback(preferences.self(), owners));
+            tracker.add(SentReplica.hintingCoordinator(preferences.self(), owners, level.sloppy()));
         }
         for (int owner : owners) {
             if (owner == preferences.self()) {

@@ -27,6 +27,17 @@ class TargetQuorumTest {
     }
 
     @Test
+    void aStrictQuorumDoesNotCountTheHintOfACoordinatorThatIsNoOwner() {
+        WriteCore core = new WriteCore(
+                new ConsistencyLevel(2, 0, false),
+                new PreferenceList(ReplicaSet.of(0, 1, 2), ReplicaSet.EMPTY, 3, new int[0], node -> true));
+        core.start();
+        core.onAck(3, true);
+        assertThat(hasResult(core.onAck(0, true))).isFalse();
+        assertThat(hasResult(core.onAck(1, true))).isTrue();
+    }
+
+    @Test
     void anOwnerWhoseSuccessorHasOnlyAHintIsNotCounted() {
         WriteCore core = writeByFutureOwner(new ConsistencyLevel(2, 0, true));
         core.start();
