@@ -48,6 +48,15 @@ final class WanTrafficCheck {
         private CausalContext dots = CausalContext.EMPTY;
         private long lastNanos;
         private int repeats;
+        private final Set<String> reconciledBy = new HashSet<>();
+
+        /**
+         * If a write overlaps a purge, only some regions drop the tombstone beside it. Their records then differ with
+         * equal dots, so each region may push its own once.
+         */
+        boolean reconcilesPurge(String from, long purgeNanos) {
+            return Math.abs(lastNanos - purgeNanos) <= MAX_OVERLAP_NANOS && reconciledBy.add(from);
+        }
     }
 
     WanTrafficCheck(LongSupplier nowNanos, FindingsSink findings) {
@@ -104,7 +113,8 @@ final class WanTrafficCheck {
                 RelayedDots relayed = recordCrossing(from, new Route(pushed.key(), to), pushed.record());
                 long lastPurgeNanos = purgedNanos.getOrDefault(pushed.key(), 0L);
                 if (relayed != null
-                        && nowNanos.getAsLong() - Math.max(relayed.lastNanos, lastPurgeNanos) > MAX_OVERLAP_NANOS) {
+                        && nowNanos.getAsLong() - Math.max(relayed.lastNanos, lastPurgeNanos) > MAX_OVERLAP_NANOS
+                        && !relayed.reconcilesPurge(from, lastPurgeNanos)) {
                     findings.reportProblem(pushed.key() + " was pushed from region " + from + " to " + to
                             + ", which has long had " + relayed.dots);
                 }
@@ -127,6 +137,7 @@ final class WanTrafficCheck {
         }
         relayed.dots = relayed.dots.union(dots);
         relayed.lastNanos = nowNanos.getAsLong();
+        relayed.reconciledBy.clear();
         findings.count(CoverageEvent.DOT_CROSSED_REGIONS);
         return null;
     }
