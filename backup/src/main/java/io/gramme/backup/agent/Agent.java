@@ -73,8 +73,11 @@ public final class Agent {
             return;
         }
         if (!context.accepts(source.home())) {
-            logState("Ignoring a node whose ring is older than the backup's. If the cluster was restored from an older"
-                    + " snapshot, give it a new location.");
+            logState(
+                    source.term() == context.term()
+                            ? "Ignoring a node of a former home region."
+                            : "Ignoring a node whose ring is older than the backup's. If the cluster was restored from"
+                                    + " an older snapshot, give it a new location.");
             return;
         }
         boolean hasRival = source.agent() != null
@@ -128,8 +131,8 @@ public final class Agent {
                         () -> Session.Takeover.read(context.repository()),
                         takeover -> {
                             takingOver = false;
-                            context.acceptsTerm(takeover.term());
-                            if (!stopping && context.acceptsTerm(source.term())) {
+                            context.note(Home.ofTerm(takeover.term()));
+                            if (!stopping && context.accepts(source.home())) {
                                 logState("Backing up to " + context.repository().location());
                                 session = new Session(context, source, takeover);
                             }

@@ -2,13 +2,12 @@ package io.gramme.backup.agent;
 
 import io.gramme.backup.format.Repository;
 
-/** The dependencies and the ring term, shared by all parts of an agent. */
+/** The dependencies and the newest known ring, shared by all parts of an agent. */
 final class AgentContext {
     private final AgentPorts ports;
     private final Repository repository;
     private final AgentSettings settings;
-    private int term;
-    private Home home = Home.UNKNOWN;
+    private Home home = Home.ofTerm(0);
 
     AgentContext(AgentPorts ports, Repository repository, AgentSettings settings) {
         this.ports = ports;
@@ -34,24 +33,20 @@ final class AgentContext {
 
     /** The highest ring term of any node or commit so far. */
     int term() {
-        return term;
+        return home.term();
     }
 
     /**
-     * Notes a node's ring, and returns whether its term and its home region are current. A plan can drop a home region
-     * that is cut off without a new term, and its nodes then still serve the cluster's feed.
+     * Notes a node's ring, and returns whether its term and its home region are current. Outdated nodes would present
+     * their data as the cluster's latest state: nodes that a recovery has declared lost may return with the old term,
+     * and a plan can drop a home region that is cut off without a new term.
      */
     boolean accepts(Home seen) {
-        home = seen.isNewerThan(home) ? seen : home;
-        return acceptsTerm(seen.term()) && seen.region() == home.region();
+        note(seen);
+        return seen.term() == home.term() && seen.region() == home.region();
     }
 
-    /**
-     * Notes a ring term, and returns whether it is current. Nodes that a recovery has declared lost may return with the
-     * old ring, and would present their outdated data as the cluster's latest state.
-     */
-    boolean acceptsTerm(int seen) {
-        term = Math.max(term, seen);
-        return seen == term;
+    void note(Home seen) {
+        home = seen.isNewerThan(home) ? seen : home;
     }
 }

@@ -9,7 +9,10 @@ import com.fasterxml.jackson.databind.JsonNode;
  * @param region the region's id
  */
 public record Home(int term, long ring, int region) {
-    static final Home UNKNOWN = new Home(-1, 0, 0);
+    /** A term of which no ring is known, so that each of its rings is newer. */
+    static Home ofTerm(int term) {
+        return new Home(term, -1, 0);
+    }
 
     static Home parse(JsonNode json) {
         return new Home(
