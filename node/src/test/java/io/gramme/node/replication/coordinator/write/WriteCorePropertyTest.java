@@ -65,7 +65,7 @@ class WriteCorePropertyTest {
             if (scenario.selfIsOwner()) {
                 slotsByNode.put(scenario.self, Set.of(scenario.self));
             } else {
-                slotsByNode.put(scenario.self, new TreeSet<>(scenario.replicaSet));
+                slotsByNode.put(scenario.self, scenario.level.sloppy() ? new TreeSet<>(scenario.replicaSet) : Set.of());
             }
         }
 
@@ -165,6 +165,7 @@ class WriteCorePropertyTest {
             for (int owner : scenario.replicaSet) {
                 boolean acknowledged = replies.get(owner) == ReplyKind.ACKED;
                 boolean hinted = localHints.contains(owner)
+                        || !scenario.selfIsOwner()
                         || slotsByNode.entrySet().stream()
                                 .anyMatch(entry -> !scenario.replicaSet.contains(entry.getKey())
                                         && entry.getValue().contains(owner)
@@ -300,7 +301,7 @@ class WriteCorePropertyTest {
             fallbacks.add(10 + i);
         }
         boolean sloppy = choices.next(5) > 0;
-        boolean asFallback = sloppy && !fallbacks.isEmpty() && choices.next(4) == 0;
+        boolean asFallback = !fallbacks.isEmpty() && choices.next(4) == 0;
         int self = asFallback ? fallbacks.get(choices.next(fallbacks.size())) : choices.next(replicas);
         Set<Integer> reachable = new TreeSet<>();
         for (int node : replicaSet) {
