@@ -114,7 +114,7 @@ final class WanTrafficCheck {
                 long lastPurgeNanos = purgedNanos.getOrDefault(pushed.key(), 0L);
                 if (relayed != null
                         && nowNanos.getAsLong() - Math.max(relayed.lastNanos, lastPurgeNanos) > MAX_OVERLAP_NANOS
-                        && !relayed.reconcilesPurge(from, lastPurgeNanos)) {
+                        && !(purgedNanos.containsKey(pushed.key()) && relayed.reconcilesPurge(from, lastPurgeNanos))) {
                     findings.reportProblem(pushed.key() + " was pushed from region " + from + " to " + to
                             + ", which has long had " + relayed.dots);
                 }

@@ -30,7 +30,7 @@ final class ReadVolume extends RunVolume {
     private final DataInput2.ByteBuffer[] inputs;
     private final boolean[] verified;
 
-    /** The pages whose last checksum was wrong. Only a scrub reads them again, so that searches do not wait in vain. */
+    /** The pages whose last checksum was wrong. They are not read again, so that searches do not wait in vain. */
     private final boolean[] corrupt;
 
     private boolean opening = true;
