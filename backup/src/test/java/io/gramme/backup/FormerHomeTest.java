@@ -32,6 +32,22 @@ class FormerHomeTest {
     }
 
     @Test
+    void aRestartedAgentThatReachesOnlyItsNodesStoresNothing() throws IOException {
+        cluster.ring = 5;
+        cluster.home = 1;
+        ModelAgent first = backup.start(DEFAULTS);
+        backup.run(30);
+        backup.agents.remove(first);
+        long lastMillis = backup.catalog.latest().atMillis();
+        cluster.ring = 4;
+        cluster.home = 0;
+        backup.start(DEFAULTS);
+        backup.run(90);
+
+        assertThat(backup.catalog.latest().atMillis()).isEqualTo(lastMillis);
+    }
+
+    @Test
     void acceptsAnOlderRingWithTheSameHome() throws IOException {
         cluster.ring = 5;
         backup.start(DEFAULTS);

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.backup.agent.Agent;
 import io.gramme.backup.agent.AgentPorts;
 import io.gramme.backup.agent.AgentSettings;
+import io.gramme.backup.agent.Home;
 import io.gramme.backup.format.Repository;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -71,7 +72,7 @@ final class ModelAgent implements AgentPorts {
     }
 
     @Override
-    public void fetchSource(int term, Consumer<JsonNode> onResponse, Consumer<String> onFailure) {
+    public void fetchSource(Home newest, Consumer<JsonNode> onResponse, Consumer<String> onFailure) {
         responses.add(
                 adminUnreachable ? () -> onFailure.accept("no response") : () -> onResponse.accept(cluster.source()));
     }

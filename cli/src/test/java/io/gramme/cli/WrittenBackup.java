@@ -86,6 +86,8 @@ final class WrittenBackup {
                 parent,
                 repository.cluster(),
                 1,
+                1,
+                0,
                 atMillis,
                 events.length == 0 ? List.of() : List.of(repository.putData(data, buffer)),
                 List.of(new Commit.Mark(atMillis, atMillis)),

@@ -38,7 +38,7 @@ public final class Agent {
         }
         if (!polling && !stopping && context.now() >= pollDueMillis) {
             polling = true;
-            context.ports().fetchSource(context.term(), this::onSource, reason -> {
+            context.ports().fetchSource(context.home(), this::onSource, reason -> {
                 endPoll();
                 logState("Cannot reach the cluster: " + reason);
             });
@@ -73,11 +73,8 @@ public final class Agent {
             return;
         }
         if (!context.accepts(source.home())) {
-            logState(
-                    source.term() == context.term()
-                            ? "Ignoring a node of a former home region."
-                            : "Ignoring a node whose ring is older than the backup's. If the cluster was restored from"
-                                    + " an older snapshot, give it a new location.");
+            logState("Ignoring a node whose ring is older than the backup's. If the cluster was restored from an older"
+                    + " snapshot, give it a new location.");
             return;
         }
         boolean hasRival = source.agent() != null
@@ -131,7 +128,7 @@ public final class Agent {
                         () -> Session.Takeover.read(context.repository()),
                         takeover -> {
                             takingOver = false;
-                            context.note(Home.ofTerm(takeover.term()));
+                            context.note(takeover.home());
                             if (!stopping && context.accepts(source.home())) {
                                 logState("Backing up to " + context.repository().location());
                                 session = new Session(context, source, takeover);

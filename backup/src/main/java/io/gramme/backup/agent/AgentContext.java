@@ -7,7 +7,7 @@ final class AgentContext {
     private final AgentPorts ports;
     private final Repository repository;
     private final AgentSettings settings;
-    private Home home = Home.ofTerm(0);
+    private Home home = Home.UNKNOWN;
 
     AgentContext(AgentPorts ports, Repository repository, AgentSettings settings) {
         this.ports = ports;
@@ -31,22 +31,18 @@ final class AgentContext {
         return ports.monotonicMillis();
     }
 
-    /** The highest ring term of any node or commit so far. */
-    int term() {
-        return home.term();
-    }
-
-    /**
-     * Notes a node's ring, and returns whether its term and its home region are current. Outdated nodes would present
-     * their data as the cluster's latest state: nodes that a recovery has declared lost may return with the old term,
-     * and a plan can drop a home region that is cut off without a new term.
-     */
-    boolean accepts(Home seen) {
-        note(seen);
-        return seen.term() == home.term() && seen.region() == home.region();
+    /** The newest ring of any node or commit so far. */
+    Home home() {
+        return home;
     }
 
     void note(Home seen) {
-        home = seen.isNewerThan(home) ? seen : home;
+        home = home.orNewer(seen);
+    }
+
+    /** Notes a node's ring, and returns whether its term and its home region are current. */
+    boolean accepts(Home seen) {
+        note(seen);
+        return !seen.isOutdatedBy(home);
     }
 }

@@ -18,8 +18,8 @@ public interface AgentPorts {
     /** Returns 16 random hexadecimal digits, in lower case. */
     String randomId();
 
-    /** Sends {@code GET /v1/admin/backup/source} to any node, preferably one whose ring has at least this term. */
-    void fetchSource(int term, Consumer<JsonNode> onResponse, Consumer<String> onFailure);
+    /** Sends {@code GET /v1/admin/backup/source} to any node, preferably one that this ring does not outdate. */
+    void fetchSource(Home newest, Consumer<JsonNode> onResponse, Consumer<String> onFailure);
 
     /** Sends {@code PUT /v1/admin/backup/progress}. A failure needs no retry, because another report follows. */
     void reportProgress(JsonNode progress);

@@ -32,7 +32,7 @@ public record AgentSettings(
     }
 
     /** How long after its time a response with the cluster's state counts as current. */
-    long sourceLifetimeMillis() {
+    public long sourceLifetimeMillis() {
         return pollMillis() * 3 / 2;
     }
 

@@ -36,7 +36,7 @@ final class GenerationWriter {
     private List<Mark> marks = new ArrayList<>();
     private Commit.Totals totals;
     private long atMillis;
-    private int term;
+    private Home home;
     private @Nullable Commit head;
     private @Nullable Source pendingSource;
     private Source adoptedSource;
@@ -61,7 +61,7 @@ final class GenerationWriter {
         this.adoptedSource = session.source();
         this.uploads = new Uploads(context, this::proceed);
         this.totals = head == null ? new Commit.Totals(0, 0, 0) : head.totals();
-        this.term = head == null ? 0 : head.term();
+        this.home = head == null ? Home.UNKNOWN : Home.of(head);
         this.atMillis = head == null ? 0 : head.at();
         this.commitDueMillis = context.now() + context.settings().pollMillis();
         List<Commit.Part> positions =
@@ -142,7 +142,7 @@ final class GenerationWriter {
     void onPage(Page page) {
         // A commit's time is its alone, so that a restore to that time needs no later commit.
         atMillis = Math.max(hasNewPages ? atMillis : atMillis + 1, page.atMillis());
-        term = page.term();
+        home = page.home();
         hasNewPages = true;
         long sizeBefore = buffer.size();
         for (Entry entry : page.entries()) {
@@ -247,7 +247,9 @@ final class GenerationWriter {
                 Names.commit(name, head == null ? 1 : head.sequence() + 1, draft.id),
                 head == null ? null : head.name(),
                 context.repository().cluster(),
-                term,
+                home.term(),
+                home.ring(),
+                home.region(),
                 draft.at,
                 List.copyOf(stored),
                 draft.marks,

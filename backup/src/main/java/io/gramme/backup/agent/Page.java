@@ -21,10 +21,6 @@ public record Page(
         List<Entry> entries, String cluster, Home home, long atMillis, Commit.Part position, List<String> silent) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    public int term() {
-        return home.term();
-    }
-
     /** Assembles pages from the lines of one response. May run on that connection's thread. */
     public static final class Reader {
         private List<Entry> entries = new ArrayList<>();

@@ -48,25 +48,25 @@ final class Session {
     /**
      * The commits that a session continues from: the newest, preceded by the newest restorable one if that is another.
      */
-    record Takeover(List<Commit> heads, @Nullable String newestGeneration, long highestToken, int term) {
+    record Takeover(List<Commit> heads, @Nullable String newestGeneration, long highestToken, Home home) {
         static Takeover read(Repository repository) throws IOException {
             repository.repairMarker();
             NavigableSet<String> generations = repository.generations();
             List<Commit> heads = new ArrayList<>();
             long highestToken = 0;
-            int term = 0;
+            Home home = Home.UNKNOWN;
             for (String generation : generations.descendingSet()) {
                 Commit head = repository.newestCommit(generation);
                 if (head != null && (head.hasMarks() || generation.equals(generations.last()))) {
                     heads.add(0, head);
                 }
                 highestToken = Math.max(highestToken, head == null ? 0 : head.highestToken());
-                term = Math.max(term, head == null ? 0 : head.term());
+                home = head == null ? home : home.orNewer(Home.of(head));
                 if (head != null && head.hasMarks()) {
                     break;
                 }
             }
-            return new Takeover(heads, generations.isEmpty() ? null : generations.last(), highestToken, term);
+            return new Takeover(heads, generations.isEmpty() ? null : generations.last(), highestToken, home);
         }
     }
 

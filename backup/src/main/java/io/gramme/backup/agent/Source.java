@@ -34,10 +34,6 @@ record Source(
         Set<String> damaged) {
     private static final int MAX_PARTS = 16;
 
-    int term() {
-        return home.term();
-    }
-
     static Source parse(JsonNode json, long wallMillis) {
         ObjectNode metadata = JsonNodeFactory.instance.objectNode();
         metadata.set("buckets", json.get("buckets"));

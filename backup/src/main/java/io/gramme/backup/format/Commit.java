@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param parent the name of the previous commit; {@code null} for a generation's first
  * @param term the ring term of the nodes that were copied
+ * @param ring the number of their ring, which has the region {@code home} as its home; 0 if a commit lacks both
  * @param at the time of the last page. The pages of all parts form one sequence, whose times never decrease
  * @param data the objects with the entries since the parent, in order
  * @param marks the progress since the parent, in order; empty until the initial copy is complete
@@ -22,6 +23,8 @@ public record Commit(
         @Nullable String parent,
         String cluster,
         int term,
+        long ring,
+        int home,
         long at,
         List<DataObject> data,
         List<Mark> marks,
@@ -70,6 +73,8 @@ public record Commit(
                 parent,
                 cluster,
                 term,
+                ring,
+                home,
                 at,
                 data,
                 marks,

@@ -3,6 +3,7 @@ package io.gramme.chaos.backup;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.backup.agent.Agent;
 import io.gramme.backup.agent.AgentPorts;
+import io.gramme.backup.agent.Home;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.api.http.admin.BackupDocuments;
@@ -108,7 +109,7 @@ final class AgentProcess implements AgentPorts {
     }
 
     @Override
-    public void fetchSource(int term, Consumer<JsonNode> onResponse, Consumer<String> onFailure) {
+    public void fetchSource(Home newest, Consumer<JsonNode> onResponse, Consumer<String> onFailure) {
         boolean[] ended = {false};
         Consumer<Runnable> end = callback -> {
             if (!ended[0]) {
@@ -119,6 +120,7 @@ final class AgentProcess implements AgentPorts {
         Consumer<String> fail = reason -> end.accept(() -> onFailure.accept(reason));
         boolean sent = send(documents -> documents.sourceRefusal().ifPresentOrElse(fail, () -> {
             JsonNode source = documents.source();
+            backup.tap.onSource(source.path("time").asLong() + backup.settings.sourceLifetimeMillis());
             end.accept(() -> onResponse.accept(source));
         }));
         backup.after(sent ? REQUEST_TIMEOUT_MILLIS : 0, () -> fail.accept("no response"));

@@ -14,6 +14,9 @@ interface AgentTap {
      */
     default void onPage(RunningNode node, long openedMillis, FeedPage sent, Page parsed) {}
 
+    /** Receives the time up to which a source document lets an agent claim completeness. */
+    default void onSource(long currentUntilMillis) {}
+
     default void onProgress(JsonNode progress) {}
 
     void onProblem(String text);

@@ -23,6 +23,7 @@ import io.gramme.ring.Ring;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -118,6 +119,11 @@ final class BackupOracle implements AgentTap {
                 statesIn(node.effectiveRegion()).checkEvent(node, openedMillis, change, source);
             }
         }
+    }
+
+    @Override
+    public void onSource(long currentUntilMillis) {
+        pages.addSourceLimit(currentUntilMillis);
     }
 
     @Override
@@ -218,11 +224,13 @@ final class BackupOracle implements AgentTap {
         if (regions.isEmpty()) {
             onProblem(describe(point) + " has a completeness time that no feed has reported after its copy");
         } else if (atNanos < observedUntilNanos && observers.oracle().hasNoProblems()) {
-            if (regions.size() == 1) {
-                statesIn(regions.iterator().next())
-                        .findMissing(restored, completeNanos, atNanos)
-                        .forEach(state -> onProblem(describe(point) + " lacks " + state));
-            }
+            // Around a change of the home region, the point must be complete for one of the regions that it may stem
+            // from.
+            regions.stream()
+                    .map(region -> statesIn(region).findMissing(restored, completeNanos, atNanos))
+                    .min(Comparator.comparingInt(List::size))
+                    .orElseThrow()
+                    .forEach(state -> onProblem(describe(point) + " lacks " + state));
             for (Key key : strong.keys()) {
                 List<@Nullable String> missing = new ArrayList<>();
                 restored.apply(key)

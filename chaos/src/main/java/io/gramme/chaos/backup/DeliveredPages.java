@@ -11,6 +11,7 @@ import io.gramme.ring.Key;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
@@ -29,6 +30,7 @@ final class DeliveredPages {
 
     private final Map<Key, List<Event>> events = new HashMap<>();
     private final NavigableMap<Long, List<Report>> reportsByComplete = new TreeMap<>();
+    private final Set<Long> sourceLimitsMillis = new HashSet<>();
 
     /** How far the clocks of the serving nodes were ahead of the true time. */
     private final LongSummaryStatistics offsetsMillis = new LongSummaryStatistics();
@@ -66,6 +68,10 @@ final class DeliveredPages {
         return next == parsed.entries().size();
     }
 
+    void addSourceLimit(long currentUntilMillis) {
+        sourceLimitsMillis.add(currentUntilMillis);
+    }
+
     static Entry.Kind kindOf(Change change) {
         LiveView view = change.view();
         if (view == null) {
@@ -91,14 +97,17 @@ final class DeliveredPages {
 
     /**
      * The regions whose feeds have reported this completeness time. An agent whose settings are outdated claims less
-     * than its feeds, so a time that none has reported belongs to those that had passed it by {@code atMillis}.
+     * than its feeds, so the limit of a source document belongs to those that had passed it by {@code atMillis}.
      */
     Set<String> regionsCompleteAt(long completeMillis, long atMillis) {
-        Stream<Report> reports = reportsByComplete.containsKey(completeMillis)
-                ? reportsByComplete.get(completeMillis).stream()
-                : reportsByComplete.tailMap(completeMillis).values().stream()
-                        .flatMap(List::stream)
-                        .filter(report -> report.atMillis <= atMillis);
+        Stream<Report> reports = reportsByComplete.getOrDefault(completeMillis, List.of()).stream();
+        if (sourceLimitsMillis.contains(completeMillis)) {
+            reports = Stream.concat(
+                    reports,
+                    reportsByComplete.tailMap(completeMillis).values().stream()
+                            .flatMap(List::stream)
+                            .filter(report -> report.atMillis <= atMillis));
+        }
         return reports.map(Report::region).collect(Collectors.toSet());
     }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.backup.agent.Agent;
 import io.gramme.backup.agent.AgentPorts;
 import io.gramme.backup.agent.AgentSettings;
+import io.gramme.backup.agent.Home;
 import io.gramme.backup.format.BackupKey;
 import io.gramme.backup.format.Repository;
 import io.gramme.cli.command.CommandFailure;
@@ -165,8 +166,8 @@ final class AgentShell implements AgentPorts {
     }
 
     @Override
-    public void fetchSource(int term, Consumer<JsonNode> onResponse, Consumer<String> onFailure) {
-        link.requireTerm(term);
+    public void fetchSource(Home newest, Consumer<JsonNode> onResponse, Consumer<String> onFailure) {
+        link.note(newest);
         polls.execute(() -> {
             try {
                 JsonNode source = link.fetchSource();

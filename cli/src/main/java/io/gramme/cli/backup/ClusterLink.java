@@ -2,6 +2,7 @@ package io.gramme.cli.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.backup.agent.AgentPorts.FeedTarget;
+import io.gramme.backup.agent.Home;
 import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.Member;
 import io.gramme.cli.api.NodeHttp;
@@ -16,8 +17,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,12 +41,13 @@ final class ClusterLink {
 
     private final TargetCluster target;
     private final @Nullable String tokenFile;
+    private final AtomicReference<Home> newest = new AtomicReference<>(Home.UNKNOWN);
     private @Nullable String token;
     private @Nullable URI lastRingAddress;
     private int pollsSinceRing;
+    private int cutOffTurn;
     private volatile @Nullable URI lastAdminAddress;
     private volatile @Nullable String cluster;
-    private volatile int minTerm;
     private volatile Addresses members = new Addresses(List.of(), List.of(), List.of());
     private volatile NodeHttp http;
 
@@ -62,9 +67,9 @@ final class ClusterLink {
         return http;
     }
 
-    /** From now on, a node with an older ring counts as failed. */
-    void requireTerm(int term) {
-        minTerm = term;
+    /** From now on, a node that this ring outdates counts as failed. Returns the newest ring so far. */
+    Home note(Home seen) {
+        return newest.accumulateAndGet(seen, Home::orNewer);
     }
 
     /** Returns the source document of the first node that serves it. */
@@ -102,12 +107,53 @@ final class ClusterLink {
     private @Nullable CommandFailure refreshAddresses() {
         try {
             CliResponse ring = first(inOrder(lastRingAddress, target.baseUris(), members.data), this::fetchRingAt);
+            ring = newestAcrossCuts(ring);
             lastRingAddress = ring.baseUri();
             members = addressesOf(ring.json(), ring.baseUri());
             return null;
         } catch (CommandFailure failure) {
             return failure;
         }
+    }
+
+    /** A region that is cut off does not learn that it was dropped, so this asks one member behind each cut too. */
+    private CliResponse newestAcrossCuts(CliResponse ring) {
+        Map<String, List<Member>> remoteRegions = new TreeMap<>();
+        for (JsonNode entry : ring.json().path("remoteMembers")) {
+            remoteRegions
+                    .computeIfAbsent(entry.path("region").asText(), unused -> new ArrayList<>())
+                    .add(Member.of(entry));
+        }
+        cutOffTurn++;
+        for (List<Member> region : remoteRegions.values()) {
+            if (region.stream().noneMatch(Member::isAlive)) {
+                Member member = region.get(Math.floorMod(cutOffTurn, region.size()));
+                try {
+                    CliResponse other =
+                            fetchRingAt(TargetCluster.parseAdvertised(member.dataAddress(), ring.baseUri()));
+                    if (homeOf(ring.json()).isOutdatedBy(newest.get())) {
+                        return other;
+                    }
+                } catch (CommandFailure unreachable) {
+                    // The next refresh asks another member.
+                }
+            }
+        }
+        return ring;
+    }
+
+    /** The source document has fields for the home, and the ring has an epoch such as 2.14 or, in term 1, 13. */
+    private static Home homeOf(JsonNode json) {
+        if (json.has("term")) {
+            return Home.parse(json);
+        }
+        String[] epoch = json.path("epoch").asText("0").split("\\.");
+        int home = 0;
+        for (JsonNode region : json.path("regions")) {
+            home = region.path("home").asBoolean() ? region.path("id").asInt() : home;
+        }
+        return new Home(
+                epoch.length > 1 ? Integer.parseInt(epoch[0]) : 1, Long.parseLong(epoch[epoch.length - 1]), home);
     }
 
     private static Addresses addressesOf(JsonNode ring, URI reachedAt) {
@@ -158,7 +204,7 @@ final class ClusterLink {
         throw failure == null ? new CommandFailure(ExitCodes.UNAVAILABLE, "the ring has no member") : failure;
     }
 
-    /** Also fails if the address leads to another cluster. */
+    /** Also fails if the address leads to another cluster or to an outdated node. */
     CliResponse fetchRingAt(URI address) {
         return requireCluster(http.send(address, CliRequest.get(RING)).orFail());
     }
@@ -189,12 +235,8 @@ final class ClusterLink {
             throw new CommandFailure(
                     ExitCodes.ERROR, response.baseUri() + " belongs to another cluster (" + actual + ")");
         }
-        // The source document has the term, and the ring has an epoch such as 2.14 or, in the first term, 13.
-        String epoch = response.json().path("epoch").asText();
-        int term = response.json()
-                .path("term")
-                .asInt(epoch.contains(".") ? Integer.parseInt(epoch.substring(0, epoch.indexOf('.'))) : 1);
-        if (term < minTerm) {
+        Home seen = homeOf(response.json());
+        if (seen.isOutdatedBy(note(seen))) {
             throw new CommandFailure(
                     ExitCodes.ERROR,
                     response.baseUri() + " has an older ring than the backup; if the cluster was restored from an older"

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gramme.backup.agent.AgentPorts.FeedListener;
 import io.gramme.backup.agent.AgentPorts.FeedTarget;
+import io.gramme.backup.agent.Home;
 import io.gramme.backup.agent.Page;
 import io.gramme.cli.ClosedPort;
 import io.gramme.cli.api.Credentials;
@@ -132,9 +133,57 @@ class ClusterLinkIT {
 
     @Test
     void refusesANodeWhoseRingIsOlderThanTheBackup() {
-        link.requireTerm(2);
+        link.note(new Home(2, 1, 0));
 
         assertThatThrownBy(link::fetchSource).hasMessageContaining("has an older ring than the backup");
+    }
+
+    /** Makes the node a region's only member. Its ring shows the other node's region in the given state. */
+    private static void setRegion(FakeCluster node, int region, int epoch, FakeCluster other, String otherState) {
+        String remote = FakeCluster.member(other.node.address())
+                .replace("\"alive\"", "\"%s\",\"region\":\"other\"".formatted(otherState));
+        node.on("GET /v1/ring", """
+                {"cluster":"ours","epoch":"%d","region":"own","regions":[{"id":%d,"name":"own","home":true}],
+                 "members":[%s],"remoteMembers":[%s]}
+                """.formatted(epoch, region, FakeCluster.member(node.node.address()), remote));
+        node.on(
+                "GET /v1/admin/backup/source",
+                "{\"cluster\":\"ours\",\"term\":1,\"ring\":%d,\"home\":%d}".formatted(epoch, region));
+    }
+
+    @Test
+    void pollsAndFeedsLeaveAHomeRegionThatWasDroppedWhileItWasCutOff() {
+        setRegion(first, 0, 7, second, "alive");
+        assertThat(link.fetchSource().path("home").asInt()).isZero();
+        assertThat(second.requests("GET")).isEmpty();
+        setRegion(first, 0, 7, second, "dead");
+        setRegion(second, 1, 8, first, "dead");
+        for (int poll = 1; poll < 5; poll++) {
+            link.fetchSource();
+        }
+
+        assertThat(link.fetchSource().path("home").asInt()).isEqualTo(1);
+        read(1, 0);
+        assertThat(first.requests("GET /v1/changes")).isEmpty();
+        assertThat(second.requests("GET /v1/changes")).hasSize(1);
+    }
+
+    @Test
+    void pollsLeaveAFormerHomeRegionOfWhichTheAgentHasLearned() {
+        setRegion(first, 0, 7, second, "alive");
+        setRegion(second, 1, 8, first, "dead");
+        link.fetchSource();
+        link.note(new Home(1, 8, 1));
+
+        assertThat(link.fetchSource().path("home").asInt()).isEqualTo(1);
+    }
+
+    @Test
+    void staysInAHomeRegionThatIsCutOffFromARegionThatIsDown() {
+        setRegion(first, 0, 7, second, "dead");
+        second.close();
+
+        assertThat(link.fetchSource().path("ring").asInt()).isEqualTo(7);
     }
 
     @Test
