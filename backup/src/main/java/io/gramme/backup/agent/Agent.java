@@ -73,8 +73,7 @@ public final class Agent {
             return;
         }
         if (!context.accepts(source.home())) {
-            logState("Ignoring a node whose ring is older than the backup's. If the cluster was restored from an older"
-                    + " snapshot, give it a new location.");
+            logState("Ignoring a node whose ring is older than the backup's.");
             return;
         }
         boolean hasRival = source.agent() != null

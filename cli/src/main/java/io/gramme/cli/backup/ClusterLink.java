@@ -107,17 +107,20 @@ final class ClusterLink {
     private @Nullable CommandFailure refreshAddresses() {
         try {
             CliResponse ring = first(inOrder(lastRingAddress, target.baseUris(), members.data), this::fetchRingAt);
-            ring = newestAcrossCuts(ring);
             lastRingAddress = ring.baseUri();
             members = addressesOf(ring.json(), ring.baseUri());
+            probeAcrossCuts(ring);
             return null;
         } catch (CommandFailure failure) {
             return failure;
         }
     }
 
-    /** A region that is cut off does not learn that it was dropped, so this asks one member behind each cut too. */
-    private CliResponse newestAcrossCuts(CliResponse ring) {
+    /**
+     * A region that is cut off does not learn that it was dropped, so this asks one member behind each cut for its ring.
+     * The polls must not wait for those members, because the backup is complete only while they succeed.
+     */
+    private void probeAcrossCuts(CliResponse ring) {
         Map<String, List<Member>> remoteRegions = new TreeMap<>();
         for (JsonNode entry : ring.json().path("remoteMembers")) {
             remoteRegions
@@ -128,18 +131,22 @@ final class ClusterLink {
         for (List<Member> region : remoteRegions.values()) {
             if (region.stream().noneMatch(Member::isAlive)) {
                 Member member = region.get(Math.floorMod(cutOffTurn, region.size()));
-                try {
-                    CliResponse other =
-                            fetchRingAt(TargetCluster.parseAdvertised(member.dataAddress(), ring.baseUri()));
-                    if (homeOf(ring.json()).isOutdatedBy(newest.get())) {
-                        return other;
-                    }
-                } catch (CommandFailure unreachable) {
-                    // The next refresh asks another member.
-                }
+                Thread thread = new Thread(() -> probe(member, ring), "backup-agent-probe");
+                thread.setDaemon(true);
+                thread.start();
             }
         }
-        return ring;
+    }
+
+    private void probe(Member member, CliResponse known) {
+        try {
+            CliResponse ring = fetchRingAt(TargetCluster.parseAdvertised(member.dataAddress(), known.baseUri()));
+            if (homeOf(known.json()).isOutdatedBy(homeOf(ring.json()))) {
+                members = addressesOf(ring.json(), ring.baseUri());
+            }
+        } catch (CommandFailure unreachable) {
+            // The next refresh asks another member.
+        }
     }
 
     /** The source document has fields for the home, and the ring has an epoch such as 2.14 or, in term 1, 13. */
@@ -169,10 +176,14 @@ final class ClusterLink {
                 Member member = Member.of(entry);
                 all.add(member);
                 String region = entry.path("region").asText(ring.path("region").asText());
-                if (member.isAlive() && region.equals(home)) {
+                if (region.equals(home)) {
                     inHome.add(member);
                 }
             }
+        }
+        // A node that is cut off from the home region considers all its members dead, but the agent may reach them.
+        if (inHome.stream().anyMatch(Member::isAlive)) {
+            inHome.removeIf(member -> !member.isAlive());
         }
         all.removeAll(inHome);
         all.addAll(0, inHome);
@@ -239,8 +250,9 @@ final class ClusterLink {
         if (seen.isOutdatedBy(note(seen))) {
             throw new CommandFailure(
                     ExitCodes.ERROR,
-                    response.baseUri() + " has an older ring than the backup; if the cluster was restored from an older"
-                            + " snapshot, give it a new location");
+                    response.baseUri()
+                            + " has an older ring than the backup; the agent needs a node of the current home"
+                            + " region, or a new location if the whole cluster was restored from an older snapshot");
         }
         return response;
     }

@@ -2,6 +2,7 @@ package io.gramme.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.gramme.backup.agent.AgentPorts.FeedListener;
 import io.gramme.backup.agent.AgentPorts.FeedTarget;
@@ -12,6 +13,10 @@ import io.gramme.cli.api.Credentials;
 import io.gramme.cli.api.TargetCluster;
 import io.gramme.cli.output.Json;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -138,10 +143,13 @@ class ClusterLinkIT {
         assertThatThrownBy(link::fetchSource).hasMessageContaining("has an older ring than the backup");
     }
 
+    private static String remoteMember(String address, String state) {
+        return FakeCluster.member(address).replace("\"alive\"", "\"%s\",\"region\":\"other\"".formatted(state));
+    }
+
     /** Makes the node a region's only member. Its ring shows the other node's region in the given state. */
-    private static void setRegion(FakeCluster node, int region, int epoch, FakeCluster other, String otherState) {
-        String remote = FakeCluster.member(other.node.address())
-                .replace("\"alive\"", "\"%s\",\"region\":\"other\"".formatted(otherState));
+    private static void setRegion(FakeCluster node, int region, int epoch, String other, String otherState) {
+        String remote = remoteMember(other, otherState);
         node.on("GET /v1/ring", """
                 {"cluster":"ours","epoch":"%d","region":"own","regions":[{"id":%d,"name":"own","home":true}],
                  "members":[%s],"remoteMembers":[%s]}
@@ -153,25 +161,22 @@ class ClusterLinkIT {
 
     @Test
     void pollsAndFeedsLeaveAHomeRegionThatWasDroppedWhileItWasCutOff() {
-        setRegion(first, 0, 7, second, "alive");
+        setRegion(first, 0, 7, second.node.address(), "alive");
         assertThat(link.fetchSource().path("home").asInt()).isZero();
         assertThat(second.requests("GET")).isEmpty();
-        setRegion(first, 0, 7, second, "dead");
-        setRegion(second, 1, 8, first, "dead");
-        for (int poll = 1; poll < 5; poll++) {
-            link.fetchSource();
-        }
+        setRegion(first, 0, 7, second.node.address(), "dead");
+        setRegion(second, 1, 8, first.node.address(), "dead");
 
-        assertThat(link.fetchSource().path("home").asInt()).isEqualTo(1);
-        read(1, 0);
+        await().until(() -> link.fetchSource().path("home").asInt() == 1);
+        await().until(() -> read(1, 0).equals(List.of("page []")));
         assertThat(first.requests("GET /v1/changes")).isEmpty();
         assertThat(second.requests("GET /v1/changes")).hasSize(1);
     }
 
     @Test
     void pollsLeaveAFormerHomeRegionOfWhichTheAgentHasLearned() {
-        setRegion(first, 0, 7, second, "alive");
-        setRegion(second, 1, 8, first, "dead");
+        setRegion(first, 0, 7, second.node.address(), "alive");
+        setRegion(second, 1, 8, first.node.address(), "dead");
         link.fetchSource();
         link.note(new Home(1, 8, 1));
 
@@ -179,11 +184,29 @@ class ClusterLinkIT {
     }
 
     @Test
-    void staysInAHomeRegionThatIsCutOffFromARegionThatIsDown() {
-        setRegion(first, 0, 7, second, "dead");
-        second.close();
+    void pollsDoNotWaitForARegionThatHangs() throws IOException {
+        try (ServerSocket hanging = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            setRegion(first, 0, 7, "127.0.0.1:" + hanging.getLocalPort(), "dead");
 
-        assertThat(link.fetchSource().path("ring").asInt()).isEqualTo(7);
+            assertThat(link.fetchSource().path("ring").asInt()).isEqualTo(7);
+
+            hanging.setSoTimeout(10_000);
+            try (Socket probe = hanging.accept()) {
+                // The probe still waits for its response, so its connection is open after the request.
+                probe.setSoTimeout(100);
+                assertThatThrownBy(probe.getInputStream()::readAllBytes).isInstanceOf(SocketTimeoutException.class);
+            }
+        }
+    }
+
+    @Test
+    void feedsTryAHomeRegionThatTheEndpointConsidersDead() {
+        first.on("GET /v1/ring", """
+                {"cluster":"ours","region":"own","regions":[{"name":"other","home":true}],"remoteMembers":[%s]}
+                """.formatted(remoteMember(second.node.address(), "dead")));
+        link.fetchSource();
+
+        assertThat(link.feedAddresses(new FeedTarget(1, 1, "C", 0))).containsExactly(uri(second), uri(first));
     }
 
     @Test

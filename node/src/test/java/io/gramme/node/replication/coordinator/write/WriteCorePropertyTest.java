@@ -165,7 +165,7 @@ class WriteCorePropertyTest {
             for (int owner : scenario.replicaSet) {
                 boolean acknowledged = replies.get(owner) == ReplyKind.ACKED;
                 boolean hinted = localHints.contains(owner)
-                        || !scenario.selfIsOwner()
+                        || (!scenario.selfIsOwner() && !scenario.level.sloppy())
                         || slotsByNode.entrySet().stream()
                                 .anyMatch(entry -> !scenario.replicaSet.contains(entry.getKey())
                                         && entry.getValue().contains(owner)
