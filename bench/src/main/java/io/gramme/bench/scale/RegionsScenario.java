@@ -187,7 +187,8 @@ final class RegionsScenario {
         settle(wanRoundTripMillis);
         regions.configureWan(wanRoundTripMillis, true);
         regions.keys("eu", MeasuredCluster.BUCKET, "k", changedKeys).fill(WriteOptions.defaults());
-        TimeUnit.SECONDS.sleep(run.intOption("seconds"));
+        // The lag's gauge is updated once a second and read in whole seconds, so younger writes may not show in it.
+        TimeUnit.SECONDS.sleep(Math.max(3, run.intOption("seconds")));
         long bytesBefore = regions.wan.totalBytes();
         long startNanos = System.nanoTime();
         regions.configureWan(wanRoundTripMillis, false);
