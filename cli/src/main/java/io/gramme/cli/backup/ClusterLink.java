@@ -154,7 +154,7 @@ final class ClusterLink {
         if (json.has("term")) {
             return Home.parse(json);
         }
-        String[] epoch = json.path("epoch").asText("0").split("\\.");
+        String[] epoch = json.path("epoch").asText("0").split("\\.", -1);
         int home = 0;
         for (JsonNode region : json.path("regions")) {
             home = region.path("home").asBoolean() ? region.path("id").asInt() : home;
