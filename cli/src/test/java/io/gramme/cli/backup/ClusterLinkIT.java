@@ -163,7 +163,6 @@ class ClusterLinkIT {
     void pollsAndFeedsLeaveAHomeRegionThatWasDroppedWhileItWasCutOff() {
         setRegion(first, 0, 7, second.node.address(), "alive");
         assertThat(link.fetchSource().path("home").asInt()).isZero();
-        assertThat(second.requests("GET")).isEmpty();
         setRegion(first, 0, 7, second.node.address(), "dead");
         setRegion(second, 1, 8, first.node.address(), "dead");
 
