@@ -3,6 +3,7 @@ package io.gramme.chaos.documents;
 import io.gramme.chaos.oracle.Responders;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.node.store.causality.CausalContext;
 import io.gramme.ring.Key;
 import java.util.ArrayList;
 import java.util.List;
@@ -121,7 +122,12 @@ final class DocumentChange {
         return number != other.number
                 && !wasDuplicated()
                 && !acks.isEmpty()
-                && other.acks.stream().anyMatch(ack -> acks.get(0).context().covers(ack.dot()));
+                && other.isCoveredBy(acks.get(0).context());
+    }
+
+    /** Whether a context covers one of its acknowledged copies. */
+    boolean isCoveredBy(CausalContext context) {
+        return acks.stream().anyMatch(ack -> context.covers(ack.dot()));
     }
 
     /** Whether it began after another change had ended, and its coordinator held the only copy of that. */

@@ -1,7 +1,9 @@
 package io.gramme.chaos.documents;
 
 import io.gramme.chaos.cluster.Cluster;
+import io.gramme.node.replication.coordinator.WriteResult.Written;
 import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.Dot;
 import io.gramme.ring.Key;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -68,11 +70,17 @@ final class DocumentHistory {
         change.facts.forEach(fact -> facts.put(fact.name(), fact));
     }
 
-    /** Records the facts that a change has certainly seen, and therefore removes if it names them. */
+    /**
+     * Records the facts that a change has certainly seen, and therefore removes if it names them. Without a context,
+     * this applies to the copy that was acknowledged last.
+     */
     void recordSeen(DocumentChange change, Predicate<Fact> seen) {
         for (Fact fact : facts.values()) {
             if (change.removes(fact) && seen.test(fact)) {
                 fact.removers.add(change);
+                if (change.contextView == null) {
+                    fact.seenBy.add(change.acks.get(change.acks.size() - 1).dot());
+                }
             }
         }
     }
@@ -158,7 +166,7 @@ final class DocumentHistory {
         for (DocumentChange remover : fact.removers) {
             // Folding forgets which entries were copies, so an older context removes only the one that it covers.
             boolean mayMissACopy = remover.mayFollowFold && change.wasDuplicated() && fact.kind != Fact.Kind.INCREMENT;
-            if (!mayMissACopy && (view.covers(remover) || conditions.mustInclude.test(remover))) {
+            if (!mayMissACopy && includesRemoval(view, conditions, fact, remover)) {
                 report(conditions, fact + ", which " + remover + " has removed");
             }
         }
@@ -166,6 +174,19 @@ final class DocumentHistory {
         if (removedIn != null && view.context().covers(removedIn)) {
             report(conditions, fact + " again, which was removed in " + removedIn);
         }
+    }
+
+    /** A retry without a context removes only what its own coordinator has, which may be less than the first had. */
+    private static boolean includesRemoval(
+            DocumentView view, ViewConditions conditions, Fact fact, DocumentChange remover) {
+        List<Dot> removingCopies = remover.acks.stream()
+                .filter(ack -> remover.contextView != null
+                        || fact.seenBy.contains(ack.dot())
+                        || fact.change.isCoveredBy(ack.context()))
+                .map(Written::dot)
+                .toList();
+        return removingCopies.stream().anyMatch(view.context()::covers)
+                || (removingCopies.size() == remover.acks.size() && conditions.mustInclude.test(remover));
     }
 
     /** Conversion gives the fields of a plain value new dots, which a concurrent removal or an older context misses. */

@@ -82,6 +82,6 @@ record DocumentView(
 
     /** Whether its context covers an acknowledged copy of the change. */
     boolean covers(DocumentChange change) {
-        return change.acks.stream().anyMatch(ack -> context.covers(ack.dot()));
+        return change.isCoveredBy(context);
     }
 }

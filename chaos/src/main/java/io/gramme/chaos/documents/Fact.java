@@ -1,8 +1,11 @@
 package io.gramme.chaos.documents;
 
 import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.Dot;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +27,9 @@ final class Fact {
 
     /** The changes that have certainly seen this fact and remove it. */
     final List<DocumentChange> removers = new ArrayList<>(0);
+
+    /** The copies of those changes that have certainly seen it, if they carry no context. */
+    final Set<Dot> seenBy = new HashSet<>(0);
 
     /** The context of a view that showed it to be removed. */
     @Nullable
