@@ -443,7 +443,6 @@ final class NodeShard {
         OpenStore openStore = new OpenStore(recordStore, store.trees(), store.reclaimSpace());
         services.forEach(service -> service.open().accept(openStore));
         if (first) {
-            clocks.start();
             refillPeriodically();
         } else {
             refill();

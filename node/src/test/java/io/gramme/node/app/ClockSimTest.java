@@ -3,6 +3,7 @@ package io.gramme.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
+import io.gramme.node.app.SimCluster.Spec;
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.cluster.clocks.PeerClocks;
 import io.gramme.node.cluster.membership.WriteBlock;
@@ -218,6 +219,25 @@ class ClockSimTest {
         assertThat(fixture.isInLedger(1, key)).isTrue();
         fixture.deliverLate(0, 1, key, oldRecord);
         assertThat(fixture.isPurged(key)).isTrue();
+    }
+
+    @Test
+    void aNodeThatHasNotJoinedFollowsACorrectionOfTheMembersClocks() throws Exception {
+        PurgeFixture fixture = startCluster(45);
+        List<Process> members = List.copyOf(fixture.nodes);
+        members.forEach(member -> member.clock.stepWall(HOUR_MILLIS));
+        fixture.nodes.add(
+                fixture.cluster.start(new Spec("n4", PurgeFixture.PORTS.get(3), PurgeFixture.PORTS.subList(0, 3))));
+        fixture.run(Duration.ofSeconds(10));
+        members.forEach(member -> member.clock.stepWall(-HOUR_MILLIS));
+        fixture.run(Duration.ofSeconds(10));
+
+        Key key = Key.of("cart", "five minutes");
+        fixture.putExpiring(0, key, "v", Duration.ofMinutes(5));
+        assertThat(process(fixture, 3).node.shards.get(0).records())
+                .as("the store of a node that has not joined")
+                .isNull();
+        assertThat(fixture.get(3, key)).containsExactly("v");
     }
 
     @Test

@@ -93,6 +93,7 @@ public final class PeerClocks {
         }
     }
 
+    /** Polls as soon as a ring is known, because even a node that has not joined it serves reads. */
     public PeerClocks(Ports ports) {
         this.ports = ports;
         ports.transport()
@@ -102,19 +103,14 @@ public final class PeerClocks {
                                 new ClockReply(Math.max(0, ports.clock().localWallMillis()))));
         ports.views().onChange((before, after) -> {
             if (before.ring() == null && after.ring() != null) {
-                pollPeers();
+                poll();
             }
         });
     }
 
-    /** Sets the listener that runs on this loop when readings arrive or expire. Call before {@link #start}. */
+    /** Sets the listener that runs on this loop when readings arrive or expire. */
     public void onReading(Runnable listener) {
         onReading = listener;
-    }
-
-    /** Starts polling. The first poll runs as soon as a ring is known, because the node is about to serve reads. */
-    public void start() {
-        poll();
     }
 
     /** Stops polling. */
