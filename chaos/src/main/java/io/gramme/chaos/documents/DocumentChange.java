@@ -7,6 +7,7 @@ import io.gramme.node.store.causality.CausalContext;
 import io.gramme.ring.Key;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** One patch, put or delete of a document, and what the responses to its attempts have revealed. */
@@ -119,10 +120,15 @@ final class DocumentChange {
 
     /** Whether its only coordinator held an acknowledged copy of another change. */
     boolean follows(DocumentChange other) {
+        return IntStream.range(0, other.acks.size()).anyMatch(ack -> follows(other, ack));
+    }
+
+    /** Whether its only coordinator held the copy that one acknowledgement of another change names. */
+    boolean follows(DocumentChange other, int ack) {
         return number != other.number
                 && !wasDuplicated()
                 && !acks.isEmpty()
-                && other.isCoveredBy(acks.get(0).context());
+                && acks.get(0).context().covers(other.acks.get(ack).dot());
     }
 
     /** Whether a context covers one of its acknowledged copies. */

@@ -39,8 +39,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the requests for documents, and passes every response to the oracle of its key. */
@@ -291,15 +289,15 @@ public final class DocumentClients {
         observers.onCall.accept(call, machine);
     }
 
-    /** Whether a read must include a change. */
-    boolean mustSee(Responders responders, long startNanos, DocumentChange change) {
-        return change.ackResponders.stream().anyMatch(ack -> responderTracker.mustSee(responders, startNanos, ack));
+    /** Returns the acknowledgements whose copies a read must include. */
+    AckPredicate mustSee(Responders responders, long startNanos) {
+        return (change, ack) -> responderTracker.mustSee(responders, startNanos, change.ackResponders.get(ack));
     }
 
     ViewConditions readConditions(RunningNode node, long startNanos, Responders responders, long expiredMillis) {
         return new ViewConditions(
                 "a read on " + node.machine() + " at " + startNanos / 1_000_000 + " ms",
-                change -> mustSee(responders, startNanos, change),
+                mustSee(responders, startNanos),
                 expiredMillis);
     }
 
@@ -310,9 +308,9 @@ public final class DocumentClients {
      */
     public void checkConverged(Key key, @Nullable KeyRecord record, int durableNeeded) {
         long wallMillis = wallMillis();
-        Predicate<DocumentChange> mustSurvive = change -> IntStream.range(0, change.acks.size())
-                .anyMatch(i -> change.acks.get(i).achievedQuorum().durable() >= durableNeeded
-                        && !responderTracker.mayBeLost(change.ackResponders.get(i)));
+        AckPredicate mustSurvive =
+                (change, ack) -> change.acks.get(ack).achievedQuorum().durable() >= durableNeeded
+                        && !responderTracker.mayBeLost(change.ackResponders.get(ack));
         LiveView view = record == null
                 ? new LiveView(List.of(), CausalContext.EMPTY)
                 : DocumentRenderer.view(record, wallMillis);
@@ -325,16 +323,13 @@ public final class DocumentClients {
      * @param expiredMillis a time that the clock of the node that rendered it had reached
      */
     public void checkEvent(Key key, LiveView view, long expiredMillis, Object source) {
-        check(key, view, new ViewConditions(source, change -> false, expiredMillis));
+        check(key, view, new ViewConditions(source, AckPredicate.NONE, expiredMillis));
     }
 
     /** Checks the value in a row of a find like that of a read. */
     public void checkRow(ReadCheck.IssuedRead read, @Nullable LiveView view, Object source) {
         if (view != null) {
-            check(
-                    read.key(),
-                    view,
-                    new ViewConditions(source, change -> mustSee(read.responders(), read.startNanos(), change), 0));
+            check(read.key(), view, new ViewConditions(source, mustSee(read.responders(), read.startNanos()), 0));
         }
     }
 

@@ -41,10 +41,10 @@ final class DocumentHistory {
     /**
      * The circumstances of a view.
      *
-     * @param mustInclude the changes that it must include, whatever its context covers
+     * @param mustInclude the copies of changes that it must include, whatever its context covers
      * @param expiredMillis a time that the clock of the node that rendered it had reached
      */
-    record ViewConditions(Object name, Predicate<DocumentChange> mustInclude, long expiredMillis) {}
+    record ViewConditions(Object name, AckPredicate mustInclude, long expiredMillis) {}
 
     DocumentHistory(Key key, ClockSkewMonitor clocks, Consumer<String> problems) {
         this.key = key;
@@ -128,7 +128,7 @@ final class DocumentHistory {
         });
         for (DocumentChange change : changes) {
             boolean covered = view.covers(change);
-            if (covered || visible.contains(change) || conditions.mustInclude.test(change)) {
+            if (covered || visible.contains(change) || conditions.mustInclude.testAny(change)) {
                 for (Fact fact : change.facts) {
                     if (!view.contains(fact)
                             && !(fact.kind == Fact.Kind.FIELD && view.paths().contains(fact.path))) {
@@ -179,14 +179,20 @@ final class DocumentHistory {
     /** A retry without a context removes only what its own coordinator has, which may be less than the first had. */
     private static boolean includesRemoval(
             DocumentView view, ViewConditions conditions, Fact fact, DocumentChange remover) {
-        List<Dot> removingCopies = remover.acks.stream()
-                .filter(ack -> remover.contextView != null
-                        || fact.seenBy.contains(ack.dot())
-                        || fact.change.isCoveredBy(ack.context()))
-                .map(Written::dot)
-                .toList();
-        return removingCopies.stream().anyMatch(view.context()::covers)
-                || (removingCopies.size() == remover.acks.size() && conditions.mustInclude.test(remover));
+        // A retry that is recognized repeats the dot with a later context, so the first response of each copy decides.
+        Map<Dot, Boolean> copyHadFact = new HashMap<>();
+        for (int ack = 0; ack < remover.acks.size(); ack++) {
+            Written written = remover.acks.get(ack);
+            boolean removes = copyHadFact.computeIfAbsent(
+                    written.dot(),
+                    copy -> remover.contextView != null
+                            || fact.seenBy.contains(copy)
+                            || fact.change.isCoveredBy(written.context()));
+            if (removes && (view.context().covers(written.dot()) || conditions.mustInclude.test(remover, ack))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Conversion gives the fields of a plain value new dots, which a concurrent removal or an older context misses. */

@@ -119,7 +119,7 @@ final class DocumentScan implements Coordinator {
                 new AchievedQuorum(owners, owners, owners, 0, 0, page.epoch()));
         return new ViewConditions(
                 query + " on " + node.machine() + " at " + startNanos / 1_000_000 + " ms",
-                change -> clients.mustSee(responders, startNanos, change),
+                clients.mustSee(responders, startNanos),
                 0);
     }
 

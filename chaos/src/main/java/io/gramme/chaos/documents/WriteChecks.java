@@ -11,7 +11,6 @@ import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteRequest.RetryStatus;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.store.causality.LiveView;
-import java.util.function.Predicate;
 
 /** Checks the response to each attempt of a change, and derives what its coordinator had seen. */
 final class WriteChecks {
@@ -53,7 +52,7 @@ final class WriteChecks {
             }
             LiveView body = written.view();
             if (body != null) {
-                clients.check(change.key, body, new ViewConditions("the response to " + change, other -> false, 0));
+                clients.check(change.key, body, new ViewConditions("the response to " + change, AckPredicate.NONE, 0));
             }
         } else if (result instanceof RequestFailure failure) {
             change.refusals += failure.outcome() == Outcome.NONE ? 1 : 0;
@@ -65,8 +64,9 @@ final class WriteChecks {
     /** A condition, and a removal without a context, apply to the coordinator's record after a read at R. */
     private void checkPrecedingRead(DocumentChange change, Responders responders) {
         boolean readWasApplied = !change.wasDuplicated() || fixedOwners;
-        Predicate<DocumentChange> seen = other -> (change.follows(other) && other.endedNanos < change.startNanos)
-                || (readWasApplied && clients.mustSee(responders, change.startNanos, other));
+        AckPredicate read = readWasApplied ? clients.mustSee(responders, change.startNanos) : AckPredicate.NONE;
+        AckPredicate seen = (other, ack) ->
+                (change.follows(other, ack) && other.endedNanos < change.startNanos) || read.test(other, ack);
         DocumentHistory history = clients.history(change.key);
         DocumentView conditionView = change.conditionView;
         if (conditionView != null) {
@@ -74,7 +74,7 @@ final class WriteChecks {
             history.check(conditionView.withoutContext(), new ViewConditions("the condition of " + change, seen, 0));
         }
         if (change.contextView == null) {
-            history.recordSeen(change, fact -> seen.test(fact.change));
+            history.recordSeen(change, fact -> seen.testAny(fact.change));
         }
     }
 

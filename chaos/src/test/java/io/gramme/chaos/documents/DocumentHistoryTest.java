@@ -50,12 +50,14 @@ class DocumentHistoryTest {
         return CausalContext.of(VersionVector.EMPTY, List.of(dots), 0);
     }
 
-    /** Whether the oracle accepts a view that shows the increment. */
-    private boolean accepts(CausalContext context, boolean mustIncludeDelete) {
+    /** Whether the oracle accepts a view that shows the increment, and that must include some copies. */
+    private boolean accepts(CausalContext context, Dot... required) {
+        AckPredicate mustInclude =
+                (change, ack) -> List.of(required).contains(change.acks.get(ack).dot());
         problems.clear();
         history.check(
                 new DocumentView(Map.of(Fact.name("", "1"), 1), Set.of(""), context, "", 0),
-                new ViewConditions("a read", change -> mustIncludeDelete, 0));
+                new ViewConditions("a read", mustInclude, 0));
         return problems.isEmpty();
     }
 
@@ -63,17 +65,28 @@ class DocumentHistoryTest {
     void aRetryThatLackedTheIncrementDoesNotRemoveItButTheFirstCopyDoes() {
         acknowledge(delete, SECOND_COPY, context(SECOND_COPY));
 
-        assertThat(accepts(context(INCREMENT, SECOND_COPY), true)).isTrue();
-        assertThat(accepts(context(INCREMENT, FIRST_COPY, SECOND_COPY), false)).isFalse();
+        assertThat(accepts(context(INCREMENT, SECOND_COPY), SECOND_COPY)).isTrue();
+        assertThat(accepts(context(INCREMENT, FIRST_COPY, SECOND_COPY))).isFalse();
+        assertThat(accepts(context(INCREMENT, SECOND_COPY), FIRST_COPY))
+                .as("the first copy is lost")
+                .isFalse();
+    }
+
+    @Test
+    void aRecognizedRetryRemovesNothingThatArrivedAfterItsCopy() {
+        acknowledge(delete, SECOND_COPY, context(SECOND_COPY));
+        acknowledge(delete, SECOND_COPY, context(INCREMENT, SECOND_COPY));
+
+        assertThat(accepts(context(INCREMENT, SECOND_COPY), SECOND_COPY)).isTrue();
     }
 
     @Test
     void aRetryThatHadTheIncrementRemovesIt() {
         acknowledge(delete, SECOND_COPY, context(INCREMENT, SECOND_COPY));
 
-        assertThat(accepts(context(INCREMENT), false)).isTrue();
-        assertThat(accepts(context(INCREMENT), true)).isFalse();
-        assertThat(accepts(context(INCREMENT, SECOND_COPY), false)).isFalse();
+        assertThat(accepts(context(INCREMENT))).isTrue();
+        assertThat(accepts(context(INCREMENT), SECOND_COPY)).isFalse();
+        assertThat(accepts(context(INCREMENT, SECOND_COPY))).isFalse();
     }
 
     @Test
@@ -81,6 +94,6 @@ class DocumentHistoryTest {
         acknowledge(delete, SECOND_COPY, context(SECOND_COPY));
         history.recordSeen(delete, fact -> true);
 
-        assertThat(accepts(context(INCREMENT, SECOND_COPY), false)).isFalse();
+        assertThat(accepts(context(INCREMENT, SECOND_COPY))).isFalse();
     }
 }
