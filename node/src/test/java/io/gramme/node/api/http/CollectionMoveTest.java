@@ -137,6 +137,8 @@ class CollectionMoveTest {
                 "the first owner is repaired",
                 () -> collection.localRecord(owners[0], "c") != null
                         && collection.localRecord(owners[0], "a").hasOnlyTombstones());
+        // A record is readable before its commit, which adds its name.
+        cluster.run(Duration.ofMillis(100));
         assertThat(localItems(owners[0])).containsExactly("b", "c");
     }
 
