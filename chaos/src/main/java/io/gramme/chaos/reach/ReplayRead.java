@@ -45,8 +45,10 @@ final class ReplayRead implements ReadFile {
         }
     }
 
+    /** Only a node that has finished its replay asks. A scan would now evict the pages that it is about to read. */
     @Override
     public boolean isCached(long position, int length) {
+        inspected = true;
         return file.isCached(position, length);
     }
 
