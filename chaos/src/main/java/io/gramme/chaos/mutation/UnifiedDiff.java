@@ -1,14 +1,15 @@
 package io.gramme.chaos.mutation;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A patch in unified diff format. Each hunk is applied at the nearest position at which its lines match exactly, so
- * code may move but the hunk's own lines must not change.
+ * A patch in unified diff format, whose line numbers are ignored. Each hunk must match exactly one place in its file.
+ * It therefore needs context only if its removed lines are not unique, and the code around it may change.
  */
 final class UnifiedDiff {
     private static final String OLD_FILE_PREFIX = "--- a/";
@@ -16,7 +17,7 @@ final class UnifiedDiff {
 
     private final SortedMap<String, List<Hunk>> hunksByFile = new TreeMap<>();
 
-    private record Hunk(int line, List<String> before, List<String> after) {}
+    private record Hunk(List<String> before, List<String> after) {}
 
     /** The patch is malformed or does not match the sources. */
     static final class PatchException extends Exception {
@@ -35,7 +36,7 @@ final class UnifiedDiff {
             String line = lines.get(i);
             if (line.startsWith(NEW_FILE_PREFIX) && i > 0 && lines.get(i - 1).startsWith(OLD_FILE_PREFIX)) {
                 file = line.substring(NEW_FILE_PREFIX.length()).trim();
-            } else if (line.startsWith("@@ ") && !file.isEmpty()) {
+            } else if (line.startsWith("@@") && !file.isEmpty()) {
                 i = diff.addHunk(file, lines, i);
             }
         }
@@ -46,7 +47,7 @@ final class UnifiedDiff {
     }
 
     /** @return index of the hunk's last line */
-    private int addHunk(String file, List<String> lines, int headerIndex) throws PatchException {
+    private int addHunk(String file, List<String> lines, int headerIndex) {
         List<String> before = new ArrayList<>();
         List<String> after = new ArrayList<>();
         int index = headerIndex + 1;
@@ -60,9 +61,7 @@ final class UnifiedDiff {
                 after.add(text);
             }
         }
-        hunksByFile
-                .computeIfAbsent(file, unused -> new ArrayList<>())
-                .add(new Hunk(startLineOf(lines.get(headerIndex)), before, after));
+        hunksByFile.computeIfAbsent(file, unused -> new ArrayList<>()).add(new Hunk(before, after));
         return index - 1;
     }
 
@@ -72,14 +71,6 @@ final class UnifiedDiff {
                 && index + 1 < lines.size()
                 && lines.get(index + 1).startsWith(NEW_FILE_PREFIX);
         return !nextFile && (line.startsWith(" ") || line.startsWith("+") || line.startsWith("-"));
-    }
-
-    private static int startLineOf(String header) throws PatchException {
-        try {
-            return Integer.parseInt(header.substring(header.indexOf('-') + 1).split("[ ,]", 2)[0]);
-        } catch (NumberFormatException e) {
-            throw new PatchException("no line number in " + header);
-        }
     }
 
     /** Reads the text of a file. */
@@ -93,30 +84,24 @@ final class UnifiedDiff {
         Map<String, List<String>> changed = new TreeMap<>();
         for (Map.Entry<String, List<Hunk>> entry : hunksByFile.entrySet()) {
             List<String> lines = new ArrayList<>(source.linesOf(entry.getKey()));
-            int offset = 0;
             for (Hunk hunk : entry.getValue()) {
-                int index = findPosition(lines, hunk.before(), hunk.line() - 1 + offset);
-                if (index < 0) {
-                    throw new PatchException(entry.getKey() + " no longer has the lines at " + hunk.line());
-                }
+                int index = findPosition(entry.getKey(), lines, hunk.before());
                 lines.subList(index, index + hunk.before().size()).clear();
                 lines.addAll(index, hunk.after());
-                offset = index + hunk.after().size() - hunk.before().size() - (hunk.line() - 1);
             }
             changed.put(entry.getKey(), lines);
         }
         return changed;
     }
 
-    /** Returns the matching position nearest to the expected one, or -1 if there is none. */
-    private static int findPosition(List<String> lines, List<String> before, int expected) {
-        int best = -1;
-        for (int index = 0; index + before.size() <= lines.size(); index++) {
-            boolean nearer = best < 0 || Math.abs(index - expected) < Math.abs(best - expected);
-            if (nearer && lines.subList(index, index + before.size()).equals(before)) {
-                best = index;
-            }
+    private static int findPosition(String file, List<String> lines, List<String> before) throws PatchException {
+        int index = Collections.indexOfSubList(lines, before);
+        if (index < 0) {
+            throw new PatchException(file + " no longer has the lines " + before + "; recreate the patch");
         }
-        return best;
+        if (index != Collections.lastIndexOfSubList(lines, before)) {
+            throw new PatchException(file + " has the lines " + before + " more than once; add context to the hunk");
+        }
+        return index;
     }
 }

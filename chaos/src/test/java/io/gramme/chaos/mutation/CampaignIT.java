@@ -89,7 +89,7 @@ class CampaignIT {
         MutationResult result = campaign.test(mutation(
                 "scenario owners-not-found",
                 TALLY_SOURCE,
-                "@@ -1,1 +1,1 @@",
+                "@@",
                 "-        count = 0;",
                 "+        count = 1 - 1;"));
         assertThat(result.state()).as(result.progressLine()).isEqualTo(MutationResult.State.SURVIVED);
@@ -100,7 +100,7 @@ class CampaignIT {
         MutationResult result = campaign.test(mutation(
                 "scenario owners-not-found",
                 PURGE_ROUND_SOURCE,
-                "@@ -1,1 +1,1 @@",
+                "@@",
                 "-        open.set(0, items.size());",
                 "+        open.set(0, items.size() + 0);"));
         assertThat(result.state()).isEqualTo(MutationResult.State.BROKEN);
@@ -112,7 +112,7 @@ class CampaignIT {
         MutationResult result = campaign.test(mutation(
                 "scenario owners-not-found",
                 TALLY_SOURCE,
-                "@@ -1,1 +1,1 @@",
+                "@@",
                 "-        count = 0;",
                 "+        count = none;"));
         assertThat(result.state()).isEqualTo(MutationResult.State.BROKEN);
@@ -124,7 +124,7 @@ class CampaignIT {
         MutationResult result = campaign.test(mutation(
                 "test chaos/io.gramme.chaos.mutation.AlwaysFails",
                 OUTCOME_SOURCE,
-                "@@ -1,1 +1,1 @@",
+                "@@",
                 " package io.gramme.node.replication.coordinator;",
                 "+// the same"));
         assertThat(result.state()).isEqualTo(MutationResult.State.BROKEN);

@@ -20,8 +20,7 @@ class UnifiedDiffTest {
             "+line five",
             "+and a half",
             " line 6",
-            "@@ -9,2 +10,1 @@",
-            " line 9",
+            "@@",
             "-line 10",
             "--- a/y/Other.java",
             "+++ b/y/Other.java",
@@ -71,7 +70,21 @@ class UnifiedDiffTest {
         UnifiedDiff diff = UnifiedDiff.parse(PATCH);
         assertThatThrownBy(() -> diff.apply(file -> changed))
                 .isInstanceOf(PatchException.class)
-                .hasMessageContaining("x/File.java no longer has the lines at 4");
+                .hasMessageContaining("x/File.java no longer has the lines [line 4, line 5, line 6]");
         assertThatThrownBy(() -> UnifiedDiff.parse(List.of("no patch"))).isInstanceOf(PatchException.class);
+    }
+
+    @Test
+    void refusesAHunkThatMatchesTwice() throws PatchException {
+        List<String> repeated = lines(1, 11);
+        repeated.add("line 10");
+        UnifiedDiff diff = UnifiedDiff.parse(PATCH);
+        assertThatThrownBy(() -> diff.apply(file -> repeated)).hasMessageContaining("[line 10] more than once");
+    }
+
+    @Test
+    void refusesAnInsertionWithoutContext() throws PatchException {
+        UnifiedDiff diff = UnifiedDiff.parse(List.of("--- a/File.java", "+++ b/File.java", "@@ -3,0 +4 @@", "+new"));
+        assertThatThrownBy(() -> diff.apply(file -> lines(1, 11))).hasMessageContaining("add context");
     }
 }
