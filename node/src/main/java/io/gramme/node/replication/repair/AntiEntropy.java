@@ -47,7 +47,7 @@ public final class AntiEntropy {
     private int[] partitions = {};
     private int scheduledCount;
     private int requestedCount;
-    private IntPredicate mayCompare = partition -> true;
+    private IntPredicate mayCompare = partition -> false;
     private boolean paused;
     private boolean ticking;
     private int reportedDue;
@@ -140,7 +140,7 @@ public final class AntiEntropy {
         tick();
     }
 
-    /** Restricts the partitions that may be compared. Call once, before anything runs. */
+    /** Sets the partitions that may be compared. Until then, none is. */
     public void setPartitionFilter(IntPredicate partitions) {
         mayCompare = partitions;
         service.setPartitionFilter(partitions);

@@ -32,7 +32,7 @@ final class ExchangeService {
     private final LocalExchanges localExchanges;
     private final ActivePeerExchanges peerExchanges = new ActivePeerExchanges();
     private final EpochGuard guard;
-    private IntPredicate mayCompare = partition -> true;
+    private IntPredicate mayCompare = partition -> false;
     private @Nullable PartitionContents contents;
 
     /** Coordinates the exchanges that peers start with those that this node starts. */

@@ -57,7 +57,7 @@ public final class ShardTrust implements ReplicaTrust {
     private @Nullable LedgerCopier ledgerCopy;
     private @Nullable RegionPushes pushes;
     private IntConsumer onDue = partition -> {};
-    private IntPredicate hasUnpushedData = partition -> false;
+    private IntPredicate hasUnpushedData = partition -> true;
     private int reportedUntrusted;
     private boolean clusterResumed;
     private boolean skipsMissingOwners;
@@ -282,7 +282,7 @@ public final class ShardTrust implements ReplicaTrust {
                         owners.isLostOrDownAndLeaving(owner) || owners.movesWithoutIntactOwner(partition, owner));
     }
 
-    /** Sets the test for {@link ReplicaState#UNSETTLED}. Call before use. */
+    /** Sets the test for {@link ReplicaState#UNSETTLED}. Until then, every partition is unsettled. */
     public void setUnsettledTest(IntPredicate test) {
         hasUnpushedData = test;
     }

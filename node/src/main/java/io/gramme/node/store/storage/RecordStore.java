@@ -66,8 +66,8 @@ public final class RecordStore {
     private Runnable onMarkerInvalidated = () -> {};
     private BiConsumer<Key, Entry> onRecordWithTtl = (key, entry) -> {};
     private BiConsumer<Key, Entry> beforeStore = (key, entry) -> {};
-    private Predicate<Key> liveKeyFilter = key -> true;
-    private BiPredicate<Key, ReplicaUse> trustCheck = (key, use) -> true;
+    private Predicate<Key> liveKeyFilter = key -> false;
+    private BiPredicate<Key, ReplicaUse> trustCheck = (key, use) -> false;
     private Consumer<Key> onPurgedCopy = key -> {};
     private Consumer<Key> onHintOrTransfer = key -> {};
     private IntConsumer onLwwDiscarded = versions -> {};
@@ -114,13 +114,13 @@ public final class RecordStore {
 
     /**
      * Sets the filter for keys that the live space accepts. It is needed because a requested record may arrive after
-     * this node has stopped owning the partition. Call it once, before use.
+     * this node has stopped owning the partition. Until it is set, no record is received.
      */
     public void setLiveKeyFilter(Predicate<Key> filter) {
         liveKeyFilter = filter;
     }
 
-    /** Sets the source of {@link #allows}. Call it once, before use. */
+    /** Sets the source of {@link #allows}, which refuses every use until then. */
     public void setTrust(ReplicaTrust trust, Partitions partitions) {
         trustCheck = (key, use) -> trust.allows(partitions.of(key.hash()), use);
     }

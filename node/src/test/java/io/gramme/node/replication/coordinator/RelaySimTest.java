@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator;
 
+import io.gramme.node.store.storage.TrustedRecords;
 import static io.gramme.node.cluster.buckets.RegionQuorum.EACH;
 import static io.gramme.node.cluster.buckets.RegionQuorum.LOCAL;
 import static io.gramme.node.replication.coordinator.TestRegions.KEY;
@@ -25,7 +26,6 @@ import io.gramme.node.store.causality.RequestId;
 import io.gramme.node.store.causality.Sibling;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.LedgerRead;
-import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
@@ -294,7 +294,7 @@ class RelaySimTest {
         KeyRecord old = coordinator.localRecord(KEY);
         LedgerEntry purged = LedgerEntry.ofPurged(old);
         for (TestNode owner : regions.owners("us")) {
-            owner.useStore(new RecordStore(
+            owner.useStore(TrustedRecords.of(
                     owner.merkleStorage, owner.records.identity(), TestCluster.TREE_KEY, key -> LedgerRead.of(purged)));
         }
         cluster.kill(regions.owner("us", 1));

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator;
 
+import io.gramme.node.store.storage.TrustedRecords;
 import io.gramme.node.base.admission.AdmissionGate;
 import io.gramme.node.base.metrics.AdmissionMetrics;
 import io.gramme.node.base.metrics.CoordinatorMetrics;
@@ -196,7 +197,7 @@ public final class TestCluster {
             this.transport = network.join(id);
             this.timers = new SimTimers(loop, executor, clock);
             ActorIdentity identity = new ActorIdentity(index, 0, 0);
-            this.records = new RecordStore(merkleStorage, identity, TREE_KEY, RecordStore.LedgerLookup.NONE);
+            this.records = TrustedRecords.of(merkleStorage, identity, TREE_KEY, RecordStore.LedgerLookup.NONE);
             this.hints = new MapHints(executor, identity);
             this.view = buildView();
             this.shard = new ShardCoordinator(
@@ -212,6 +213,7 @@ public final class TestCluster {
                             () -> peerTimeMillis,
                             new RecentRequests(ServiceLevels.DEFAULT, ObjectiveMetrics.NONE)),
                     settings);
+            shard.setTrust(TrustedRecords.FULL_TRUST);
             ShardActorNumbers actorNumbers = new ShardActorNumbers();
             actorNumbers.refill(new CounterRangeAllocator.Granted(0, 1_000_000));
             this.coordinator = new Coordinators(0, this, List.of(executor), List.of(shard));

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.handoff;
 
+import io.gramme.node.store.storage.TrustedRecords;
 import io.gramme.node.base.background.Background;
 import io.gramme.node.base.metrics.HandoffMetrics;
 import io.gramme.node.base.runtime.sim.SimClock;
@@ -32,7 +33,6 @@ import io.gramme.node.store.causality.SipHash;
 import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.ReplicaTrust;
 import io.gramme.node.store.storage.memory.MemoryStorage;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
@@ -108,7 +108,7 @@ final class HandoffNode implements ClusterViews, Transport, HandoffMetrics {
     }
 
     private void boot(HandoffSettings settings) {
-        records = new RecordStore(
+        records = TrustedRecords.of(
                 storage, new ActorIdentity(SELF, 0, 0), SipHash.withKey(1, 2), RecordStore.LedgerLookup.NONE);
         int[] partitions = IntStream.range(0, ring.shape().partitions().count()).toArray();
         hints = new Hints(records, new Hints.Ports(clock, timers, this, duePartitions::add), settings, partitions);
@@ -120,7 +120,7 @@ final class HandoffNode implements ClusterViews, Transport, HandoffMetrics {
                         this,
                         this,
                         background == null ? Background.unlimited(executor) : background,
-                        ReplicaTrust.FULL),
+                        TrustedRecords.FULL_TRUST),
                 settings);
         onChange((before, after) -> delivery.onView(after));
         delivery.start();

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.purge;
 
+import io.gramme.node.store.storage.TrustedRecords;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.runtime.sim.SimClock;
@@ -68,7 +69,7 @@ class PurgeReplicaTest {
     }
 
     private RecordStore newRecordStore() {
-        return new RecordStore(storage, new ActorIdentity(SELF, 0, 0), TREE_KEY, ledger);
+        return TrustedRecords.of(storage, new ActorIdentity(SELF, 0, 0), TREE_KEY, ledger);
     }
 
     private PurgeReplica newReplica() {

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.purge;
 
+import io.gramme.node.store.storage.TrustedRecords;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.background.Background;
@@ -47,7 +48,7 @@ class PurgeScanCostTest {
                     PurgeHorizon.NONE,
                     () -> {},
                     PurgeMetrics.NONE);
-            RecordStore records = new RecordStore(storage, node.records.identity(), SipHash.withKey(1, 2), ledger);
+            RecordStore records = TrustedRecords.of(storage, node.records.identity(), SipHash.withKey(1, 2), ledger);
             new PurgeService(
                             ports, PurgeSettings.withDelay(purgeAfter.toMillis()), ledger, records, new int[] {PARTITION
                             })

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.rebalance;
 
+import io.gramme.node.store.storage.TrustedRecords;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.runtime.sim.SimClock;
@@ -53,7 +54,7 @@ class LocalSweepTest {
     private final List<Object[]> delayedFsyncs = new ArrayList<>();
 
     private boolean delayFsyncs;
-    private final RecordStore records = new RecordStore(
+    private final RecordStore records = TrustedRecords.of(
             faultyStorage(), new ActorIdentity(3, 0, 0), SipHash.withKey(1, 2), RecordStore.LedgerLookup.NONE);
 
     /**

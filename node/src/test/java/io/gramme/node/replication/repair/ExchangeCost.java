@@ -1,5 +1,6 @@
 package io.gramme.node.replication.repair;
 
+import io.gramme.node.store.storage.TrustedRecords;
 import io.gramme.node.base.background.Background;
 import io.gramme.node.base.background.BackgroundBudget;
 import io.gramme.node.base.metrics.AntiEntropyMetrics;
@@ -51,7 +52,7 @@ final class ExchangeCost {
             TestNode node = cluster.node(i);
             CompactStore store = new CompactStore(keys, i == 0 || !secondIsEmpty, node.executor, TREE_KEY);
             RecordStore recordStore =
-                    new RecordStore(store, new ActorIdentity(i, 0, 0), TestCluster.TREE_KEY, LedgerLookup.NONE);
+                    TrustedRecords.of(store, new ActorIdentity(i, 0, 0), TestCluster.TREE_KEY, LedgerLookup.NONE);
             node.useStore(recordStore);
             ExchangePorts ports = new ExchangePorts(
                     node.clock,
@@ -62,6 +63,7 @@ final class ExchangeCost {
                     new SeededRandomness(i),
                     AntiEntropyMetrics.NONE);
             AntiEntropy repair = new AntiEntropy(ports, new AntiEntropy.Settings(RepairFixture.INTERVAL, 2));
+            repair.setPartitionFilter(partition -> true);
             repair.setPaused(true);
             repair.open(
                     recordStore,
@@ -89,7 +91,7 @@ final class ExchangeCost {
                 new Partitions(1),
                 new MemoryStorage.Loops(Runnable::run, Runnable::run, (message, cause) -> {}),
                 MemoryStorage.Limits.GENEROUS);
-        return new RecordStore(scratchStorage, new ActorIdentity(0, 0, 0), TestCluster.TREE_KEY, LedgerLookup.NONE)
+        return TrustedRecords.of(scratchStorage, new ActorIdentity(0, 0, 0), TestCluster.TREE_KEY, LedgerLookup.NONE)
                 .entryOf(StoredRecord.unmarked(RepairFixture.record(1, 1, value)));
     }
 

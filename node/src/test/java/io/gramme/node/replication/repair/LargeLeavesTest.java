@@ -1,5 +1,6 @@
 package io.gramme.node.replication.repair;
 
+import io.gramme.node.store.storage.TrustedRecords;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.cluster.transport.AntiEntropyMessage.KeyList;
@@ -48,7 +49,7 @@ class LargeLeavesTest {
                     MemoryStorage.Limits.GENEROUS),
             ONE_PARTITION,
             new TreeKey(3, 4));
-    private final RecordStore records = new RecordStore(
+    private final RecordStore records = TrustedRecords.of(
             scans.instrument(trees), node.records.identity(), SipHash.withKey(1, 2), RecordStore.LedgerLookup.NONE);
     private final PartitionContents contents = new PartitionContents(ONE_PARTITION, records.storage(), trees);
 

@@ -43,6 +43,7 @@ final class RepairFixture {
         int[] allPartitions = IntStream.range(0, partitionCount()).toArray();
         for (TestNode node : cluster.nodes) {
             AntiEntropy repair = new AntiEntropy(ports(node), new AntiEntropy.Settings(INTERVAL, 2));
+            repair.setPartitionFilter(partition -> true);
             node.onChange(repair::onView);
             repairs.add(repair);
             repair.setPaused(true);

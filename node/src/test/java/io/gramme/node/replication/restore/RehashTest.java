@@ -1,5 +1,6 @@
 package io.gramme.node.replication.restore;
 
+import io.gramme.node.store.storage.TrustedRecords;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.background.Background;
@@ -49,7 +50,7 @@ class RehashTest {
     private final RecordStore newKeyStore = records(SipHash.withKey(3, 4));
 
     private RecordStore records(SipHash key) {
-        return new RecordStore(storage, new ActorIdentity(3, 0, 0), key, RecordStore.LedgerLookup.NONE);
+        return TrustedRecords.of(storage, new ActorIdentity(3, 0, 0), key, RecordStore.LedgerLookup.NONE);
     }
 
     private static void store(RecordStore records, Key key, int counter, long millis) {

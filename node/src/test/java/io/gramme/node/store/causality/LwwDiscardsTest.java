@@ -1,5 +1,6 @@
 package io.gramme.node.store.causality;
 
+import io.gramme.node.store.storage.TrustedRecords;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.runtime.sim.SimExecutor;
@@ -21,7 +22,7 @@ class LwwDiscardsTest {
             new MemoryStorage.Loops(new SimExecutor(loop, "shard"), new SimExecutor(loop, "log"), (message, cause) -> {
                 throw new AssertionError(message, cause);
             });
-    private final RecordStore records = new RecordStore(
+    private final RecordStore records = TrustedRecords.of(
             new MemoryStorage(new Partitions(16), loops, MemoryStorage.Limits.GENEROUS),
             new ActorIdentity(3, 0, 0),
             SipHash.withKey(1, 2),

@@ -29,7 +29,7 @@ class RecordStoreTest {
             new MemoryStorage.Loops(new SimExecutor(loop, "shard"), new SimExecutor(loop, "log"), (message, cause) -> {
                 throw new AssertionError(message, cause);
             });
-    private final RecordStore records = new RecordStore(
+    private final RecordStore records = TrustedRecords.of(
             new MemoryStorage(new Partitions(16), loops, MemoryStorage.Limits.GENEROUS),
             new ActorIdentity(3, 0, 0),
             SipHash.withKey(1, 2),
@@ -48,6 +48,16 @@ class RecordStoreTest {
         cluster.owner(KEY, 0).put(KEY, "v", null);
         cluster.runFor(50);
         return Objects.requireNonNull(cluster.owner(KEY, 0).localRecord(KEY));
+    }
+
+    @Test
+    void refusesRecordsAndEveryUseUntilItsGuardsAreConnected() {
+        RecordStore unconnected = new RecordStore(
+                records.storage(), records.identity(), SipHash.withKey(1, 2), RecordStore.LedgerLookup.NONE);
+        assertThat(ReplicaUse.values()).noneMatch(use -> unconnected.allows(KEY, use));
+        assertThat(unconnected.receive(WriteKind.ORDINARY, ChangeCause.REPAIR, KEY, record, durability -> {}))
+                .isInstanceOf(RecordStore.NotReadable.class);
+        assertThat(records.lookup(KeySpace.LIVE, KEY)).isInstanceOf(RecordStore.Missing.class);
     }
 
     /** A response can arrive after this node has stopped owning the partition. */

@@ -64,7 +64,7 @@ public final class Shard {
     private @Nullable ShardStore store;
     private Prefetcher prefetcher = Prefetcher.NONE;
     private PurgeQueries purgeQueries = PurgeQueries.NONE;
-    private ReplicaTrust trust = ReplicaTrust.FULL;
+    private ReplicaTrust trust = (partition, use) -> false;
     private Function<byte[], Map<String, IndexSpec>> indexes = bucket -> Map.of();
 
     public Shard(CoordinatorPorts ports, CoordinatorSettings settings) {
@@ -133,7 +133,7 @@ public final class Shard {
         return true;
     }
 
-    /** Decides for which purposes this node's copies may be used. */
+    /** Decides for which purposes this node's copies may be used. Refuses every use until it is set. */
     public ReplicaTrust trust() {
         return trust;
     }
