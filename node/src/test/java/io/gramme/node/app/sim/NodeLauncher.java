@@ -1,5 +1,7 @@
 package io.gramme.node.app.sim;
 
+import io.gramme.node.cluster.membership.KnownRing;
+import java.util.concurrent.atomic.AtomicReference;
 import io.gramme.node.app.LoopPorts;
 import io.gramme.node.app.Node;
 import io.gramme.node.app.NodeMetrics;
@@ -112,7 +114,8 @@ public record NodeLauncher(
         for (int shard = 0; shard < shards; shard++) {
             loops.add(process.newExecutor("loop" + shard));
         }
-        SimTransport transport = transport(process, loops);
+        AtomicReference<@Nullable Node> opened = new AtomicReference<>();
+        SimTransport transport = transport(process, loops, () -> levelOf(opened.get()));
         Files disk = diskWrapper.apply(process.files());
         NodePorts ports = new NodePorts(
                 process.clock(),
@@ -133,6 +136,7 @@ public record NodeLauncher(
                 maxLevel,
                 spans);
         Node node = Node.open(config, ports);
+        opened.set(node);
         if (maxLevel.number() == 1) {
             transport.emulateFirstRelease();
         }
@@ -157,10 +161,16 @@ public record NodeLauncher(
         return new LoopPorts(executor, process.timers(executor));
     }
 
-    private SimTransport transport(SimProcess process, List<SimExecutor> executors) {
+    private static FeatureLevel levelOf(@Nullable Node node) {
+        KnownRing known = node == null ? null : node.ringStore().known();
+        return known == null ? FeatureLevel.FIRST : known.ring().level();
+    }
+
+    private SimTransport transport(SimProcess process, List<SimExecutor> executors, Supplier<FeatureLevel> level) {
+        Supplier<MessageCodec> codec = () -> process.messageLevels().checking(transportSettings.codec.get(), level);
         List<SimTransport.Loop> loops = executors.stream()
                 .map(loop -> new SimTransport.Loop(
-                        loop, process.timers(loop), transportSettings.resolvers.apply(loop), transportSettings.codec))
+                        loop, process.timers(loop), transportSettings.resolvers.apply(loop), codec))
                 .toList();
         return new SimTransport(
                 process.openSockets(transportSettings.advertised.port(), executors),

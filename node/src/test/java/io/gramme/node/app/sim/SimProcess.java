@@ -1,5 +1,6 @@
 package io.gramme.node.app.sim;
 
+import io.gramme.node.cluster.transport.sim.MessageLevels;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.FatalHandler;
 import io.gramme.node.base.runtime.Files;
@@ -70,6 +71,10 @@ public final class SimProcess {
 
     public FatalHandler fatalHandler() {
         return fatalHandler;
+    }
+
+    MessageLevels messageLevels() {
+        return network.messageLevels();
     }
 
     /** Creates an event loop or thread of this process. */

@@ -27,6 +27,7 @@ public final class SimNetwork {
     private final SimLoop loop;
     private final Randomness randomness;
     private final EventListener listener;
+    private final MessageLevels messageLevels = new MessageLevels();
     private final Map<String, SimSockets> listening = new TreeMap<>();
     private final TreeSet<String> unpowered = new TreeSet<>();
     private final Map<Direction, Link> links = new TreeMap<>();
@@ -53,6 +54,10 @@ public final class SimNetwork {
         this.loop = loop;
         this.randomness = randomness;
         this.listener = listener;
+    }
+
+    public MessageLevels messageLevels() {
+        return messageLevels;
     }
 
     /** Receives the network's events, for traces. */
