@@ -232,7 +232,6 @@ class AbsentMemberPurgeSimTest {
                 .orElseThrow();
         IntStream.range(0, 3).filter(node -> node != replaced).forEach(this::removeLedgerEntry);
         SimCluster.Spec spec = new SimCluster.Spec("n5", 7472, PurgeFixture.PORTS);
-        spec.maxLevel = FeatureLevel.SUPPORTED;
         SimCluster.Process joining = fixture.cluster.start(spec);
         fixture.cluster.runUntil("the new node has the ring", () -> joining.ring() != null);
         fixture.nodes.add(joining);

@@ -26,7 +26,6 @@ import io.gramme.node.store.document.InvalidPatchException;
 import io.gramme.node.store.document.Patch;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Storage;
-import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -73,7 +72,6 @@ final class DocumentFixture {
         for (int i = 0; i < size; i++) {
             Spec spec = new Spec("n" + (i + 1), PurgeFixture.PORTS.get(i), PurgeFixture.PORTS.subList(0, size))
                     .with("storage.segment", "1MiB");
-            spec.maxLevel = FeatureLevel.SUPPORTED;
             spec.metrics = NodeMetrics.of(metrics);
             for (int settingIndex = 0; settingIndex < settings.length; settingIndex += 2) {
                 spec.with(settings[settingIndex], settings[settingIndex + 1]);

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.replication.feed.FeedSelection;
-import io.gramme.ring.FeatureLevel;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -67,7 +66,7 @@ class ExpiryEventsSimTest {
 
     @Test
     void withoutTheSettingThePurgeReportsTheExpiry() throws Exception {
-        PurgeFixture fixture = PurgeFixture.of(1, 3, FeatureLevel.SUPPORTED, "repair.purgeAfter", "3m");
+        PurgeFixture fixture = PurgeFixture.threeNodes(1, "repair.purgeAfter", "3m");
         FeedConsumer consumer = openFeed(fixture);
         fixture.putExpiring(0, KEY, "v", SHORT_TTL);
 

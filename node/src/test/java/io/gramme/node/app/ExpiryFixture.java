@@ -5,7 +5,6 @@ import io.gramme.node.app.SimCluster.Spec;
 import io.gramme.node.base.metrics.dropwizard.DropwizardMetrics;
 import io.gramme.node.cluster.buckets.BucketEditor.EditResult;
 import io.gramme.node.cluster.buckets.BucketSettings;
-import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,7 +26,6 @@ final class ExpiryFixture {
         for (int i = 0; i < 3; i++) {
             Spec spec = new Spec("n" + (i + 1), PurgeFixture.PORTS.get(i), PurgeFixture.PORTS.subList(0, 3))
                     .with("storage.segment", "1MiB");
-            spec.maxLevel = FeatureLevel.SUPPORTED;
             spec.metrics = NodeMetrics.of(metrics);
             try {
                 purgeFixture.nodes.add(purgeFixture.cluster.start(spec));

@@ -236,7 +236,6 @@ class FeedFaultsSimTest {
 
     private static Spec specLike(Spec other, String name, int port) {
         Spec spec = new Spec(name, port, RingChangeFixture.PORTS);
-        spec.maxLevel = other.maxLevel;
         return spec.with("replication.partitions", other.flags.get("replication.partitions"));
     }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Storage;
-import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -25,7 +24,7 @@ class FeedLedgerSimTest {
 
     @Test
     void anOldLedgerEntryAppendedAfterANewValueDoesNotHideIt() throws Exception {
-        PurgeFixture fixture = PurgeFixture.of(1, 3, FeatureLevel.SUPPORTED);
+        PurgeFixture fixture = PurgeFixture.threeNodes(1);
         FeedConsumer consumer =
                 new FeedConsumer(fixture.cluster, FeedConsumer.WHOLE_BUCKET).open(fixture.nodes.get(0), NOW);
         fixture.put(0, KEY, "old");

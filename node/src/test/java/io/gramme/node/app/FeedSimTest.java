@@ -9,7 +9,6 @@ import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.node.replication.feed.FeedPage;
 import io.gramme.node.replication.feed.FeedSelection;
 import io.gramme.node.replication.feed.FeedStart;
-import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +31,7 @@ class FeedSimTest {
 
     @Test
     void deliversEachLaterChangeOfTheBucketOnce() throws Exception {
-        fixture = PurgeFixture.of(1, 3, FeatureLevel.SUPPORTED);
+        fixture = PurgeFixture.threeNodes(1);
         fixture.put(0, key("old"), "0");
         fixture.run(HALF_SECOND);
         FeedConsumer consumer = open(0, FeedConsumer.WHOLE_BUCKET, NOW);
@@ -54,7 +53,7 @@ class FeedSimTest {
 
     @Test
     void partsOfAnInitialCopyContainEachSelectedKeyOnceAndEndWithSynced() throws Exception {
-        fixture = PurgeFixture.of(2, 3, FeatureLevel.SUPPORTED);
+        fixture = PurgeFixture.threeNodes(2);
         List<String> expected = new ArrayList<>();
         for (int i = 0; i < 60; i++) {
             fixture.put(0, i % 2 == 0 ? key("in" + i) : key("in" + i).item("s"), "v");
@@ -77,7 +76,7 @@ class FeedSimTest {
 
     @Test
     void aFullSinkPausesTheFeedAndChangesCoalesce() throws Exception {
-        fixture = PurgeFixture.of(3, 3, FeatureLevel.SUPPORTED);
+        fixture = PurgeFixture.threeNodes(3);
         FeedConsumer consumer = open(0, FeedConsumer.WHOLE_BUCKET, NOW).awaitCaughtUp();
         consumer.full = true;
         fixture.put(0, key("k"), "1");
@@ -94,7 +93,7 @@ class FeedSimTest {
     /** A near cache may have read the value in between, and drops it only on an event. */
     @Test
     void deliversADeleteAgainIfItCoalescesWithAPutOfTheDeletedKey() throws Exception {
-        fixture = PurgeFixture.of(7, 3, FeatureLevel.SUPPORTED);
+        fixture = PurgeFixture.threeNodes(7);
         fixture.put(0, key("k"), "1");
         fixture.run(HALF_SECOND);
         FeedConsumer consumer = open(0, FeedConsumer.WHOLE_BUCKET, NOW).awaitCaughtUp();
@@ -113,7 +112,7 @@ class FeedSimTest {
 
     @Test
     void aCursorDoesNotPassANoticeWhoseKeyHasNotBeenRead() throws Exception {
-        fixture = PurgeFixture.of(7, 3, FeatureLevel.SUPPORTED);
+        fixture = PurgeFixture.threeNodes(7);
         FeedConsumer consumer = open(0, FeedConsumer.WHOLE_BUCKET, NOW).awaitCaughtUp();
         consumer.full = true;
         fixture.put(0, key("k"), "1");
@@ -131,7 +130,7 @@ class FeedSimTest {
 
     @Test
     void rejectsAFeedBeyondTheLimitUntilAnotherCloses() throws Exception {
-        fixture = PurgeFixture.of(4, 3, FeatureLevel.SUPPORTED, "limits.feeds", "1");
+        fixture = PurgeFixture.threeNodes(4, "limits.feeds", "1");
         FeedConsumer first = open(0, FeedConsumer.WHOLE_BUCKET, NOW);
 
         assertThat(open(0, FeedConsumer.WHOLE_BUCKET, NOW).failure.reason()).isEqualTo(Reason.OVERLOADED);
@@ -142,7 +141,7 @@ class FeedSimTest {
     /** See mongodb/mongo-kafka#58, where the token of a quiet collection expired. */
     @Test
     void theCursorOfAQuietBucketStaysValid() throws Exception {
-        fixture = PurgeFixture.of(5, 3, FeatureLevel.SUPPORTED, "repair.ledgerKeep", "1m");
+        fixture = PurgeFixture.threeNodes(5, "repair.ledgerKeep", "1m");
         FeedConsumer consumer = open(0, FeedConsumer.WHOLE_BUCKET, NOW);
         fixture.run(Duration.ofMinutes(3));
         consumer.close();
@@ -153,7 +152,7 @@ class FeedSimTest {
 
     @Test
     void rejectsACursorThatIsOlderThanTheLedger() throws Exception {
-        fixture = PurgeFixture.of(6, 3, FeatureLevel.SUPPORTED, "repair.ledgerKeep", "1m");
+        fixture = PurgeFixture.threeNodes(6, "repair.ledgerKeep", "1m");
         FeedConsumer consumer = open(0, FeedConsumer.WHOLE_BUCKET, NOW).awaitCaughtUp();
         consumer.close();
         int pagesBefore = consumer.pages.size();

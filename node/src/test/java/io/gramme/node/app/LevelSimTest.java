@@ -1,5 +1,6 @@
 package io.gramme.node.app;
 
+import static io.gramme.ring.FeatureLevel.NEWEST;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -36,7 +37,7 @@ class LevelSimTest {
     private static List<Process> startThreeNodes(SimCluster cluster, int olderCount) throws Exception {
         List<Process> nodes = new ArrayList<>();
         for (int i = 1; i <= 3; i++) {
-            nodes.add(cluster.start(spec(i, i <= olderCount ? FeatureLevel.FIRST : SimCluster.NEW_RELEASE)));
+            nodes.add(cluster.start(spec(i, i <= olderCount ? FeatureLevel.FIRST : FeatureLevel.SUPPORTED)));
         }
         cluster.runUntil("all serve", () -> nodes.stream().allMatch(LevelSimTest::isServing));
         cluster.run(Duration.ofSeconds(5));
@@ -72,7 +73,7 @@ class LevelSimTest {
 
     @Test
     void newClustersStartAtTheNewestLevelAndMixedOnesAtTheFirst() throws Exception {
-        assertThat(startThreeNodes(new SimCluster(91), 0)).allMatch(node -> level(node) == 2);
+        assertThat(startThreeNodes(new SimCluster(91), 0)).allMatch(node -> level(node) == NEWEST);
         assertThat(startThreeNodes(new SimCluster(92), 1)).allMatch(node -> level(node) == 1);
     }
 
@@ -82,8 +83,8 @@ class LevelSimTest {
         List<Process> nodes = startThreeNodes(cluster, 3);
         SimLoad load = new SimLoad(cluster, 93, 100, 10);
         load.start();
-        nodes.set(0, restart(cluster, nodes.get(0), SimCluster.NEW_RELEASE));
-        nodes.set(1, restart(cluster, nodes.get(1), SimCluster.NEW_RELEASE));
+        nodes.set(0, restart(cluster, nodes.get(0), FeatureLevel.SUPPORTED));
+        nodes.set(1, restart(cluster, nodes.get(1), FeatureLevel.SUPPORTED));
         cluster.run(Duration.ofSeconds(5));
         assertRefusedFor(raiseLevel(cluster, nodes.get(0)), "n3 (alive)");
         nodes.get(2).kill();
@@ -91,20 +92,20 @@ class LevelSimTest {
         assertRefusedFor(raiseLevel(cluster, nodes.get(0)), "n3 (dead)");
         assertThat(level(nodes.get(0))).isEqualTo(1);
 
-        nodes.get(2).spec.maxLevel = SimCluster.NEW_RELEASE;
+        nodes.get(2).spec.maxLevel = FeatureLevel.SUPPORTED;
         nodes.set(2, cluster.start(nodes.get(2).spec));
         cluster.runUntil(
                 "all support the new level", () -> levelStatus(nodes.get(0)).canRaise());
         var owners = nodes.get(0).knownRing().ownership().current();
         assertThat(raiseLevel(cluster, nodes.get(0))).isInstanceOf(PlanResult.Decided.class);
-        cluster.runUntil("all are at the new level", () -> nodes.stream().allMatch(node -> level(node) == 2));
+        cluster.runUntil("all are at the new level", () -> nodes.stream().allMatch(node -> level(node) == NEWEST));
         assertThat(nodes.get(0).knownRing().ownership().current()).isEqualTo(owners);
         cluster.run(Duration.ofSeconds(5));
         load.stop();
         load.assertNothingLost();
         assertThat(nodes)
                 .allSatisfy(node -> assertThat(node.node.events().eventsAfter(0))
-                        .anyMatch(event -> event.text().contains("is now at feature level 2")));
+                        .anyMatch(event -> event.text().contains("is now at feature level " + NEWEST)));
     }
 
     private static void assertRefusedFor(PlanResult result, String blockingMember) {
@@ -119,7 +120,7 @@ class LevelSimTest {
         SimCluster cluster = new SimCluster(94);
         List<Process> nodes = startThreeNodes(cluster, 3);
         for (int i = 0; i < 3; i++) {
-            nodes.set(i, restart(cluster, nodes.get(i), SimCluster.NEW_RELEASE));
+            nodes.set(i, restart(cluster, nodes.get(i), FeatureLevel.SUPPORTED));
         }
         cluster.run(Duration.ofMinutes(9));
         nodes.get(1).kill();
@@ -129,7 +130,7 @@ class LevelSimTest {
         cluster.run(Duration.ofMinutes(9));
         assertThat(level(nodes.get(0))).isEqualTo(1);
         cluster.run(Duration.ofMinutes(3));
-        assertThat(nodes).allMatch(node -> level(node) == 2);
+        assertThat(nodes).allMatch(node -> level(node) == NEWEST);
     }
 
     @Test
@@ -138,12 +139,12 @@ class LevelSimTest {
         List<Process> nodes = startThreeNodes(cluster, 3);
         for (int i = 0; i < 3; i++) {
             nodes.get(i).spec.with("upgrade.auto", "false");
-            nodes.set(i, restart(cluster, nodes.get(i), SimCluster.NEW_RELEASE));
+            nodes.set(i, restart(cluster, nodes.get(i), FeatureLevel.SUPPORTED));
         }
         cluster.run(Duration.ofMinutes(15));
         assertThat(nodes).allMatch(node -> level(node) == 1 && levelStatus(node).canRaise());
         assertThat(raiseLevel(cluster, nodes.get(1))).isInstanceOf(PlanResult.Decided.class);
-        assertThat(level(nodes.get(1))).isEqualTo(2);
+        assertThat(level(nodes.get(1))).isEqualTo(NEWEST);
     }
 
     @Test
@@ -151,7 +152,7 @@ class LevelSimTest {
         SimCluster cluster = new SimCluster(95);
         List<Process> nodes = startThreeNodes(cluster, 3);
         for (int i = 0; i < 3; i++) {
-            nodes.set(i, restart(cluster, nodes.get(i), SimCluster.NEW_RELEASE));
+            nodes.set(i, restart(cluster, nodes.get(i), FeatureLevel.SUPPORTED));
         }
         cluster.run(Duration.ofSeconds(5));
         nodes.get(2).kill();
@@ -160,7 +161,7 @@ class LevelSimTest {
         Process returned = cluster.start(nodes.get(2).spec);
         cluster.runUntil(
                 "it is at the new level too",
-                () -> returned.ring() != null && level(returned) == 2 && isServing(returned));
+                () -> returned.ring() != null && level(returned) == NEWEST && isServing(returned));
         assertThat(returned.node.membership().members()).hasSize(3);
 
         List<Process> restarted = new ArrayList<>();
@@ -170,7 +171,7 @@ class LevelSimTest {
         }
         cluster.runUntil(
                 "all serve after a restart of all", () -> restarted.stream().allMatch(LevelSimTest::isServing));
-        assertThat(restarted).allMatch(node -> level(node) == 2);
+        assertThat(restarted).allMatch(node -> level(node) == NEWEST);
     }
 
     /** The node's log and the members' logs report which side is too old. */
@@ -181,7 +182,7 @@ class LevelSimTest {
         List<Process> nodes = new ArrayList<>();
         for (int i = 1; i <= 4; i++) {
             Spec spec =
-                    spec(i, i < 4 ? SimCluster.NEW_RELEASE : FeatureLevel.FIRST).with("cluster.secret", secret);
+                    spec(i, i < 4 ? FeatureLevel.SUPPORTED : FeatureLevel.FIRST).with("cluster.secret", secret);
             nodes.add(cluster.start(spec));
             cluster.runUntil(
                     "three serve",
@@ -216,10 +217,10 @@ class LevelSimTest {
         spec.maxLevel = FeatureLevel.FIRST;
         var before = contents(spec.files);
         assertThatThrownBy(() -> cluster.start(spec))
-                .hasMessageContaining("feature level 2")
-                .hasMessageContaining("start release 0.2 or a newer one");
+                .hasMessageContaining("feature level " + NEWEST)
+                .hasMessageContaining("start release " + FeatureLevel.SUPPORTED.release() + " or a newer one");
         assertThat(contents(spec.files)).isEqualTo(before);
-        spec.maxLevel = SimCluster.NEW_RELEASE;
+        spec.maxLevel = FeatureLevel.SUPPORTED;
         Process restarted = cluster.start(spec);
         cluster.runUntil("the newer one starts", () -> isServing(restarted));
     }

@@ -11,7 +11,6 @@ import io.gramme.node.cluster.topology.PlanService;
 import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.replication.rebalance.TransferStatus;
-import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
 import io.gramme.ring.NodeId;
 import io.gramme.ring.Ring;
@@ -32,17 +31,10 @@ final class LostNodesFixture {
 
     final SimCluster cluster;
     private final Map<String, String> settings;
-    private final FeatureLevel maxLevel;
     private final Map<Integer, Process> nodes = new TreeMap<>();
 
     /** Bootstraps n1, n2 and n3, which are the voters. */
     LostNodesFixture(long seed, Map<String, String> settings) throws IOException {
-        this(seed, settings, SimCluster.NEW_RELEASE);
-    }
-
-    /** @param maxLevel the highest feature level that the nodes support */
-    LostNodesFixture(long seed, Map<String, String> settings, FeatureLevel maxLevel) throws IOException {
-        this.maxLevel = maxLevel;
         this.cluster = new SimCluster(seed);
         this.settings = settings;
         for (int number = 1; number <= 3; number++) {
@@ -54,7 +46,6 @@ final class LostNodesFixture {
     private void start(int number) throws IOException {
         Spec spec = new Spec("n" + number, 7072 + 100 * (number - 1), RingChangeFixture.PORTS);
         settings.forEach(spec::with);
-        spec.maxLevel = maxLevel;
         nodes.put(number, cluster.start(spec));
     }
 

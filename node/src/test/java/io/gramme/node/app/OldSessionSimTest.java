@@ -108,7 +108,7 @@ class OldSessionSimTest {
 
     @Test
     void staysStaleWhileAnUnreachableMemberMayHoldTheVersionsAsAHint() throws Exception {
-        PurgeFixture fixture = PurgeFixture.of(4, 4, SimCluster.NEW_RELEASE);
+        PurgeFixture fixture = PurgeFixture.of(4, 4, FeatureLevel.SUPPORTED);
         fixture.put(0, KEY, "concurrent");
         fixture.run(Duration.ofSeconds(1));
         CausalContext session = CausalContext.of(new Dot(Actor.of(9, 0, 1), 1), 1);

@@ -47,7 +47,7 @@ public final class PurgeFixture {
 
     /** Bootstraps a cluster of three nodes. */
     public static PurgeFixture threeNodes(long seed, String... flags) throws Exception {
-        return of(seed, 3, SimCluster.NEW_RELEASE, flags);
+        return of(seed, 3, FeatureLevel.SUPPORTED, flags);
     }
 
     /** Bootstraps a cluster of up to four nodes at a feature level. */

@@ -15,7 +15,6 @@ import io.gramme.node.cluster.transport.kryo.KryoCodec;
 import io.gramme.node.replication.coordinator.StrongCommand;
 import io.gramme.node.replication.coordinator.StrongRequest;
 import io.gramme.node.replication.coordinator.StrongResult;
-import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.io.IOException;
@@ -42,7 +41,6 @@ class RestoreDuringMoveSimTest {
     void startThreeMembersAndAJoiningNode() throws IOException {
         for (int i = 0; i <= NEW_OWNER; i++) {
             Spec spec = new Spec("n" + (i + 1), 7072 + 100 * i, RingChangeFixture.PORTS);
-            spec.maxLevel = FeatureLevel.SUPPORTED;
             spec.codec = i == NEW_OWNER ? CountingCodec::new : spec.codec;
             nodes.add(cluster.start(spec));
         }

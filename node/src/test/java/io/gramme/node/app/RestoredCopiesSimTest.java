@@ -289,10 +289,9 @@ class RestoredCopiesSimTest {
     @ParameterizedTest
     @ValueSource(ints = {11, 31})
     void aRestoredMajorityKeepsARunningNodeThatJoinedAfterTheSnapshot(int seed) throws Exception {
-        fixture = PurgeFixture.of(seed, 3, FeatureLevel.SUPPORTED);
+        fixture = PurgeFixture.threeNodes(seed);
         backUp();
         SimCluster.Spec spec = new SimCluster.Spec("n4", PurgeFixture.PORTS.get(3), PurgeFixture.PORTS.subList(0, 3));
-        spec.maxLevel = FeatureLevel.SUPPORTED;
         SimCluster.Process joined = fixture.cluster.start(spec);
         fixture.run(Duration.ofSeconds(5));
         RingChangeFixture.commit(fixture.cluster, fixture.nodes.get(0), RingChangeFixture.joinPlan(joined));

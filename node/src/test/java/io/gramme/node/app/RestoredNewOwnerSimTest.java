@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.cluster.topology.PlanEdit;
-import io.gramme.ring.FeatureLevel;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -13,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class RestoredNewOwnerSimTest {
     @Test
     void aNewOwnerThatIsRestoredBeforeTheSwitchVotesAndCompletesItsMoves() throws Exception {
-        LostNodesFixture fixture = new LostNodesFixture(1, Map.of(), FeatureLevel.SUPPORTED);
+        LostNodesFixture fixture = new LostNodesFixture(1, Map.of());
         fixture.cluster.enableStrongKeys();
         fixture.add(4);
         fixture.commit(new PlanEdit.Join("n4"));

@@ -38,7 +38,6 @@ import org.jspecify.annotations.Nullable;
  * individually, has disks without latency, and records a fatal fault without ending the process.
  */
 public final class SimCluster {
-    static final FeatureLevel NEW_RELEASE = new FeatureLevel(2, "0.2");
     private static final long LOOKUP_NANOS = 3_000_000;
 
     public final SimLoop loop;
@@ -76,7 +75,7 @@ public final class SimCluster {
         SimFiles files = SimFiles.empty();
         Supplier<MessageCodec> codec = KryoCodec::new;
         UnaryOperator<NodeTransport> transportWrapper = UnaryOperator.identity();
-        FeatureLevel maxLevel = NEW_RELEASE;
+        FeatureLevel maxLevel = FeatureLevel.SUPPORTED;
         SpanSink spans = SpanSink.NONE;
         int shards = 1;
         NodeMetrics metrics = NodeMetrics.NONE;
@@ -100,7 +99,6 @@ public final class SimCluster {
         /** Configures the node's region and places its machine there; see {@link SimNetwork#setWideAreaLink}. */
         Spec inRegion(String name) {
             region = name;
-            maxLevel = FeatureLevel.SUPPORTED;
             return with("node.region", name);
         }
     }
@@ -219,10 +217,7 @@ public final class SimCluster {
         return processes.stream().filter(each -> !each.process.hasEnded()).toList();
     }
 
-    /**
-     * Enables strong keys and waits until all running nodes know. Their specs must support {@link
-     * FeatureLevel#SUPPORTED}.
-     */
+    /** Enables strong keys and waits until all running nodes know. */
     public void enableStrongKeys() {
         Node first = alive().get(0).node;
         List<PlanResult> results = new ArrayList<>();

@@ -87,7 +87,6 @@ public final class SimNodes {
     int add() {
         int node = specs.size();
         SimCluster.Spec spec = new SimCluster.Spec("n" + (node + 1), port(node), seedPorts);
-        spec.maxLevel = FeatureLevel.SUPPORTED;
         spec.with("storage.segment", "1MiB");
         settings.forEach(spec::with);
         spec.shards = Integer.parseInt(settings.getOrDefault("node.shards", "1"));

@@ -12,7 +12,6 @@ import io.gramme.node.cluster.transport.TransferMessage.Offer;
 import io.gramme.node.replication.coordinator.StrongRequest.Attempt;
 import io.gramme.node.replication.strong.ProposerReplies;
 import io.gramme.node.store.causality.RequestId;
-import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
 import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
@@ -108,7 +107,6 @@ final class StrongFixture {
 
     private StrongNode startNode() {
         Spec spec = new Spec("n" + (nodes.size() + 1), port(nodes.size()), seedPorts).with("storage.segment", "1MiB");
-        spec.maxLevel = FeatureLevel.SUPPORTED;
         for (int i = 0; i < settings.length; i += 2) {
             spec.with(settings[i], settings[i + 1]);
         }

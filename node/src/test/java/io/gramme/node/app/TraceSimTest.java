@@ -138,7 +138,7 @@ class TraceSimTest {
     /** A node that does not know the message would refuse it. */
     @Test
     void propagatesNoTraceWhileOneNodeIsAtThePreviousLevel() throws Exception {
-        start(SimCluster.NEW_RELEASE);
+        start(FeatureLevel.SUPPORTED.atMost(FeatureLevel.TRACING - 1));
         put(nodes.get(0), CALLER_TRACEPARENT);
         assertThat(spanNames("n1")).containsExactly("fsync", "write n1", "write n2");
         assertThat(spanNames("n2")).isEmpty();

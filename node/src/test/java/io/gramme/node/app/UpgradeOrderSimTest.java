@@ -25,6 +25,7 @@ import org.slf4j.LoggerFactory;
 /** Nodes of two releases in every order that an operator may try. Each step succeeds or is refused with a reason. */
 class UpgradeOrderSimTest {
     private static final List<Integer> PORTS = List.of(7072, 7172, 7272);
+    private static final String RELEASE = FeatureLevel.SUPPORTED.release();
     private static final String SUCCESS = "works";
 
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
@@ -76,11 +77,11 @@ class UpgradeOrderSimTest {
                         "n4 (alive) runs a release that supports only feature level 1"),
                 new Order("OOO", upgradeAllSteps + "raise, raise", SUCCESS),
                 new Order("OOO", upgradeAllSteps + "raise, 4 new", SUCCESS),
-                new Order("OOO", upgradeAllSteps + "raise, 3 old", "start release 0.2 or a newer one"),
-                new Order("OOO", upgradeAllSteps + "raise, 4 old", "upgrade the older node to release 0.2 or later"),
+                new Order("OOO", upgradeAllSteps + "raise, 3 old", "start release " + RELEASE + " or a newer one"),
+                new Order("OOO", upgradeAllSteps + "raise, 4 old", "upgrade the older node to release " + RELEASE + " or later"),
                 new Order("OOO", upgradeAllSteps + "kill 3, raise, 3 new", SUCCESS),
-                new Order("NNN", "3 old", "start release 0.2 or a newer one"),
-                new Order("NNN", "4 old", "upgrade the older node to release 0.2 or later"));
+                new Order("NNN", "3 old", "start release " + RELEASE + " or a newer one"),
+                new Order("NNN", "4 old", "upgrade the older node to release " + RELEASE + " or later"));
     }
 
     @ParameterizedTest
@@ -106,7 +107,7 @@ class UpgradeOrderSimTest {
 
     private static Spec spec(int number, boolean olderRelease) {
         Spec spec = new Spec("n" + number, 6972 + 100 * number, PORTS).with("cluster.secret", "the secret of all");
-        spec.maxLevel = olderRelease ? FeatureLevel.FIRST : SimCluster.NEW_RELEASE;
+        spec.maxLevel = olderRelease ? FeatureLevel.FIRST : FeatureLevel.SUPPORTED;
         return spec;
     }
 
@@ -131,7 +132,7 @@ class UpgradeOrderSimTest {
         if (previous != null && cluster.alive().contains(previous)) {
             previous.stop();
         }
-        spec.maxLevel = olderRelease ? FeatureLevel.FIRST : SimCluster.NEW_RELEASE;
+        spec.maxLevel = olderRelease ? FeatureLevel.FIRST : FeatureLevel.SUPPORTED;
         try {
             Process started = cluster.start(spec);
             nodes.put(number, started);

@@ -7,7 +7,6 @@ import io.gramme.node.base.runtime.sim.Crash;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.replication.feed.FeedStart;
 import io.gramme.node.store.storage.engine.Restore;
-import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +21,7 @@ class VolumeRollbackSimTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 30})
     void refusesACursorFromAfterTheVolumeSnapshots(int secondsUntilResume) throws Exception {
-        PurgeFixture fixture = PurgeFixture.of(1, 3, FeatureLevel.SUPPORTED);
+        PurgeFixture fixture = PurgeFixture.threeNodes(1);
         fixture.put(0, EARLY_KEY, "1");
         List<SimFiles> volumes = fixture.nodes.stream()
                 .map(node -> node.spec.files.crashImage(Crash.syncedOnly()))
@@ -58,7 +57,7 @@ class VolumeRollbackSimTest {
     @ValueSource(ints = {1, 3})
     void refusesACursorOnlyIfMostOwnersOfAPartitionWereRestored(int replicas) throws Exception {
         PurgeFixture fixture =
-                PurgeFixture.of(1, 3, FeatureLevel.SUPPORTED, "replication.n", Integer.toString(replicas));
+                PurgeFixture.threeNodes(1, "replication.n", Integer.toString(replicas));
         int owner = fixture.nodes.stream()
                 .map(RingChangeFixture::index)
                 .toList()
