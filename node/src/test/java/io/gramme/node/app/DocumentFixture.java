@@ -44,21 +44,21 @@ import org.jspecify.annotations.Nullable;
  * Complete simulated nodes with a merge bucket, for scripted tests of one document. Nodes {@link #A}, {@link #B} and
  * {@link #C} own it, in the order of its replica set. JSON has single quotes in place of double quotes.
  */
-final class DocumentFixture {
-    static final int A = 0;
-    static final int B = 1;
-    static final int C = 2;
+public final class DocumentFixture {
+    public static final int A = 0;
+    public static final int B = 1;
+    public static final int C = 2;
 
     /** The fourth node, if there is one. */
-    static final int FALLBACK = 3;
+    public static final int FALLBACK = 3;
 
-    static final Key KEY = Key.of("posts", "42");
-    static final String ABSENT = "(absent)";
+    public static final Key KEY = Key.of("posts", "42");
+    public static final String ABSENT = "(absent)";
 
     private static final BucketSettings MERGE =
             new BucketSettings(null, null, null, null, null, BucketSettings.Siblings.MERGE, null, null, null);
 
-    final SimCluster cluster;
+    public final SimCluster cluster;
 
     private final PurgeFixture purgeFixture;
 
@@ -66,7 +66,7 @@ final class DocumentFixture {
     private final DropwizardMetrics metrics = new DropwizardMetrics(new MetricRegistry(), "test", "test");
 
     /** @param settings names and values, alternating */
-    DocumentFixture(int size, String... settings) {
+    public DocumentFixture(int size, String... settings) {
         purgeFixture = new PurgeFixture(41);
         cluster = purgeFixture.cluster;
         for (int i = 0; i < size; i++) {
@@ -106,14 +106,14 @@ final class DocumentFixture {
         }
     }
 
-    Process node(int node) {
+    public Process node(int node) {
         return purgeFixture.nodes.get(node);
     }
 
     // Requests
 
     /** A write that can be sent any number of times. */
-    final class Write {
+    public final class Write {
         private final Patch.@Nullable Format format;
         private final ValueBytes body;
         private @Nullable CausalContext context;
@@ -130,43 +130,43 @@ final class DocumentFixture {
             this.body = ValueBytes.of(json.replace('\'', '"'));
         }
 
-        Write id(long number) {
+        public Write id(long number) {
             id = new RequestId(1, number);
             return this;
         }
 
-        Write sequence(String sender, long number) {
+        public Write sequence(String sender, long number) {
             id = Mutation.Patch.sequenceId(sender, number);
             sequenced = true;
             return this;
         }
 
-        Write context(CausalContext readContext) {
+        public Write context(CausalContext readContext) {
             context = readContext;
             return this;
         }
 
-        Write w(int count) {
+        public Write w(int count) {
             w = count;
             return this;
         }
 
-        Write ifMatch(String etag) {
+        public Write ifMatch(String etag) {
             conditions = new Preconditions(List.of(etag), false, false);
             return this;
         }
 
-        Write ttl(Duration ttl) {
+        public Write ttl(Duration ttl) {
             ttlMillis = ttl.toMillis();
             return this;
         }
 
-        Write as(WriteRequest.RetryStatus writeAttempt) {
+        public Write as(WriteRequest.RetryStatus writeAttempt) {
             attempt = writeAttempt;
             return this;
         }
 
-        Write withBudgetMillis(int millis) {
+        public Write withBudgetMillis(int millis) {
             budgetMillis = millis;
             return this;
         }
@@ -187,7 +187,7 @@ final class DocumentFixture {
         }
 
         /** Sends it without advancing time. */
-        void send(int coordinator, Consumer<WriteResult> onResult) {
+        public void send(int coordinator, Consumer<WriteResult> onResult) {
             Node node = node(coordinator).node;
             WriteRequest request = new WriteRequest(
                     KEY,
@@ -208,38 +208,38 @@ final class DocumentFixture {
             return expected.cast(results.get(0));
         }
 
-        WriteResult.Written succeedsAt(int node) {
+        public WriteResult.Written succeedsAt(int node) {
             return await(node, WriteResult.Written.class);
         }
 
-        RequestFailure failsAt(int node) {
+        public RequestFailure failsAt(int node) {
             return await(node, RequestFailure.class);
         }
     }
 
-    Write patch(String operations) {
+    public Write patch(String operations) {
         return new Write(Patch.Format.OPERATIONS, operations);
     }
 
     /** Increments the root. */
-    Write increment(long amount) {
+    public Write increment(long amount) {
         return patch("{'inc':{'':" + amount + "}}");
     }
 
-    Write put(String json) {
+    public Write put(String json) {
         return new Write(Patch.Format.REPLACEMENT, json);
     }
 
-    Write delete() {
+    public Write delete() {
         return new Write(null, "");
     }
 
-    LiveView read(int node) {
+    public LiveView read(int node) {
         return ((ReadResult.Found) purgeFixture.read(node, KEY, null)).view();
     }
 
     /** Waits until the owners store the same record, and returns the value that a read then returns. */
-    String awaitConverged() {
+    public String awaitConverged() {
         runUntil(
                 "the owners hold the same record",
                 () -> versionHashAt(A).equals(versionHashAt(B))
@@ -255,7 +255,7 @@ final class DocumentFixture {
     // Local state
 
     @Nullable
-    KeyRecord localRecord(int node) {
+    public KeyRecord localRecord(int node) {
         return purgeFixture.storedRecord(node, KEY);
     }
 
@@ -265,7 +265,7 @@ final class DocumentFixture {
                 : Optional.empty();
     }
 
-    long countEntries(int node, Class<? extends DocumentEntry> kind) {
+    public long countEntries(int node, Class<? extends DocumentEntry> kind) {
         KeyRecord record = localRecord(node);
         return record == null
                 ? 0
@@ -274,17 +274,17 @@ final class DocumentFixture {
                         .count();
     }
 
-    boolean isPurged() {
+    public boolean isPurged() {
         return purgeFixture.isPurged(KEY);
     }
 
     /** Delivers a record like a hint that was delayed. */
-    void deliver(int from, int to, KeyRecord copy) {
+    public void deliver(int from, int to, KeyRecord copy) {
         purgeFixture.deliverLate(from, to, KEY, copy);
     }
 
     /** The sum of a metric over all nodes. */
-    long metric(String name) {
+    public long metric(String name) {
         return metrics.prometheusText()
                 .lines()
                 .filter(line -> line.startsWith(name + " "))
@@ -296,7 +296,7 @@ final class DocumentFixture {
     // Faults and time
 
     /** Cuts these nodes off from all others, until {@link #heal}. */
-    void isolate(int... isolatedNodes) {
+    public void isolate(int... isolatedNodes) {
         var isolatedAddresses = Arrays.stream(isolatedNodes)
                 .mapToObj(index -> node(index).spec.address)
                 .toList();
@@ -308,31 +308,31 @@ final class DocumentFixture {
                         .toList());
     }
 
-    void heal() {
+    public void heal() {
         cluster.net.heal();
     }
 
     /** Cuts a node's power, and starts it again. */
-    void restart(int node) {
+    public void restart(int node) {
         node(node).kill();
         start(node);
     }
 
-    void start(int node) {
+    public void start(int node) {
         purgeFixture.nodes.set(node, launch(node(node).spec));
         runUntil("the node serves", () -> RingChangeFixture.isServing(node(node)));
     }
 
-    void slowDownFsyncs(int node, Duration latency) {
+    public void slowDownFsyncs(int node, Duration latency) {
         node(node).spec.files.setLatency(new SlowDisk(cluster.loop, DiskLatency.Access.FORCE, latency));
     }
 
-    void run(Duration duration) {
+    public void run(Duration duration) {
         cluster.run(duration);
         assertThat(cluster.processes).flatMap(process -> process.fatalFaults).isEmpty();
     }
 
-    void runUntil(String description, BooleanSupplier condition) {
+    public void runUntil(String description, BooleanSupplier condition) {
         // Most waits are short; the long ones need no fine steps.
         boolean reached = cluster.loop.runUntil(Duration.ofMillis(100), Duration.ofMillis(1), condition)
                 || cluster.loop.runUntil(Duration.ofMinutes(20), Duration.ofMillis(100), condition);

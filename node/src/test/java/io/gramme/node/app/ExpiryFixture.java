@@ -12,17 +12,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Three complete simulated nodes, whose bucket {@link #BUCKET} has expiry events. */
-final class ExpiryFixture {
-    static final String BUCKET = "b";
-    static final Key KEY = Key.of(BUCKET, "k");
-    static final BucketSettings WITH_EXPIRY_EVENTS = BucketSettings.NONE.withExpiryEvents(true);
+public final class ExpiryFixture {
+    public static final String BUCKET = "b";
+    public static final Key KEY = Key.of(BUCKET, "k");
+    public static final BucketSettings WITH_EXPIRY_EVENTS = BucketSettings.NONE.withExpiryEvents(true);
 
-    final PurgeFixture purgeFixture = new PurgeFixture(42);
+    public final PurgeFixture purgeFixture = new PurgeFixture(42);
 
     /** The metrics of all nodes together. */
-    final DropwizardMetrics metrics = new DropwizardMetrics(new MetricRegistry(), "test", "test");
+    public final DropwizardMetrics metrics = new DropwizardMetrics(new MetricRegistry(), "test", "test");
 
-    ExpiryFixture() {
+    public ExpiryFixture() {
         for (int i = 0; i < 3; i++) {
             Spec spec = new Spec("n" + (i + 1), PurgeFixture.PORTS.get(i), PurgeFixture.PORTS.subList(0, 3))
                     .with("storage.segment", "1MiB");
@@ -37,7 +37,7 @@ final class ExpiryFixture {
         configure(WITH_EXPIRY_EVENTS);
     }
 
-    void configure(BucketSettings settings) {
+    public void configure(BucketSettings settings) {
         List<EditResult> results = new ArrayList<>();
         Node first = purgeFixture.nodes.get(0).node;
         first.control().execute(() -> first.bucketEditor(0).replace(KEY.bucket(), settings, results::add));

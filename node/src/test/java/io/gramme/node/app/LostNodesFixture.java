@@ -25,16 +25,16 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /** A simulated cluster with the commands of an operator. Nodes are addressed by their numbers, from 1. */
-final class LostNodesFixture {
-    static final List<Key> KEYS =
+public final class LostNodesFixture {
+    public static final List<Key> KEYS =
             IntStream.range(0, 80).mapToObj(i -> Key.of("lost", "key" + i)).toList();
 
-    final SimCluster cluster;
+    public final SimCluster cluster;
     private final Map<String, String> settings;
     private final Map<Integer, Process> nodes = new TreeMap<>();
 
     /** Bootstraps n1, n2 and n3, which are the voters. */
-    LostNodesFixture(long seed, Map<String, String> settings) throws IOException {
+    public LostNodesFixture(long seed, Map<String, String> settings) throws IOException {
         this.cluster = new SimCluster(seed);
         this.settings = settings;
         for (int number = 1; number <= 3; number++) {
@@ -49,24 +49,24 @@ final class LostNodesFixture {
         nodes.put(number, cluster.start(spec));
     }
 
-    Process node(int number) {
+    public Process node(int number) {
         return nodes.get(number);
     }
 
     /** Returns the running node with the lowest number, which receives the commands. */
-    Process firstAlive() {
+    public Process firstAlive() {
         return nodes.values().stream()
                 .filter(cluster.alive()::contains)
                 .findFirst()
                 .orElseThrow();
     }
 
-    Ring ring() {
+    public Ring ring() {
         return firstAlive().knownRing();
     }
 
     /** Starts nodes with empty disks and waits until they can be named in a plan. */
-    void add(int... numbers) throws IOException {
+    public void add(int... numbers) throws IOException {
         for (int number : numbers) {
             start(number);
             cluster.runUntil("the new node has the ring", () -> node(number).ring() != null);
@@ -75,14 +75,14 @@ final class LostNodesFixture {
     }
 
     /** Adds nodes to the ring and waits until their partitions have switched. */
-    void joinNodes(int... numbers) throws IOException {
+    public void joinNodes(int... numbers) throws IOException {
         add(numbers);
         commit(IntStream.of(numbers).mapToObj(n -> new PlanEdit.Join("n" + n)).toArray(PlanEdit[]::new));
         awaitNoTransfers();
     }
 
     /** Cuts the power of nodes, and waits until the others have noticed. */
-    void killAndAwaitDead(int... numbers) {
+    public void killAndAwaitDead(int... numbers) {
         IntStream.of(numbers).forEach(number -> node(number).kill());
         for (int number : numbers) {
             NodeId nodeId = node(number).node.membership().self();
@@ -95,12 +95,12 @@ final class LostNodesFixture {
     }
 
     /** Takes a snapshot of a node and returns the restored disk. */
-    SimFiles backUp(int number) throws IOException {
+    public SimFiles backUp(int number) throws IOException {
         return SimSnapshots.restore(cluster.loop, SimSnapshots.begin(node(number).node), node(number).spec.files);
     }
 
     /** Starts a stopped node on the given disk. */
-    void startWithDisk(int number, SimFiles disk) throws IOException {
+    public void startWithDisk(int number, SimFiles disk) throws IOException {
         node(number).spec.files = disk;
         nodes.put(number, cluster.start(node(number).spec));
     }
@@ -114,7 +114,7 @@ final class LostNodesFixture {
     }
 
     /** Stages the edits and commits them with {@code --allow-fewer}. */
-    void commit(PlanEdit... edits) {
+    public void commit(PlanEdit... edits) {
         String etag = "";
         for (PlanEdit edit : edits) {
             PlanResult result = call((plans, onResult) -> plans.stage(edit, onResult));
@@ -126,38 +126,38 @@ final class LostNodesFixture {
                 .isInstanceOf(PlanResult.Decided.class);
     }
 
-    void leave(int... numbers) {
+    public void leave(int... numbers) {
         commit(IntStream.of(numbers).mapToObj(n -> new PlanEdit.Leave("n" + n)).toArray(PlanEdit[]::new));
     }
 
-    PlanResult tryRecover(List<String> lost) {
+    public PlanResult tryRecover(List<String> lost) {
         return call((plans, onResult) -> plans.recover(lost, onResult));
     }
 
-    void recover(List<String> lost) {
+    public void recover(List<String> lost) {
         assertThat(tryRecover(lost)).isInstanceOf(PlanResult.Decided.class);
         cluster.run(Duration.ofSeconds(5));
     }
 
-    void awaitNoTransfers() {
+    public void awaitNoTransfers() {
         RingChangeFixture.awaitBalanced(cluster, cluster.alive());
     }
 
     /** Waits until all former owners have handed off their data. */
-    void awaitHandoff() {
+    public void awaitHandoff() {
         cluster.run(Duration.ofSeconds(1));
         cluster.runUntil("the handoff", () -> retiredStates().stream().allMatch("pushed"::equals));
     }
 
     /** Returns the states of the partitions that have moved away from the running nodes. */
-    List<String> retiredStates() {
+    public List<String> retiredStates() {
         return cluster.alive().stream()
                 .flatMap(process -> process.node.rebalancer().transfers().retired().stream())
                 .map(TransferStatus.Progress::state)
                 .toList();
     }
 
-    void writeAll(int w) {
+    public void writeAll(int w) {
         for (Key key : KEYS) {
             assertThat(RingChangeFixture.put(cluster, firstAlive(), key, "v", w))
                     .isInstanceOf(WriteResult.Written.class);
@@ -165,7 +165,7 @@ final class LostNodesFixture {
     }
 
     /** Waits until every running node finds each key with the default quorum. */
-    void awaitFound(List<Key> keys) {
+    public void awaitFound(List<Key> keys) {
         for (Process process : cluster.alive()) {
             for (Key key : keys) {
                 cluster.runUntil(

@@ -34,14 +34,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Complete nodes that purge after a minute, with methods to write and read as a client. */
 public final class PurgeFixture {
-    static final List<Integer> PORTS = List.of(7072, 7172, 7272, 7372);
+    public static final List<Integer> PORTS = List.of(7072, 7172, 7272, 7372);
     /** Longer than the purge age, two passes and the ledger retention. */
-    static final Duration PURGE_CYCLE = Duration.ofMinutes(4);
+    public static final Duration PURGE_CYCLE = Duration.ofMinutes(4);
 
     public final SimCluster cluster;
     public final List<Process> nodes = new ArrayList<>();
 
-    PurgeFixture(long seed) {
+    public PurgeFixture(long seed) {
         this.cluster = new SimCluster(seed);
     }
 
@@ -51,7 +51,7 @@ public final class PurgeFixture {
     }
 
     /** Bootstraps a cluster of up to four nodes at a feature level. */
-    static PurgeFixture of(long seed, int size, FeatureLevel level, String... flags) throws Exception {
+    public static PurgeFixture of(long seed, int size, FeatureLevel level, String... flags) throws Exception {
         PurgeFixture fixture = new PurgeFixture(seed);
         for (int i = 0; i < size; i++) {
             Spec spec = new Spec("n" + (i + 1), PORTS.get(i), PORTS.subList(0, size))
@@ -67,7 +67,7 @@ public final class PurgeFixture {
         return fixture;
     }
 
-    void awaitServing() {
+    public void awaitServing() {
         RingChangeFixture.awaitServing(cluster, nodes);
     }
 
@@ -76,7 +76,7 @@ public final class PurgeFixture {
     }
 
     /** Restarts a killed node on its disk. */
-    void restart(int node) throws Exception {
+    public void restart(int node) throws Exception {
         nodes.set(node, cluster.start(nodes.get(node).spec));
         awaitServing();
     }
@@ -85,11 +85,11 @@ public final class PurgeFixture {
         cluster.run(duration);
     }
 
-    void put(int nodeIndex, Key key, String value) {
+    public void put(int nodeIndex, Key key, String value) {
         put(nodeIndex, key, value, null);
     }
 
-    void put(int nodeIndex, Key key, String value, @Nullable CausalContext context) {
+    public void put(int nodeIndex, Key key, String value, @Nullable CausalContext context) {
         write(
                 nodeIndex,
                 key,
@@ -97,14 +97,14 @@ public final class PurgeFixture {
                 context);
     }
 
-    void putExpiring(int nodeIndex, Key key, String value, Duration ttl) {
+    public void putExpiring(int nodeIndex, Key key, String value, Duration ttl) {
         Content content = Content.value(bytes(value), "text/plain", wallMillis(nodeIndex))
                 .expiringAt(wallMillis(nodeIndex) + ttl.toMillis());
         write(nodeIndex, key, new Mutation.Put(content), null);
     }
 
     /** Deletes the versions that a quorum read returns. */
-    void delete(int nodeIndex, Key key) {
+    public void delete(int nodeIndex, Key key) {
         write(nodeIndex, key, new Mutation.Delete(wallMillis(nodeIndex), true), null);
     }
 
@@ -127,7 +127,7 @@ public final class PurgeFixture {
     }
 
     /** Reads with the default quorum, and returns the values in the order of their dots. */
-    List<String> get(int nodeIndex, Key key) {
+    public List<String> get(int nodeIndex, Key key) {
         ReadResult result = read(nodeIndex, key, null);
         if (result instanceof ReadResult.Found found) {
             return found.view().siblings().stream()
@@ -138,7 +138,7 @@ public final class PurgeFixture {
         return List.of();
     }
 
-    ReadResult read(int nodeIndex, Key key, @Nullable Integer r) {
+    public ReadResult read(int nodeIndex, Key key, @Nullable Integer r) {
         List<ReadResult> results = new ArrayList<>();
         Node node = nodes.get(nodeIndex).node;
         ReadRequest request = new ReadRequest(key, r, null, 2_000, false, null, "get");
@@ -147,33 +147,33 @@ public final class PurgeFixture {
         return results.get(0);
     }
 
-    RecordStore records(int nodeIndex) {
+    public RecordStore records(int nodeIndex) {
         return Objects.requireNonNull(nodes.get(nodeIndex).node.records(0));
     }
 
     /** Returns the record that a node stores as an owner of the key, or {@code null}. */
     @Nullable
-    KeyRecord storedRecord(int nodeIndex, Key key) {
+    public KeyRecord storedRecord(int nodeIndex, Key key) {
         return records(nodeIndex).lookup(KeySpace.LIVE, key) instanceof RecordStore.Present present
                 ? present.stored().record()
                 : null;
     }
 
-    boolean isInLedger(int nodeIndex, Key key) {
+    public boolean isInLedger(int nodeIndex, Key key) {
         return records(nodeIndex).storage().header(KeySpace.LEDGER, key) instanceof Storage.HeaderFound;
     }
 
     /** Whether no owner stores a record of the key. */
-    boolean isPurged(Key key) {
+    public boolean isPurged(Key key) {
         return List.of(0, 1, 2).stream().allMatch(node -> storedRecord(node, key) == null);
     }
 
-    Ring ring() {
+    public Ring ring() {
         return nodes.get(0).knownRing();
     }
 
     /** Sends a copy of a record from one node to another, as hinted handoff does. */
-    void deliverLate(int from, int to, Key key, KeyRecord copy) {
+    public void deliverLate(int from, int to, Key key, KeyRecord copy) {
         deliver(from, to, key, copy, WriteKind.HINT_DELIVERY);
     }
 
@@ -234,7 +234,7 @@ public final class PurgeFixture {
                         .toList());
     }
 
-    static void damageLedgerEntry(Storage storage, Key key) {
+    public static void damageLedgerEntry(Storage storage, Key key) {
         Storage.HeaderFound found = (Storage.HeaderFound) storage.header(KeySpace.LEDGER, key);
         Storage.Reserved reserved = (Storage.Reserved) storage.reserve(Storage.WriteKind.RELIEF, 1);
         Storage.Entry undecodable = new Storage.Entry(found.header(), new byte[] {-1});

@@ -20,7 +20,7 @@ import java.util.Objects;
 /**
  * Measures, step by step, the data that writing and deleting many keys leaves on the disks of three simulated nodes.
  */
-final class PurgeResidue {
+public final class PurgeResidue {
     private static final int MAX_IN_FLIGHT = 256;
     private static final int BASELINE_KEYS = 64;
 
@@ -28,7 +28,7 @@ final class PurgeResidue {
     private final String value;
     private final PurgeFixture fixture;
 
-    PurgeResidue(int keyCount, int valueBytes) throws Exception {
+    public PurgeResidue(int keyCount, int valueBytes) throws Exception {
         this.keyCount = keyCount;
         this.value = "x".repeat(valueBytes);
         this.fixture = PurgeFixture.threeNodes(
@@ -46,7 +46,7 @@ final class PurgeResidue {
      * @param indexEntries index entries, including removals
      * @param heapBytes heap bytes without the disks, as exact as a garbage collection allows
      */
-    record DiskUsage(
+    public record DiskUsage(
             long liveKeys,
             long ledgerEntries,
             long logBytes,
@@ -59,7 +59,7 @@ final class PurgeResidue {
      * Measures a baseline after a few keys were written and removed, and then again after all puts, the deletes, the
      * purge, and the ledger retention.
      */
-    List<DiskUsage> run() throws Exception {
+    public List<DiskUsage> run() throws Exception {
         List<DiskUsage> steps = new ArrayList<>();
         writeDeleteAndPurge(BASELINE_KEYS, new ArrayList<>());
         steps.add(measure());

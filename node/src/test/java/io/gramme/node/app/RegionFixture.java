@@ -98,7 +98,7 @@ public final class RegionFixture {
         return nodes.process(node);
     }
 
-    SimCluster.Spec spec(int node) {
+    public SimCluster.Spec spec(int node) {
         return nodes.specs().get(node);
     }
 

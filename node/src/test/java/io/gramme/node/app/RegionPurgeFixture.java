@@ -25,15 +25,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * A {@link RegionFixture} that purges after a minute, with its keys in the bucket {@code b} and on the nodes' disks.
  */
-final class RegionPurgeFixture {
-    static final Duration ROUND_TRIP = Duration.ofMillis(200);
+public final class RegionPurgeFixture {
+    public static final Duration ROUND_TRIP = Duration.ofMillis(200);
     /** Longer than it takes every owner to attempt the purge of a record. */
-    static final Duration PURGE_WAIT = Duration.ofMinutes(3);
+    public static final Duration PURGE_WAIT = Duration.ofMinutes(3);
 
-    final RegionFixture regionFixture;
+    public final RegionFixture regionFixture;
 
     /** @param settings names and values, alternating */
-    RegionPurgeFixture(String layout, String... settings) {
+    public RegionPurgeFixture(String layout, String... settings) {
         Map<String, String> allSettings = new HashMap<>(
                 Map.of("replication.partitions", "16", "repair.purgeAfter", "1m", "repair.ledgerKeep", "1m"));
         for (int i = 0; i < settings.length; i += 2) {
@@ -42,45 +42,45 @@ final class RegionPurgeFixture {
         regionFixture = RegionFixture.bootstrap(layout, ROUND_TRIP, allSettings);
     }
 
-    static Key key(String name) {
+    public static Key key(String name) {
         return Key.of("b", name);
     }
 
-    void configureBucket(String siblings) {
+    public void configureBucket(String siblings) {
         assertSuccess(regionFixture.http.data(0).send("PUT", "/v1/buckets/b", "{\"siblings\":\"" + siblings + "\"}"));
         regionFixture.run(Duration.ofSeconds(5));
     }
 
-    static Response assertSuccess(Response response) {
+    public static Response assertSuccess(Response response) {
         assertThat(response.status()).as("%s", response.text()).isBetween(200, 204);
         return response;
     }
 
-    void put(int node, String name, String value) {
+    public void put(int node, String name, String value) {
         assertSuccess(regionFixture.http.data(node).send("PUT", "/v1/kv/b/" + name, value));
     }
 
-    void delete(int node, String name) {
+    public void delete(int node, String name) {
         assertSuccess(regionFixture.http.data(node).send("DELETE", "/v1/kv/b/" + name + "?force=true", ""));
     }
 
-    Response get(int node, String name) {
+    public Response get(int node, String name) {
         return regionFixture.http.data(node).get("/v1/kv/b/" + name);
     }
 
-    RecordStore records(int node) {
+    public RecordStore records(int node) {
         return Objects.requireNonNull(regionFixture.node(node).records(0));
     }
 
     @Nullable
-    KeyRecord storedRecord(int node, String name) {
+    public KeyRecord storedRecord(int node, String name) {
         return records(node).lookup(KeySpace.LIVE, key(name)) instanceof RecordStore.Present present
                 ? present.stored().record()
                 : null;
     }
 
     /** Returns those of the nodes that store a record of the key, even a tombstone. */
-    List<Integer> nodesStoring(String name, int... nodes) {
+    public List<Integer> nodesStoring(String name, int... nodes) {
         return IntStream.of(nodes)
                 .filter(node -> storedRecord(node, name) != null)
                 .boxed()
@@ -88,7 +88,7 @@ final class RegionPurgeFixture {
     }
 
     /** Returns those of the nodes whose purge ledgers list the key. */
-    List<Integer> nodesWithLedgerEntry(String name, int... nodes) {
+    public List<Integer> nodesWithLedgerEntry(String name, int... nodes) {
         return IntStream.of(nodes)
                 .filter(node ->
                         records(node).storage().header(KeySpace.LEDGER, key(name)) instanceof Storage.HeaderFound)
@@ -106,7 +106,7 @@ final class RegionPurgeFixture {
     }
 
     /** Starts three nodes and commits a plan that adds them as a region. */
-    void addRegion(String name) {
+    public void addRegion(String name) {
         List<Edit> edits = new ArrayList<>(List.of(new Edit.AddRegion(name, 3)));
         for (int i = 0; i < 3; i++) {
             edits.add(new Edit.Join(regionFixture.joiningNode(regionFixture.startNode(name))));
@@ -114,7 +114,7 @@ final class RegionPurgeFixture {
         regionFixture.commit(0, edits.toArray(Edit[]::new));
     }
 
-    void awaitAllRegionsServing() {
+    public void awaitAllRegionsServing() {
         runUntil(
                 "all regions serve",
                 () -> regionFixture.cluster.alive().stream()
@@ -122,7 +122,7 @@ final class RegionPurgeFixture {
                                 && process.knownRing().regions().all().stream().allMatch(Region::isServing)));
     }
 
-    PeerOutcome request(int from, int to, Request request) {
+    public PeerOutcome request(int from, int to, Request request) {
         List<PeerOutcome> outcomes = new ArrayList<>();
         Node node = regionFixture.node(from);
         node.control()
@@ -133,7 +133,7 @@ final class RegionPurgeFixture {
     }
 
     /** Runs until the condition holds, for at most ten minutes of virtual time. */
-    void runUntil(String description, BooleanSupplier condition) {
+    public void runUntil(String description, BooleanSupplier condition) {
         boolean reached =
                 regionFixture.cluster.loop.runUntil(Duration.ofMinutes(10), Duration.ofMillis(100), condition);
         regionFixture.run(Duration.ZERO);

@@ -29,17 +29,17 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Writes to a {@link RegionFixture}, and inspects its replicas and lag without causing read repair. */
-final class RegionReplicas {
-    static final Duration ROUND_TRIP = Duration.ofMillis(200);
+public final class RegionReplicas {
+    public static final Duration ROUND_TRIP = Duration.ofMillis(200);
 
     private final RegionFixture fixture;
 
-    RegionReplicas(RegionFixture fixture) {
+    public RegionReplicas(RegionFixture fixture) {
         this.fixture = fixture;
     }
 
     /** Writes over the key's current value. */
-    void put(int node, String key, String value) {
+    public void put(int node, String key, String value) {
         Response read = fixture.http.data(node).get("/v1/kv/b/" + key);
         Map<String, String> headers =
                 read.status() == 200 ? Map.of("Gramme-Context", read.header("Gramme-Context")) : Map.of();
@@ -50,13 +50,13 @@ final class RegionReplicas {
     }
 
     /** Writes the keys {@code prefix0} and so on, and returns their names. */
-    List<String> putAll(int node, String prefix, int count, int valueBytes) {
+    public List<String> putAll(int node, String prefix, int count, int valueBytes) {
         List<String> keys = IntStream.range(0, count).mapToObj(i -> prefix + i).toList();
         keys.forEach(key -> put(node, key, "v".repeat(valueBytes)));
         return keys;
     }
 
-    void delete(int node, String key) {
+    public void delete(int node, String key) {
         Map<String, String> headers = Map.of(
                 "Gramme-Context", fixture.http.data(node).get("/v1/kv/b/" + key).header("Gramme-Context"));
         assertThat(fixture.http
@@ -67,7 +67,7 @@ final class RegionReplicas {
     }
 
     /** Returns a record that no node of the fixture has coordinated, so that none has relayed it. */
-    static KeyRecord unrelayedRecord() {
+    public static KeyRecord unrelayedRecord() {
         Dot dot = new Dot(Actor.of(99, 0, 1), 1);
         Sibling value = new Sibling(dot, 1, Content.value(ValueBytes.EMPTY, "", 1), null, List.of());
         return new KeyRecord(CausalContext.of(dot, 1), List.of(value), SiblingsMode.KEEP, List.of());
@@ -88,14 +88,14 @@ final class RegionReplicas {
     }
 
     @Nullable
-    KeyRecord record(int node, String key) {
+    public KeyRecord record(int node, String key) {
         return records(node, key).lookup(KeySpace.LIVE, Key.of("b", key)) instanceof RecordStore.Present present
                 ? present.stored().record()
                 : null;
     }
 
     /** Stores a record on one node only, as if all other replicas had missed it. */
-    void storeOnlyOn(int node, String key, @Nullable KeyRecord record) {
+    public void storeOnlyOn(int node, String key, @Nullable KeyRecord record) {
         fixture.node(node)
                 .control()
                 .execute(() -> records(node, key)
@@ -109,12 +109,12 @@ final class RegionReplicas {
     }
 
     /** Returns the number of these nodes that store a key. */
-    long countStoring(String key, int... nodes) {
+    public long countStoring(String key, int... nodes) {
         return IntStream.of(nodes).filter(node -> record(node, key) != null).count();
     }
 
     /** Returns the nodes of a region that own a key, in the order of the replica set. */
-    int[] owners(String region, String key) {
+    public int[] owners(String region, String key) {
         int[] nodes = fixture.nodesIn(region);
         return IntStream.of(
                         fixture.ring(nodes[0]).current(partition(nodes[0], key)).toArray())
@@ -125,21 +125,21 @@ final class RegionReplicas {
                 .toArray();
     }
 
-    int regionId(String region) {
+    public int regionId(String region) {
         return fixture.ring(0).regions().byName(region).map(Region::id).orElseThrow();
     }
 
-    RegionLag lag(int node, String toRegion) {
+    public RegionLag lag(int node, String toRegion) {
         return Objects.requireNonNull(fixture.node(node).regionStatus().localLag(regionId(toRegion)));
     }
 
     /** Runs until none of these nodes has a due partition, in a status that is newer than this call. */
-    void awaitCaughtUp(int... nodes) {
+    public void awaitCaughtUp(int... nodes) {
         fixture.run(Duration.ofSeconds(2));
         fixture.http.await("no partition is due", () -> IntStream.of(nodes).allMatch(this::isCaughtUp), done -> done);
     }
 
-    void awaitAllCaughtUp() {
+    public void awaitAllCaughtUp() {
         awaitCaughtUp(IntStream.range(0, fixture.nodes.specs().size()).toArray());
     }
 
@@ -151,7 +151,7 @@ final class RegionReplicas {
     }
 
     /** Returns the keys of all records that push rounds have delivered since the cross-region traffic was reset. */
-    List<Key> pushedKeys() {
+    public List<Key> pushedKeys() {
         return fixture.crossRegion.messagesOf(RoundRecords.class).stream()
                 .flatMap(recorded -> ((RoundRecords) recorded.message()).records().stream())
                 .map(record -> record.key())
@@ -159,7 +159,7 @@ final class RegionReplicas {
     }
 
     /** Returns the value of one of a node's series. */
-    double metric(int node, String series) {
+    public double metric(int node, String series) {
         return fixture.http
                 .admin(node)
                 .get("/metrics")

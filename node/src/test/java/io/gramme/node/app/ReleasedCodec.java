@@ -7,7 +7,7 @@ import io.gramme.node.cluster.transport.MessageCodec;
 import io.gramme.node.cluster.transport.kryo.KryoCodec;
 
 /** Treats newer messages as a node of the first release does. */
-final class ReleasedCodec implements MessageCodec {
+public final class ReleasedCodec implements MessageCodec {
     private final MessageCodec codec = new KryoCodec();
 
     @Override

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * sender's transport, so gossip datagrams still pass and the nodes see each other as alive. Each node must have one
  * shard.
  */
-final class RequestInterceptor {
+public final class RequestInterceptor {
     private final SimLoop loop;
     private final List<Rule> rules = new ArrayList<>();
     private final List<SentRequest> log = new ArrayList<>();
@@ -35,14 +35,14 @@ final class RequestInterceptor {
     }
 
     /** A request, with the outcome that its sender has received. */
-    final class SentRequest {
+    public final class SentRequest {
         final NodeId from;
-        final NodeId to;
-        final Request request;
+        public final NodeId to;
+        public final Request request;
         final long sentNanos = loop.nowNanos();
 
         @Nullable
-        PeerOutcome outcome;
+        public PeerOutcome outcome;
 
         long endedNanos;
         private final InterceptedTransport sender;
@@ -65,7 +65,7 @@ final class RequestInterceptor {
             this.onOutcome = onOutcome;
         }
 
-        Duration latency() {
+        public Duration latency() {
             return Duration.ofNanos(endedNanos - sentNanos);
         }
 
@@ -87,7 +87,7 @@ final class RequestInterceptor {
     }
 
     /** Applies to all requests of its types, unless it is narrowed. Of several matching rules, the newest applies. */
-    final class Rule {
+    public final class Rule {
         private final List<Runnable> heldDeliveries = new ArrayList<>();
         private Predicate<SentRequest> filter;
         private Consumer<SentRequest> action = sent -> {};
@@ -98,39 +98,39 @@ final class RequestInterceptor {
             rules.add(0, this);
         }
 
-        Rule when(Predicate<SentRequest> condition) {
+        public Rule when(Predicate<SentRequest> condition) {
             filter = filter.and(condition);
             return this;
         }
 
-        Rule from(StrongNode... nodes) {
+        public Rule from(StrongNode... nodes) {
             return when(sent -> isAmong(sent.from, nodes));
         }
 
-        Rule to(StrongNode... nodes) {
+        public Rule to(StrongNode... nodes) {
             return when(sent -> isAmong(sent.to, nodes));
         }
 
         /** Narrows it to the requests between any two of these nodes. */
-        Rule between(StrongNode... nodes) {
+        public Rule between(StrongNode... nodes) {
             return from(nodes).to(nodes);
         }
 
         /** Narrows it to the requests from or to these nodes. */
-        Rule involving(StrongNode... nodes) {
+        public Rule involving(StrongNode... nodes) {
             return when(sent -> isAmong(sent.from, nodes) || isAmong(sent.to, nodes));
         }
 
-        Rule once() {
+        public Rule once() {
             return when(sent -> matchCount == 0);
         }
 
-        boolean isHolding() {
+        public boolean isHolding() {
             return !heldDeliveries.isEmpty();
         }
 
         /** Removes the rule and delivers what it holds, even if the sender has timed out. */
-        void remove() {
+        public void remove() {
             rules.remove(this);
             heldDeliveries.forEach(Runnable::run);
             heldDeliveries.clear();
@@ -142,19 +142,19 @@ final class RequestInterceptor {
     }
 
     /** Loses requests. Their senders time out. */
-    Rule drop(Class<?>... types) {
+    public Rule drop(Class<?>... types) {
         return new Rule(types);
     }
 
     /** Delays requests until the rule ends. */
-    Rule hold(Class<?>... types) {
+    public Rule hold(Class<?>... types) {
         Rule rule = new Rule(types);
         rule.action = sent -> rule.heldDeliveries.add(() -> sent.runOnSender(() -> sent.transmit(sent::complete)));
         return rule;
     }
 
     /** Delivers requests, and delays their replies until the rule ends. */
-    Rule holdReplies(Class<?>... types) {
+    public Rule holdReplies(Class<?>... types) {
         Rule rule = new Rule(types);
         rule.action = sent ->
                 sent.transmit(outcome -> rule.heldDeliveries.add(() -> sent.runOnSender(() -> sent.complete(outcome))));
@@ -162,18 +162,18 @@ final class RequestInterceptor {
     }
 
     /** Replies to requests in place of their receivers. */
-    Rule replyWith(Class<?> type, Reply reply) {
+    public Rule replyWith(Class<?> type, Reply reply) {
         Rule rule = new Rule(type);
         rule.action = sent -> sent.runOnSender(() -> sent.complete(reply));
         return rule;
     }
 
     /** Returns the requests of a type since {@link #clearLog}, including those that were not delivered. */
-    List<SentRequest> sent(Class<?> type) {
+    public List<SentRequest> sent(Class<?> type) {
         return log.stream().filter(sent -> type.isInstance(sent.request)).toList();
     }
 
-    void clearLog() {
+    public void clearLog() {
         log.clear();
     }
 

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Clusters that change their ring, for tests. */
 public final class RingChangeFixture {
-    static final List<Integer> PORTS = List.of(7072, 7172, 7272);
+    public static final List<Integer> PORTS = List.of(7072, 7172, 7272);
 
     private RingChangeFixture() {}
 
@@ -43,11 +43,11 @@ public final class RingChangeFixture {
         return nodes;
     }
 
-    static void awaitServing(SimCluster cluster, List<Process> nodes) {
+    public static void awaitServing(SimCluster cluster, List<Process> nodes) {
         cluster.runUntil("all nodes are serving", () -> nodes.stream().allMatch(RingChangeFixture::isServing));
     }
 
-    static boolean isServing(Process process) {
+    public static boolean isServing(Process process) {
         return process.node.isReady() && process.node.views(0).current().mayCoordinate();
     }
 
@@ -58,7 +58,7 @@ public final class RingChangeFixture {
         return process;
     }
 
-    static JoiningNode asJoiningNode(Process process) {
+    public static JoiningNode asJoiningNode(Process process) {
         int port = process.spec.address.port();
         Addresses addresses = new Addresses(
                 SimCluster.address(port - 2).toString(),
@@ -74,13 +74,13 @@ public final class RingChangeFixture {
     }
 
     /** Changes a running node's limit on background work. */
-    static void throttle(Process process, long bytesPerSecond) {
+    public static void throttle(Process process, long bytesPerSecond) {
         process.node
                 .control()
                 .execute(() -> process.node.shards.repair().budget().setLimit(bytesPerSecond));
     }
 
-    static int index(Process process) {
+    public static int index(Process process) {
         return process.knownRing()
                 .members()
                 .byId(process.node.membership().self())
@@ -89,11 +89,11 @@ public final class RingChangeFixture {
     }
 
     /** Plans and commits at a node, and retries until the plan is decided. */
-    static Ring commit(SimCluster cluster, Process proposer, PlanRequest request) {
+    public static Ring commit(SimCluster cluster, Process proposer, PlanRequest request) {
         return commit(cluster, proposer, request, Set.of());
     }
 
-    static Ring commit(SimCluster cluster, Process proposer, PlanRequest request, Set<Integer> deadIndexes) {
+    public static Ring commit(SimCluster cluster, Process proposer, PlanRequest request, Set<Integer> deadIndexes) {
         for (int i = 0; i < 20; i++) {
             Ring ring = proposer.knownRing();
             PlanningResult planning = Planner.plan(ring, request);
@@ -109,7 +109,7 @@ public final class RingChangeFixture {
         throw new AssertionError("not decided");
     }
 
-    static Ring propose(SimCluster cluster, Process proposer, ChangeResult change) {
+    public static Ring propose(SimCluster cluster, Process proposer, ChangeResult change) {
         if (change instanceof ChangeResult.Refused refused) {
             throw new AssertionError(refused.refusal().toString());
         }
@@ -120,7 +120,7 @@ public final class RingChangeFixture {
         return results.get(0) instanceof ProposalResult.Decided decided ? decided.ring() : null;
     }
 
-    static PlanRequest joinPlan(Process... incomingNodes) {
+    public static PlanRequest joinPlan(Process... incomingNodes) {
         List<Edit> edits = new ArrayList<>();
         for (Process joiningNode : incomingNodes) {
             edits.add(new Edit.Join(asJoiningNode(joiningNode)));
@@ -129,7 +129,7 @@ public final class RingChangeFixture {
     }
 
     /** Runs until all nodes know that no partition moves. */
-    static void awaitBalanced(SimCluster cluster, List<Process> nodes) {
+    public static void awaitBalanced(SimCluster cluster, List<Process> nodes) {
         cluster.runUntil(
                 "no partition is moving",
                 () -> nodes.stream()
@@ -141,7 +141,7 @@ public final class RingChangeFixture {
     }
 
     /** Writes through a node to {@code w} replicas, and waits for the result. */
-    static WriteResult put(SimCluster cluster, Process coordinator, Key key, String value, int w) {
+    public static WriteResult put(SimCluster cluster, Process coordinator, Key key, String value, int w) {
         Content content = Content.value(
                 ValueBytes.of(value.getBytes(StandardCharsets.UTF_8)), "text/plain", coordinator.clock.wallMillis());
         WriteRequest.Options options = new WriteRequest.Options(w, null, Preconditions.NONE, false);
@@ -153,7 +153,7 @@ public final class RingChangeFixture {
     }
 
     /** Reads through a node. If {@code r} is 1, one reply suffices, and the node's own arrives first. */
-    static ReadResult get(SimCluster cluster, Process coordinator, Key key, @Nullable Integer r) {
+    public static ReadResult get(SimCluster cluster, Process coordinator, Key key, @Nullable Integer r) {
         ReadRequest request = new ReadRequest(key, r, null, 2_000, false, null, "get");
         List<ReadResult> results = new ArrayList<>();
         coordinator.node.control().execute(() -> coordinator.node.coordinator(0).execute(request, results::add));

@@ -44,9 +44,9 @@ public final class SimCluster {
     public final SimNetwork net;
     final List<Process> processes = new ArrayList<>();
     /** The addresses that the name service returns for each host name. */
-    final Map<String, List<String>> addressesByHost = new HashMap<>();
+    public final Map<String, List<String>> addressesByHost = new HashMap<>();
 
-    int lookupCount;
+    public int lookupCount;
     private final Randomness rootRandomness;
     private int startCount;
 
@@ -57,30 +57,30 @@ public final class SimCluster {
     }
 
     /** The settings and the disk of a node. Starting the same instance again restarts the node. */
-    static final class Spec {
-        final String name;
+    public static final class Spec {
+        public final String name;
         final Map<String, String> flags = new HashMap<>();
-        PeerAddress address;
+        public PeerAddress address;
         /** The host name that the node advertises instead of its address. */
         @Nullable
-        String host;
+        public String host;
 
         /** The membership that is recorded outside the data directory. */
         @Nullable
         FormerMembership formerMembership;
 
         /** The region of the machine, which need not be the configured one; empty for none. */
-        String region = "";
+        public String region = "";
 
-        SimFiles files = SimFiles.empty();
-        Supplier<MessageCodec> codec = KryoCodec::new;
+        public SimFiles files = SimFiles.empty();
+        public Supplier<MessageCodec> codec = KryoCodec::new;
         UnaryOperator<NodeTransport> transportWrapper = UnaryOperator.identity();
-        FeatureLevel maxLevel = FeatureLevel.SUPPORTED;
+        public FeatureLevel maxLevel = FeatureLevel.SUPPORTED;
         SpanSink spans = SpanSink.NONE;
         int shards = 1;
         NodeMetrics metrics = NodeMetrics.NONE;
 
-        Spec(String name, int port, List<Integer> seedPorts) {
+        public Spec(String name, int port, List<Integer> seedPorts) {
             this.name = name;
             this.address = address(port);
             flags.put("node.name", name);
@@ -91,7 +91,7 @@ public final class SimCluster {
             flags.put("cluster.seeds", String.join(",", seeds));
         }
 
-        Spec with(String key, String value) {
+        public Spec with(String key, String value) {
             flags.put(key, value);
             return this;
         }
@@ -122,8 +122,8 @@ public final class SimCluster {
     public final class Process {
         public final Spec spec;
         public final Node node;
-        final NodePorts ports;
-        final List<String> fatalFaults = new ArrayList<>();
+        public final NodePorts ports;
+        public final List<String> fatalFaults = new ArrayList<>();
         public final SimClock clock = new SimClock(loop);
         private final SimProcess process;
         private final NodeLauncher.Launched launched;
@@ -150,32 +150,32 @@ public final class SimCluster {
         }
 
         /** Delays all messages and timers until {@link #resume}. */
-        void pause() {
+        public void pause() {
             process.pause();
         }
 
-        void resume() {
+        public void resume() {
             process.resume();
         }
 
         /** Stops the node cleanly and ends the process. */
-        void stop() {
+        public void stop() {
             node.stop(() -> stopped = true);
             runUntil("stopped", () -> stopped);
             kill();
         }
 
         @Nullable
-        Ring ring() {
+        public Ring ring() {
             var known = node.ringStore().known();
             return known == null ? null : known.ring();
         }
 
-        Ring knownRing() {
+        public Ring knownRing() {
             return Objects.requireNonNull(ring());
         }
 
-        List<String> alarms() {
+        public List<String> alarms() {
             return launched.alarms();
         }
     }
@@ -213,7 +213,7 @@ public final class SimCluster {
         return process;
     }
 
-    List<Process> alive() {
+    public List<Process> alive() {
         return processes.stream().filter(each -> !each.process.hasEnded()).toList();
     }
 

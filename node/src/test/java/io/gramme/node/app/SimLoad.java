@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Clients on virtual time. Each key has one writer, which uses the context of its last response. Each key therefore has
  * one newest acknowledged number, and no later read may return an older one.
  */
-final class SimLoad {
+public final class SimLoad {
     private static final int TIMEOUT_MILLIS = 2_000;
 
     private final SimCluster cluster;
@@ -38,8 +38,8 @@ final class SimLoad {
     private final long intervalNanos;
     private Predicate<Process> nodeFilter = process -> true;
     private boolean running;
-    int acknowledgedWrites;
-    final List<String> failures = new ArrayList<>();
+    public int acknowledgedWrites;
+    public final List<String> failures = new ArrayList<>();
 
     private static final class Writer {
         final Key key;
@@ -55,7 +55,7 @@ final class SimLoad {
         }
     }
 
-    SimLoad(SimCluster cluster, long seed, int keys, int intervalMillis) {
+    public SimLoad(SimCluster cluster, long seed, int keys, int intervalMillis) {
         this.cluster = cluster;
         this.random = new SeededRandomness(seed);
         this.intervalNanos = intervalMillis * 1_000_000L;
@@ -65,16 +65,16 @@ final class SimLoad {
     }
 
     /** Sends all further requests to these nodes only. */
-    void restrictTo(Predicate<Process> nodes) {
+    public void restrictTo(Predicate<Process> nodes) {
         nodeFilter = nodes;
     }
 
-    void start() {
+    public void start() {
         running = true;
         scheduleNextWrite();
     }
 
-    void stop() {
+    public void stop() {
         running = false;
         cluster.run(java.time.Duration.ofSeconds(5));
     }
@@ -142,7 +142,7 @@ final class SimLoad {
     }
 
     /** Reads every key at every node, and expects the last acknowledged write or a later one. */
-    void assertNothingLost() {
+    public void assertNothingLost() {
         for (Process coordinator : usableNodes()) {
             Map<String, String> lostWrites = new TreeMap<>();
             for (Writer writer : writers) {

@@ -5,7 +5,7 @@ import io.gramme.node.base.runtime.sim.SimLoop;
 import java.time.Duration;
 
 /** A disk on which one kind of access takes a fixed time. If that is a read, only the first read of a page is slow. */
-record SlowDisk(SimLoop loop, Access slowAccess, Duration latency) implements DiskLatency {
+public record SlowDisk(SimLoop loop, Access slowAccess, Duration latency) implements DiskLatency {
     @Override
     public void onAccess(Access access, String path, long bytes) {
         if (access == slowAccess) {

@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
  * A simulated cluster that changes its ring while one member needs 1.2 s for every round trip, and counts the messages
  * between nodes.
  */
-final class SlowMemberFixture {
+public final class SlowMemberFixture {
     private static final Duration ONE_WAY_DELAY = Duration.ofMillis(600);
     private static final int KEYS = 300;
 
@@ -35,7 +35,7 @@ final class SlowMemberFixture {
     private long progressPolls;
 
     /** The traffic during one step: messages on connections, the progress requests among them, and all packets. */
-    record Traffic(int nodes, double seconds, long messages, long progressPolls, long packets) {
+    public record Traffic(int nodes, double seconds, long messages, long progressPolls, long packets) {
         @Override
         public String toString() {
             double nodeSeconds = nodes * seconds;
@@ -50,7 +50,7 @@ final class SlowMemberFixture {
         }
     }
 
-    SlowMemberFixture(int size, int partitions) throws IOException {
+    public SlowMemberFixture(int size, int partitions) throws IOException {
         this.partitions = partitions;
         for (int i = 0; i < size; i++) {
             startNode();
@@ -100,12 +100,12 @@ final class SlowMemberFixture {
         return measure(() -> cluster.run(duration));
     }
 
-    Traffic measureJoin() throws IOException {
+    public Traffic measureJoin() throws IOException {
         return measureMove(RingChangeFixture.joinPlan(startJoiningNode()), Set.of());
     }
 
     /** Kills the fifth member and replaces it. */
-    Traffic replace() throws IOException {
+    public Traffic replace() throws IOException {
         Process dead = nodes.remove(4);
         int index = RingChangeFixture.index(dead);
         dead.kill();
@@ -115,7 +115,7 @@ final class SlowMemberFixture {
     }
 
     /** Measures a join that makes no progress, as if its partitions were very large: the new node is down. */
-    Traffic measureStalledJoin(Duration duration) throws IOException {
+    public Traffic measureStalledJoin(Duration duration) throws IOException {
         Process node = startJoiningNode();
         nodes.remove(node);
         node.kill();

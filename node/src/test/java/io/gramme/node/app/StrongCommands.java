@@ -8,27 +8,27 @@ import io.gramme.node.store.causality.ValueBytes;
 import java.util.List;
 
 /** Short forms of commands for strong keys. */
-final class StrongCommands {
+public final class StrongCommands {
     private StrongCommands() {}
 
-    static StrongCommand put(String value) {
+    public static StrongCommand put(String value) {
         return put(value, 0);
     }
 
-    static StrongCommand put(String value, long ttlMillis) {
+    public static StrongCommand put(String value, long ttlMillis) {
         return StrongCommand.put(Content.value(ValueBytes.of(value), "text/plain", 0), ttlMillis);
     }
 
-    static StrongCommand create(String value) {
+    public static StrongCommand create(String value) {
         return put(value).withConditions(new Preconditions(List.of(), true, false), 0);
     }
 
     /** A compare-and-set. */
-    static StrongCommand compareAndSet(Applied expected, String value) {
+    public static StrongCommand compareAndSet(Applied expected, String value) {
         return put(value).withConditions(new Preconditions(List.of(expected.etag()), false, false), 0);
     }
 
-    static StrongCommand add(long amount) {
+    public static StrongCommand add(long amount) {
         return StrongCommand.add(amount, 0);
     }
 }

@@ -29,23 +29,23 @@ import java.util.stream.Stream;
  * Complete simulated nodes with strong keys enabled, for scripted tests of one key. Its owners are {@link #a}, {@link
  * #b} and {@link #c}, and {@link #interceptor} controls the requests between them.
  */
-final class StrongFixture {
+public final class StrongFixture {
     /** Settings with which a tombstone is purged within a few minutes, and its ledger entry a minute later. */
-    static final String[] FAST_PURGE = {"repair.purgeAfter", "1m", "repair.ledgerKeep", "1m"};
+    public static final String[] FAST_PURGE = {"repair.purgeAfter", "1m", "repair.ledgerKeep", "1m"};
 
     /** Settings with which a held request outlasts the restore of a node. */
-    static final String[] LONG_TIMEOUTS = {"timeouts.request", "2m", "timeouts.replica", "1m"};
+    public static final String[] LONG_TIMEOUTS = {"timeouts.request", "2m", "timeouts.replica", "1m"};
 
     private static final Duration WAIT_LIMIT = Duration.ofMinutes(5);
 
-    final SimCluster cluster = new SimCluster(40);
-    final RequestInterceptor interceptor = new RequestInterceptor(cluster.loop);
-    final List<StrongNode> nodes = new ArrayList<>();
-    final Key key;
-    final int partition;
-    final StrongNode a;
-    final StrongNode b;
-    final StrongNode c;
+    public final SimCluster cluster = new SimCluster(40);
+    public final RequestInterceptor interceptor = new RequestInterceptor(cluster.loop);
+    public final List<StrongNode> nodes = new ArrayList<>();
+    public final Key key;
+    public final int partition;
+    public final StrongNode a;
+    public final StrongNode b;
+    public final StrongNode c;
 
     private final List<Integer> seedPorts;
     private final String[] settings;
@@ -78,23 +78,23 @@ final class StrongFixture {
      *
      * @param settings names and values, alternating
      */
-    static StrongFixture withThreeNodes(String... settings) {
+    public static StrongFixture withThreeNodes(String... settings) {
         return new StrongFixture(3, settings).enableStrongKeys();
     }
 
     /** Like {@link #withFiveNodes}, but without strong keys, until {@link #enableStrongKeys}. */
-    static StrongFixture withFiveNodesNoStrongKeys() {
+    public static StrongFixture withFiveNodesNoStrongKeys() {
         return new StrongFixture(5);
     }
 
     /**
      * Five nodes, which can change the ring without {@code a} and {@code c}. Any owner may be the preferred proposer.
      */
-    static StrongFixture withFiveNodes() {
+    public static StrongFixture withFiveNodes() {
         return new StrongFixture(5).enableStrongKeys();
     }
 
-    StrongFixture enableStrongKeys() {
+    public StrongFixture enableStrongKeys() {
         cluster.enableStrongKeys();
         awaitVoting(a, b, c);
         run(Duration.ofSeconds(3));
@@ -121,7 +121,7 @@ final class StrongFixture {
     }
 
     /** Returns another key of the same partition. */
-    Key otherKey() {
+    public Key otherKey() {
         return keys().filter(each -> !each.equals(key) && a.ring().partition(each) == partition)
                 .findFirst()
                 .orElseThrow();
@@ -146,23 +146,23 @@ final class StrongFixture {
     }
 
     /** A client's first attempt of a new request. */
-    Attempt firstAttempt(long sinceVersion) {
+    public Attempt firstAttempt(long sinceVersion) {
         return new Attempt(new RequestId(1, ++lastRequestId), sinceVersion, false);
     }
 
-    static Attempt retryOf(Attempt first) {
+    public static Attempt retryOf(Attempt first) {
         return new Attempt(first.id(), first.since(), true);
     }
 
     // Network
 
     /** Makes each owner propose its own requests, as it does when the preferred proposer is not ready. */
-    Rule proposeLocally() {
+    public Rule proposeLocally() {
         return interceptor.replyWith(Propose.class, ProposerReplies.notReady());
     }
 
     /** Runs a step in which an owner neither sends nor receives the protocol's messages, and every owner proposes. */
-    <T> T runWithout(StrongNode absent, Supplier<T> step) {
+    public <T> T runWithout(StrongNode absent, Supplier<T> step) {
         Rule dropped = interceptor.drop(StrongMessage.class).involving(absent);
         Rule localProposals = proposeLocally();
         T result = step.get();
@@ -172,12 +172,12 @@ final class StrongFixture {
     }
 
     /** Stops the background work that copies records, apart from transfers to new owners. */
-    Rule stopRepair() {
+    public Rule stopRepair() {
         return interceptor.drop(AntiEntropyMessage.class, Offer.class);
     }
 
     /** Replaces the network partition with one between these nodes and all others. */
-    void isolate(StrongNode... side) {
+    public void isolate(StrongNode... side) {
         List<StrongNode> inside = List.of(side);
         cluster.net.heal();
         cluster.partition(
@@ -188,14 +188,14 @@ final class StrongFixture {
                         .toList());
     }
 
-    void heal() {
+    public void heal() {
         cluster.net.heal();
     }
 
     // Ring changes
 
     /** Starts a node that is not a member yet. */
-    StrongNode startSpareNode() {
+    public StrongNode startSpareNode() {
         StrongNode node = startNode();
         await("the new node has the ring", () -> node.process().ring() != null);
         run(Duration.ofSeconds(2));
@@ -203,29 +203,29 @@ final class StrongFixture {
     }
 
     /** Begins to move all partitions of a member to a new node. */
-    void replace(StrongNode proposer, StrongNode leaving, StrongNode joining) {
+    public void replace(StrongNode proposer, StrongNode leaving, StrongNode joining) {
         commit(
                 proposer,
                 PlanRequest.of(new Edit.Replace(leaving.index(), RingChangeFixture.asJoiningNode(joining.process()))));
     }
 
-    void commit(StrongNode proposer, PlanRequest plan) {
+    public void commit(StrongNode proposer, PlanRequest plan) {
         RingChangeFixture.commit(cluster, proposer.process(), plan);
     }
 
-    boolean isMoving(StrongNode node) {
+    public boolean isMoving(StrongNode node) {
         return !node.ring().target(partition).isEmpty();
     }
 
     /** Runs until these nodes have the first one's ring, in which no partition moves. */
-    void awaitMoved(StrongNode... observers) {
+    public void awaitMoved(StrongNode... observers) {
         RingChangeFixture.awaitBalanced(
                 cluster, Stream.of(observers).map(StrongNode::process).toList());
         run(Duration.ofMillis(10));
     }
 
     /** Runs {@code gramme cluster recover}. */
-    void recover(StrongNode proposer, StrongNode... lostNodes) {
+    public void recover(StrongNode proposer, StrongNode... lostNodes) {
         List<String> names = Stream.of(lostNodes).map(node -> node.spec.name).toList();
         List<PlanResult> results = new ArrayList<>();
         Node node = proposer.process().node;
@@ -236,34 +236,34 @@ final class StrongFixture {
 
     // Time
 
-    void run(Duration duration) {
+    public void run(Duration duration) {
         cluster.run(duration);
         assertNoFatalFault();
     }
 
-    void await(String description, BooleanSupplier condition) {
+    public void await(String description, BooleanSupplier condition) {
         boolean reached = cluster.loop.runUntil(WAIT_LIMIT, Duration.ofMillis(1), condition);
         assertNoFatalFault();
         assertThat(reached).as(description).isTrue();
     }
 
-    void awaitVoting(StrongNode... owners) {
+    public void awaitVoting(StrongNode... owners) {
         await(
                 "the owners vote",
                 () -> Stream.of(owners)
                         .allMatch(node -> RingChangeFixture.isServing(node.process()) && node.isVoting()));
     }
 
-    void awaitPurged(StrongNode... owners) {
+    public void awaitPurged(StrongNode... owners) {
         await("the key is purged", () -> Stream.of(owners).allMatch(node -> node.storedRecord() == null));
     }
 
-    void stepClocks(Duration step) {
+    public void stepClocks(Duration step) {
         cluster.alive().forEach(process -> process.clock.stepWall(step.toMillis()));
     }
 
     /** The alarms of all running nodes about strong keys that may have lost writes. */
-    List<String> lossAlarms() {
+    public List<String> lossAlarms() {
         return cluster.alive().stream()
                 .flatMap(process -> process.alarms().stream())
                 .filter(text -> text.contains("strong keys of partitions"))

@@ -43,42 +43,42 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One node of a {@link StrongFixture}, across its restarts. Methods without a key use the fixture's key. */
-final class StrongNode {
+public final class StrongNode {
     /** What {@link #get} returns for a key without a value. */
-    static final String ABSENT = "(absent)";
+    public static final String ABSENT = "(absent)";
 
     static final int TIMEOUT_MILLIS = 10_000;
 
-    final Spec spec;
+    public final Spec spec;
     private final StrongFixture fixture;
     private @Nullable Process process;
 
     /** A request that may still be in flight. */
-    final class Call {
+    public final class Call {
         private final long startNanos = fixture.cluster.loop.nowNanos();
         private @Nullable StrongResult result;
         private long endedNanos;
         private Consumer<StrongResult> onResult = ignored -> {};
 
-        void then(Consumer<StrongResult> callback) {
+        public void then(Consumer<StrongResult> callback) {
             onResult = callback;
         }
 
-        boolean isDone() {
+        public boolean isDone() {
             return result != null;
         }
 
-        StrongResult await() {
+        public StrongResult await() {
             fixture.await("the request ends", this::isDone);
             return Objects.requireNonNull(result);
         }
 
-        <R extends StrongResult> R await(Class<R> expected) {
+        public <R extends StrongResult> R await(Class<R> expected) {
             assertThat(await()).isInstanceOf(expected);
             return expected.cast(result);
         }
 
-        Duration latency() {
+        public Duration latency() {
             await();
             return Duration.ofNanos(endedNanos - startNanos);
         }
@@ -90,25 +90,25 @@ final class StrongNode {
         spec.transportWrapper = transport -> fixture.interceptor.wrap(this, transport);
     }
 
-    Process process() {
+    public Process process() {
         return Objects.requireNonNull(process);
     }
 
-    NodeId id() {
+    public NodeId id() {
         return process().node.membership().self();
     }
 
-    int index() {
+    public int index() {
         return RingChangeFixture.index(process());
     }
 
-    Ring ring() {
+    public Ring ring() {
         return process().knownRing();
     }
 
     // Requests
 
-    Call begin(Key key, StrongCommand command, Attempt attempt, int timeoutMillis) {
+    public Call begin(Key key, StrongCommand command, Attempt attempt, int timeoutMillis) {
         Call call = new Call();
         Node node = process().node;
         StrongRequest request = new StrongRequest(key, command, attempt, timeoutMillis, "test", new RequestTimeline());
@@ -121,32 +121,32 @@ final class StrongNode {
         return call;
     }
 
-    Call begin(StrongCommand command, Attempt attempt) {
+    public Call begin(StrongCommand command, Attempt attempt) {
         return begin(fixture.key, command, attempt, TIMEOUT_MILLIS);
     }
 
-    Call begin(StrongCommand command) {
+    public Call begin(StrongCommand command) {
         return begin(command, Attempt.NO_RETRY);
     }
 
-    Applied apply(StrongCommand command) {
+    public Applied apply(StrongCommand command) {
         return begin(command).await(Applied.class);
     }
 
-    Applied apply(Key key, StrongCommand command) {
+    public Applied apply(Key key, StrongCommand command) {
         return begin(key, command, Attempt.NO_RETRY, TIMEOUT_MILLIS).await(Applied.class);
     }
 
-    Refusal expectRefusal(StrongCommand command) {
+    public Refusal expectRefusal(StrongCommand command) {
         return begin(command).await(Refused.class).reason();
     }
 
-    RequestFailure expectFailure(StrongCommand command) {
+    public RequestFailure expectFailure(StrongCommand command) {
         return begin(command).await(RequestFailure.class);
     }
 
     /** Proposes a change that only this node votes for. Requires this node to be the proposer. */
-    void proposeToMinority(StrongCommand command, Attempt attempt) {
+    public void proposeToMinority(StrongCommand command, Attempt attempt) {
         Rule droppedAccepts = fixture.interceptor.drop(Accept.class).from(this);
         RequestFailure failure = begin(fixture.key, command, attempt, 200).await(RequestFailure.class);
         assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN);
@@ -154,15 +154,15 @@ final class StrongNode {
         droppedAccepts.remove();
     }
 
-    void proposeToMinority(StrongCommand command) {
+    public void proposeToMinority(StrongCommand command) {
         proposeToMinority(command, Attempt.NO_RETRY);
     }
 
-    String get() {
+    public String get() {
         return read(StrongCommand.GET);
     }
 
-    String read(StrongCommand command) {
+    public String read(StrongCommand command) {
         return text(begin(command).await(Read.class).value());
     }
 
@@ -173,7 +173,7 @@ final class StrongNode {
     }
 
     /** Sends this node's record to other owners, as anti-entropy does. */
-    void copyTo(StrongNode... others) {
+    public void copyTo(StrongNode... others) {
         ReplicaSetVersion replicaSetVersion = ReplicaSetVersion.of(ring(), fixture.partition);
         byte[] record = RecordCodec.encode(record());
         for (StrongNode other : others) {
@@ -194,21 +194,21 @@ final class StrongNode {
 
     // Local state
 
-    RecordStore records() {
+    public RecordStore records() {
         return Objects.requireNonNull(process().node.records(0));
     }
 
     @Nullable
-    StoredRecord storedRecord(Key key) {
+    public StoredRecord storedRecord(Key key) {
         return records().lookup(KeySpace.LIVE, key) instanceof RecordStore.Present present ? present.stored() : null;
     }
 
     @Nullable
-    StoredRecord storedRecord() {
+    public StoredRecord storedRecord() {
         return storedRecord(fixture.key);
     }
 
-    KeyRecord record() {
+    public KeyRecord record() {
         return Objects.requireNonNull(storedRecord(), "no record").record();
     }
 
@@ -218,26 +218,26 @@ final class StrongNode {
     }
 
     /** The value in this node's record, which may not be chosen. */
-    String storedValue() {
+    public String storedValue() {
         return text(storedRecord() == null ? null : record().siblings().get(0));
     }
 
-    ShardStrongKeys strong() {
+    public ShardStrongKeys strong() {
         return process().node.shards.get(0).strong();
     }
 
-    boolean isVoting() {
+    public boolean isVoting() {
         return strong().canVote(fixture.partition);
     }
 
-    StrongBallot promise() {
+    public StrongBallot promise() {
         return strong().promise(fixture.partition);
     }
 
     // Faults
 
     /** Starts the node on its disk, without advancing time. */
-    void start() {
+    public void start() {
         try {
             process = fixture.cluster.start(spec);
         } catch (IOException e) {
@@ -246,39 +246,39 @@ final class StrongNode {
     }
 
     /** Cuts the power. */
-    void kill() {
+    public void kill() {
         process().kill();
     }
 
-    void restart() {
+    public void restart() {
         kill();
         start();
     }
 
-    SimFiles backUp() throws IOException {
+    public SimFiles backUp() throws IOException {
         return SimSnapshots.restore(fixture.cluster.loop, SimSnapshots.begin(process().node), spec.files);
     }
 
-    void restore(SimFiles backup) {
+    public void restore(SimFiles backup) {
         kill();
         spec.files = backup;
         start();
     }
 
     /** Restarts the node with a corrupt promise file. Its records are intact. */
-    void losePromises() throws IOException {
+    public void losePromises() throws IOException {
         kill();
         String path = NodeDisk.META + "/" + NodeDisk.Cell.PROMISES.file();
         spec.files.flipBit(path, spec.files.size(path) - 1, 0);
         start();
     }
 
-    void slowDownFsyncs(Duration latency) {
+    public void slowDownFsyncs(Duration latency) {
         spec.files.setLatency(new SlowDisk(fixture.cluster.loop, DiskLatency.Access.FORCE, latency));
     }
 
     /** Fills the disk beyond the watermark, and leaves space for deletes. */
-    void fillDisk() {
+    public void fillDisk() {
         spec.files.setCapacity(1L << 40);
         spec.files.setOtherUsageBytes((1L << 40) - (1L << 30));
     }

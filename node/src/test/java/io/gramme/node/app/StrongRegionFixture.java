@@ -30,19 +30,19 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link RegionFixture} with strong keys enabled, and short forms of requests for the strong key {@code b/k}. */
-final class StrongRegionFixture {
-    static final Duration ROUND_TRIP = Duration.ofMillis(200);
-    static final String PATH = "/v1/strong/b/k";
+public final class StrongRegionFixture {
+    public static final Duration ROUND_TRIP = Duration.ofMillis(200);
+    public static final String PATH = "/v1/strong/b/k";
     static final Key KEY = Key.of("b", "k").strong();
 
-    final RegionFixture regionFixture;
+    public final RegionFixture regionFixture;
 
     /** @param settings names and values, alternating */
-    StrongRegionFixture(String layout, String... settings) {
+    public StrongRegionFixture(String layout, String... settings) {
         this(1, layout, settings);
     }
 
-    StrongRegionFixture(long seed, String layout, String... settings) {
+    public StrongRegionFixture(long seed, String layout, String... settings) {
         Map<String, String> flags = new TreeMap<>();
         for (int i = 0; i < settings.length; i += 2) {
             flags.put(settings[i], settings[i + 1]);
@@ -52,33 +52,33 @@ final class StrongRegionFixture {
         regionFixture.run(Duration.ofSeconds(3));
     }
 
-    Response send(int node, String method, String target, String body) {
+    public Response send(int node, String method, String target, String body) {
         return regionFixture.http.data(node).send(method, target, body);
     }
 
-    Response get(int node) {
+    public Response get(int node) {
         return send(node, "GET", PATH, "");
     }
 
     /** Writes the key and returns its version. */
-    long put(int node, String value) {
+    public long put(int node, String value) {
         Response response = send(node, "PUT", PATH, value);
         assertThat(response.status()).as("%s", response).isEqualTo(204);
         return Long.parseLong(response.header("Gramme-Version"));
     }
 
     /** Repeats a read until the key is available, and returns the first such response. */
-    Response readWhenAvailable(int node) {
+    public Response readWhenAvailable(int node) {
         return regionFixture.http.await("the key is served", () -> get(node), response -> response.status() < 500);
     }
 
-    Duration measure(Runnable step) {
+    public Duration measure(Runnable step) {
         long startNanos = regionFixture.cluster.loop.nowNanos();
         step.run();
         return Duration.ofNanos(regionFixture.cluster.loop.nowNanos() - startNanos);
     }
 
-    int partition() {
+    public int partition() {
         return regionFixture.ring(0).partition(KEY);
     }
 
@@ -87,13 +87,13 @@ final class StrongRegionFixture {
     }
 
     @Nullable
-    StoredRecord storedRecord(int node) {
+    public StoredRecord storedRecord(int node) {
         RecordStore records = Objects.requireNonNull(regionFixture.node(node).records(shard(node)));
         return records.lookup(KeySpace.LIVE, KEY) instanceof RecordStore.Present present ? present.stored() : null;
     }
 
     /** The value in a node's record, or an empty string. */
-    String storedValue(int node) {
+    public String storedValue(int node) {
         StoredRecord stored = storedRecord(node);
         return stored == null
                 ? ""
@@ -101,29 +101,29 @@ final class StrongRegionFixture {
     }
 
     /** Hands a record to a node as a relay or a push round does. */
-    void deliver(int node, KeyRecord record) {
+    public void deliver(int node, KeyRecord record) {
         NodeShard shard = regionFixture.node(node).shards.get(shard(node));
         Gateway.Incoming incoming =
                 new Gateway.Incoming(KEY, RecordCodec.encode(record), ReplicaMessage.WriteKind.FOREGROUND);
         shard.loop().loop().execute(() -> shard.coordinator().gateway().store(incoming, 1_000, result -> {}));
     }
 
-    boolean isVoting(int node) {
+    public boolean isVoting(int node) {
         return regionFixture.node(node).shards.get(shard(node)).strong().canVote(partition());
     }
 
-    int regionId(String name) {
+    public int regionId(String name) {
         return regionFixture.ring(0).regions().byName(name).orElseThrow().id();
     }
 
-    void killRegion(String region) {
+    public void killRegion(String region) {
         IntStream.of(regionFixture.nodesIn(region)).forEach(regionFixture.nodes::kill);
     }
 
     /**
      * Stops the relays, push rounds and anti-entropy of these nodes, by replacing their requests with harmless ones.
      */
-    void blockReplication(IntPredicate senders) {
+    public void blockReplication(IntPredicate senders) {
         regionFixture.nodes.intercept((node, message) -> senders.test(node) && isReplicationRequest(message)
                 ? new StrongMessage.TakeoverRequest(Epoch.FIRST)
                 : message);
@@ -137,17 +137,17 @@ final class StrongRegionFixture {
     }
 
     /** Runs {@code gramme cluster recover} with this request body. */
-    void recover(int node, String body) {
+    public void recover(int node, String body) {
         Response response = regionFixture.http.admin(node).send("POST", "/v1/admin/recover", body);
         assertThat(response.status()).as("%s", response).isEqualTo(200);
     }
 
-    String health(int node) {
+    public String health(int node) {
         return regionFixture.http.admin(node).get("/health/cluster").text();
     }
 
     /** The alarms of all running nodes about strong keys that may have lost writes. */
-    List<String> lossAlarms() {
+    public List<String> lossAlarms() {
         return regionFixture.cluster.alive().stream()
                 .flatMap(process -> process.alarms().stream())
                 .filter(text -> text.contains("strong keys of partitions"))
