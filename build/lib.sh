@@ -14,6 +14,19 @@ quietly() {
   }
 }
 
+# Installs the npm packages of a directory's lock file outside the tree, in $tools. After changing package.json, run
+# `npm install --package-lock-only --omit-lockfile-registry-resolved` there, so that the lock file names no registry.
+install_npm_tools() { # DIRECTORY
+  tools=${XDG_CACHE_HOME:-$HOME/.cache}/gramme-npm/$(cat "$1"/package{,-lock}.json | cksum | cut -d' ' -f1)
+  if [ ! -f "$tools/done" ]; then
+    mkdir -p "$tools"
+    cp "$1"/package{,-lock}.json "$tools"
+    # The Keyv suite depends on sqlite3, whose script would download a binary that no test here uses.
+    quietly npm ci --prefix "$tools" --ignore-scripts --no-audit --no-fund
+    touch "$tools/done"
+  fi
+}
+
 # Repeats a command every second until it succeeds. On timeout, prints the end of its last output and fails.
 await() { # SECONDS COMMAND...
   local await_end=$((SECONDS + $1))
