@@ -65,6 +65,8 @@
     <!-- How published POMs are flattened. Modules for applications use ossrh, which inlines versions and drops the
          parent. -->
     <gramme.published>resolveCiFriendliesOnly</gramme.published>
+    <!-- Where each module builds; see the profile quick. -->
+    <gramme.target>target</gramme.target>
     <gramme.root>${maven.multiModuleProjectDirectory}</gramme.root>
 
     <!-- This BOM also manages the versions of Netty and Jackson. -->
@@ -537,8 +539,8 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,18)</version>
-                  <message>Gramme builds with JDK 17 (Error Prone is pinned to it); set JAVA_HOME.</message>
+                  <version>[17,)</version>
+                  <message>Gramme needs JDK 17 or later; set JAVA_HOME.</message>
                 </requireJavaVersion>
                 <requireMavenVersion>
                   <version>[3.9,)</version>
@@ -687,9 +689,10 @@
       </activation>
       <properties>
         <gramme.failOnWarning>false</gramme.failOnWarning>
+        <gramme.target>target/quick</gramme.target>
       </properties>
       <build>
-        <directory>${project.basedir}/target/quick</directory>
+        <directory>${project.basedir}/${gramme.target}</directory>
         <!-- A plugin that is bound to no phase is not even downloaded. -->
         <plugins>
           <plugin>
@@ -726,8 +729,45 @@
       </build>
     </profile>
     <profile>
+      <!-- Each JDK has other warnings, so only JDK 17 analyses the code. -->
+      <id>newer-jdk</id>
+      <activation>
+        <jdk>[18,)</jdk>
+        <property>
+          <name>!quick</name>
+        </property>
+      </activation>
+      <properties>
+        <gramme.failOnWarning>false</gramme.failOnWarning>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>notice</id>
+                <inherited>false</inherited>
+                <phase>validate</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <echo>Error Prone and NullAway need JDK 17, and are skipped on JDK ${java.version}.</echo>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <id>error-prone</id>
       <activation>
+        <jdk>[17,18)</jdk>
         <property>
           <name>!quick</name>
         </property>
@@ -770,6 +810,39 @@
         <groups>slow</groups>
         <excludedGroups/>
       </properties>
+    </profile>
+    <profile>
+      <!-- The selection of ./test: the unit and simulator tests that are not tagged as full or slow, and the integration
+           tests that are tagged as smoke. Those run in the same phase, so that nothing is packaged. -->
+      <id>smoke</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <excludedGroups>full | slow</excludedGroups>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>smoke</id>
+                <phase>test</phase>
+                <goals>
+                  <goal>integration-test</goal>
+                  <goal>verify</goal>
+                </goals>
+                <configuration>
+                  <groups>smoke</groups>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <id>integration-only</id>

@@ -119,7 +119,7 @@
               <goal>integration-test</goal>
             </goals>
             <configuration>
-              <testClassesDirectory>${gramme.root}/client/spring-boot-starter/target/test-classes</testClassesDirectory>
+              <testClassesDirectory>${gramme.root}/client/spring-boot-starter/${gramme.target}/test-classes</testClassesDirectory>
               <!-- An empty directory, so that these tests do not see the shop's application.yaml. -->
               <classesDirectory>${project.build.directory}/none</classesDirectory>
               <includes>

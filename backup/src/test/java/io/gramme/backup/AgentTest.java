@@ -1,5 +1,6 @@
 package io.gramme.backup;
 
+import org.junit.jupiter.api.Tag;
 import static io.gramme.backup.ModelBackup.DEFAULTS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("full")
 class AgentTest {
     private final ModelBackup backup = new ModelBackup(1);
     private final ModelCluster cluster = backup.cluster;

@@ -7,9 +7,11 @@ import io.gramme.backup.agent.AgentPorts.FeedListener;
 import io.gramme.backup.agent.AgentPorts.FeedTarget;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Where a part of the feed continues after its first connection has failed. */
+@Tag("full")
 class FeedRestartTest {
     private final ModelBackup backup = new ModelBackup(1);
     private final ModelAgent agent = backup.start(DEFAULTS);

@@ -1,5 +1,6 @@
 package io.gramme.backup;
 
+import org.junit.jupiter.api.Tag;
 import static io.gramme.backup.ModelBackup.KEY;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("full")
 class RepositoryTest {
     private final ModelBackup backup = new ModelBackup(1);
 

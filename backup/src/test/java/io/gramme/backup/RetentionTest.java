@@ -1,5 +1,6 @@
 package io.gramme.backup;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.backup.agent.AgentSettings;
@@ -15,6 +16,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
+@Tag("full")
 class RetentionTest {
     private static final long YEAR_MILLIS = Duration.ofDays(365).toMillis();
     private static final AgentSettings SETTINGS = ModelBackup.generationsOf(40, 100);

@@ -1,5 +1,6 @@
 package io.gramme.cli;
 
+import org.junit.jupiter.api.Tag;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
@@ -8,6 +9,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+@Tag("full")
 class ArchitectureTest {
     private static final JavaClasses CLI_CLASSES = new ClassFileImporter()
             .importUrl(Gramme.class.getProtectionDomain().getCodeSource().getLocation());

@@ -1,5 +1,6 @@
 package io.gramme.cli;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.cli.api.CliContext;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 /** The command tree, and the part of it that is built at startup. */
+@Tag("full")
 class CommandsTest {
     private static CommandLine commandTree(String... args) {
         PrintStream nullStream = new PrintStream(PrintStream.nullOutputStream(), false, StandardCharsets.UTF_8);

@@ -6,9 +6,11 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The dependency rules of the SDK's packages. */
+@Tag("full")
 class ArchitectureTest {
     private static final JavaClasses CLIENT = new ClassFileImporter()
             .importUrl(GrammeClient.class.getProtectionDomain().getCodeSource().getLocation());

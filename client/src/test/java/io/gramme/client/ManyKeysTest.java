@@ -1,5 +1,6 @@
 package io.gramme.client;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,6 +22,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** Listing, batches and watching, against scripted nodes on virtual time. */
+@Tag("full")
 class ManyKeysTest {
     private static final JsonMapper JSON = JsonMapper.builder().build();
     private static final Map<String, String> FULL_COVERAGE = Map.of("gramme-coverage", "full");

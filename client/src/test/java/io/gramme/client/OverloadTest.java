@@ -1,5 +1,6 @@
 package io.gramme.client;
 
+import org.junit.jupiter.api.Tag;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,6 +20,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A client that offers one node more requests than it can serve, on virtual time. */
+@Tag("full")
 class OverloadTest {
     private static final long SERVICE_MILLIS = 100;
     private static final Map<String, String> WRITTEN = Map.of("gramme-context", "c1", "gramme-durable", "3; owners=3");

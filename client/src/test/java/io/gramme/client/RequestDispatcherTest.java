@@ -1,5 +1,6 @@
 package io.gramme.client;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.client.VirtualWire.ScriptedResult;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Routing, retries, hedges, bounds and outcomes, against scripted nodes on virtual time. */
+@Tag("full")
 class RequestDispatcherTest {
     private static final Map<String, String> WRITE_HEADERS =
             Map.of("gramme-context", "c1", "gramme-durable", "3; owners=2; hinted=1", "gramme-request-id", "q1");

@@ -1,5 +1,6 @@
 package io.gramme.docker;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -113,6 +114,7 @@ class ChartIT {
     }
 
     @Test
+    @Tag("smoke")
     void passesStrictHelmLint() {
         assertThat(new Helm(Chart.DIRECTORY).lint().strict().call().getMessages())
                 .filteredOn(message -> !message.startsWith("[INFO]"))

@@ -4,9 +4,11 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The membership state machine has no access to its environment. */
+@Tag("full")
 class ArchitectureTest {
     private final JavaClasses productionClasses = new ClassFileImporter()
             .importUrl(Gossip.class.getProtectionDomain().getCodeSource().getLocation());

@@ -1,5 +1,6 @@
 package io.gramme.gossip;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.common.bytes.ByteSink;
@@ -11,6 +12,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** The wire format: frozen bytes, round trips and the rejection of invalid messages. */
+@Tag("full")
 class CodecTest {
     private static final int ROUNDS = Integer.getInteger("gramme.gossip.rounds", 20_000);
 

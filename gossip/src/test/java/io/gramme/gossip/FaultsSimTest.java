@@ -1,5 +1,6 @@
 package io.gramme.gossip;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.Test;
  * Faults that a membership protocol must survive, on virtual time. {@code -Dgramme.gossip.large=true} also runs them
  * with 500 members, which takes minutes; {@code -Dgramme.gossip.seeds=n} multiplies the runs.
  */
+@Tag("full")
 class FaultsSimTest {
     private static final int SEEDS = Integer.getInteger("gramme.gossip.seeds", 1);
     private static final int[] SIZES =

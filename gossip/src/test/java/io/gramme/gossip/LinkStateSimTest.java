@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.EnumSet;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How members derive the state of their links from their regular pings. */
+@Tag("full")
 class LinkStateSimTest {
     private static LinkState link(SimNode observer, SimNode to) {
         return observer.gossip.member(to.id()).map(MemberView::link).orElse(LinkState.GOOD);

@@ -1,5 +1,6 @@
 package io.gramme.gossip;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** The greatest record wins, in whatever order and however often changes are received. */
+@Tag("full")
 class MemberStatesPropertyTest {
     private record Rank(long bootCounter, long incarnation, MemberState state) {}
 

@@ -1,5 +1,6 @@
 package io.gramme.gossip;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Failure detection in three regions of three members, with faults between the regions. */
+@Tag("full")
 class RegionsSimTest {
     private static final int REGION_SIZE = 3;
 

@@ -1,5 +1,6 @@
 package io.gramme.history;
 
+import org.junit.jupiter.api.Tag;
 import static io.gramme.history.StrongCall.acquire;
 import static io.gramme.history.StrongCall.add;
 import static io.gramme.history.StrongCall.delete;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("full")
 class StrongModelTest {
     private final StrongHistory history = new StrongHistory(HistoryWriter.discarding());
     private long now;

@@ -1,5 +1,6 @@
 package io.gramme.node;
 
+import org.junit.jupiter.api.Tag;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,6 +18,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Enforces the layers of ARCHITECTURE.md and the allowed dependencies between the packages within them. */
+@Tag("full")
 class ArchitectureTest {
     private static final String ROOT = "io.gramme.node.";
     private static final String APP = ROOT + "app..";

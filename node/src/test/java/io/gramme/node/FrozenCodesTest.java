@@ -1,5 +1,6 @@
 package io.gramme.node;
 
+import org.junit.jupiter.api.Tag;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * Enums and constants may be renamed, but these names may not change, and a new constant needs its own. A number is the
  * constant's code on disk or on the wire.
  */
+@Tag("full")
 class FrozenCodesTest {
     private static final JavaClasses NODE_CLASSES = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())

@@ -1,5 +1,6 @@
 package io.gramme.node;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaAccess;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
  * Keeps {@link RecordStore} the only writer of live data. ArchUnit cannot see the arguments of a call, so a method that
  * writes directly to {@link Storage} must name its space as a constant other than {@code LIVE}, and use no other space.
  */
+@Tag("full")
 class LiveWriterTest {
     private static final Set<String> OTHER_SPACES = Set.of("HINT", "RETIRED", "LEDGER");
 

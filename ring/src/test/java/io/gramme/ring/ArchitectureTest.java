@@ -6,9 +6,11 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The ring module must not depend on its environment. */
+@Tag("full")
 class ArchitectureTest {
     private static final JavaClasses RING = new ClassFileImporter()
             .importUrl(Ring.class.getProtectionDomain().getCodeSource().getLocation());

@@ -277,7 +277,8 @@ public final class RealNode {
     private synchronized long signal(String signal) {
         long pid = pid();
         try {
-            Process kill = new ProcessBuilder("kill", signal, Long.toString(pid)).start();
+            // A minimal system has kill only as a command of the shell.
+            Process kill = new ProcessBuilder("sh", "-c", "kill " + signal + " " + pid).start();
             if (kill.waitFor() != 0) {
                 throw new IllegalStateException("kill " + signal + " of " + name() + " failed");
             }

@@ -1,5 +1,6 @@
 package io.gramme.testkit;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.client.Bucket;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 /** Tests the extension through its public API. The tests are ordered because they check reuse of the cluster. */
 @WithGramme
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("smoke")
 class WithGrammeIT {
     private static Bucket<String, String> texts(GrammeClient gramme) {
         return gramme.bucket("texts", Codec.utf8(), Codec.utf8());

@@ -1,5 +1,6 @@
 package io.gramme.chaos.backup;
 
+import org.junit.jupiter.api.Tag;
 import static io.gramme.chaos.backup.BackupFixture.key;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -36,6 +37,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The real agent beside simulated nodes, through accidents, outages and recoveries. */
+@Tag("full")
 class BackupSimTest {
     private static final Duration LEDGER_RETENTION = Duration.ofMinutes(1);
     private static final ClusterShape PURGING = ClusterShape.of(3)

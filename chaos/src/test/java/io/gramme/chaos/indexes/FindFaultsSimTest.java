@@ -1,5 +1,6 @@
 package io.gramme.chaos.indexes;
 
+import org.junit.jupiter.api.Tag;
 import static io.gramme.chaos.indexes.FindFixture.key;
 import static io.gramme.chaos.indexes.FindFixture.numberRows;
 import static io.gramme.chaos.indexes.FindFixture.rows;
@@ -34,6 +35,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A find is complete or fails, during ring changes, builds, failures and overload. */
+@Tag("full")
 class FindFaultsSimTest {
     private static final List<String> ROWS = numberRows(0, 30);
 

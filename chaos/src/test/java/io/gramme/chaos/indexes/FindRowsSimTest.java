@@ -1,5 +1,6 @@
 package io.gramme.chaos.indexes;
 
+import org.junit.jupiter.api.Tag;
 import static io.gramme.chaos.indexes.FindFixture.key;
 import static io.gramme.chaos.indexes.FindFixture.numberRows;
 import static io.gramme.chaos.indexes.FindFixture.rows;
@@ -22,6 +23,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Finds return the rows that gets would, although owners disagree and keys change or expire. */
+@Tag("full")
 class FindRowsSimTest {
     private final FindFixture fixture = new FindFixture();
     private final Cluster cluster = fixture.cluster;

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.TestFactory;
  * Runs every scripted scenario. {@code -Dgramme.plays=NAME} selects one scenario, and {@code -Dgramme.plays.seeds=20}
  * raises the number of seeds in the slow tier.
  */
+@Tag("full")
 class NamedScenariosTest {
     private static final long LAST_SEED = Long.getLong("gramme.plays.seeds", 2);
     private static final String SELECTED = System.getProperty("gramme.plays", "");

@@ -1,5 +1,6 @@
 package io.gramme.cli.backup;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.backup.format.BackupKey;
@@ -13,6 +14,7 @@ import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("full")
 class ScratchTableTest {
     /** With the smaller budget, every part is split again, and single rows exceed it. */
     @ParameterizedTest

@@ -1,5 +1,6 @@
 package io.gramme.cli.certificates;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,6 +19,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Issued certificates pass the JDK's path validation. */
+@Tag("full")
 class CertificateAuthorityTest {
     private static final Instant NOW = Instant.now();
     private static final List<String> HOSTS = List.of("db1.shop.example", "10.0.0.1", "fd00::1", "*.shop.example");

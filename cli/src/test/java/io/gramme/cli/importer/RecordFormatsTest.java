@@ -1,5 +1,6 @@
 package io.gramme.cli.importer;
 
+import org.junit.jupiter.api.Tag;
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests how import reads ordinary files, through {@code --dry-run}. In short samples, ' stands for " and ¶ for LF. */
+@Tag("full")
 class RecordFormatsTest {
     private static final String CSV = """
             id,name,zip,price,sold

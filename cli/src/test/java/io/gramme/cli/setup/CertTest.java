@@ -1,5 +1,6 @@
 package io.gramme.cli.setup;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code gramme cert}, which contacts no node. */
+@Tag("full")
 class CertTest {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 

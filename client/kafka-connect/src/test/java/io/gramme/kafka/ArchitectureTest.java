@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.util.ServiceLoader;
 import org.apache.kafka.connect.source.SourceConnector;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("full")
 class ArchitectureTest {
     @Test
     void usesOnlyThePublicApisOfTheSdkAndOfKafkaConnect() {

@@ -6,9 +6,11 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks which dependencies each package of the starter may use. */
+@Tag("full")
 class ArchitectureTest {
     private static final JavaClasses STARTER = new ClassFileImporter()
             .importUrl(JavaCodec.class.getProtectionDomain().getCodeSource().getLocation());

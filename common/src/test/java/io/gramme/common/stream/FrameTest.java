@@ -1,5 +1,6 @@
 package io.gramme.common.stream;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
+@Tag("full")
 class FrameTest {
     private static final int MAX_BYTES = 1 << 20;
 

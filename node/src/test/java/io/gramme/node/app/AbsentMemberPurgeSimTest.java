@@ -1,5 +1,6 @@
 package io.gramme.node.app;
 
+import org.junit.jupiter.api.Tag;
 import static io.gramme.node.app.DocumentFixture.A;
 import static io.gramme.node.app.DocumentFixture.FALLBACK;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -29,6 +30,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Purges while a member is down. Nodes 0 to 2 own the test's key, and node 3 dies with a hint of it. */
+@Tag("full")
 class AbsentMemberPurgeSimTest {
     private static final int ABSENT = 3;
     private static final Duration PURGE_WAIT = Duration.ofSeconds(90);

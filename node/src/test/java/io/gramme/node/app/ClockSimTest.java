@@ -1,5 +1,6 @@
 package io.gramme.node.app;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A node whose wall clock is far ahead of its peers' does not timestamp writes, and a wrong clock neither shortens nor
  * extends a TTL.
  */
+@Tag("full")
 class ClockSimTest {
     private static final long HOUR_MILLIS = 3_600_000;
 

@@ -1,5 +1,6 @@
 package io.gramme.node.app;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
@@ -24,6 +25,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A whole cluster is lost and restored from the snapshots of its nodes, at other addresses. */
+@Tag("full")
 class ClusterRestoreSimTest {
     /** How long restored members wait for a running cluster while other members are missing. */
     private static final Duration DISCOVERY_WAIT = Duration.ofSeconds(70);

@@ -10,9 +10,11 @@ import io.gramme.ring.Key;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A drained node stops serving clients, and nothing else changes. */
+@Tag("full")
 class DrainSimTest {
     private static final Key KEY = Key.of("cart", "anna");
 

@@ -1,5 +1,6 @@
 package io.gramme.node.app;
 
+import org.junit.jupiter.api.Tag;
 import static io.gramme.node.replication.feed.FeedStart.Initial.COPY;
 import static io.gramme.node.replication.feed.FeedStart.Initial.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Test;
 /**
  * The change feed through dead nodes, purges, compaction and ring changes. Several cases are known from other stores.
  */
+@Tag("full")
 class FeedFaultsSimTest {
     private static final Duration ONE_SECOND = Duration.ofSeconds(1);
     private static final Key KEY = key("k");

@@ -1,5 +1,6 @@
 package io.gramme.node.app;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
  * A node with a full disk rejects new values, and all nodes learn of it. Clients are unaffected while other nodes have
  * space.
  */
+@Tag("full")
 class FullDiskSimTest {
     private static final long VOLUME_BYTES = 8L << 30;
 

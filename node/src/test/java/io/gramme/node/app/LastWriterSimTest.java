@@ -16,9 +16,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Keys of a bucket that changes to last-writer-wins while it is being written. */
+@Tag("full")
 class LastWriterSimTest {
     static final BucketSettings LWW =
             new BucketSettings(null, null, null, null, null, BucketSettings.Siblings.LWW, null, null, null);

@@ -10,9 +10,11 @@ import io.gramme.ring.plan.Edit;
 import io.gramme.ring.plan.PlanRequest;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The purge horizon must move with its partition, because it is the only trace of old purges. */
+@Tag("full")
 class MovedPurgeHorizonSimTest {
     private static final Key DELETED_KEY = Key.of("cart", "anna");
     private static final Key LIVE_KEY = Key.of("cart", "bob");

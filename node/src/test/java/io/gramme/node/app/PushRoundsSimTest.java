@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How a region catches up after a cut. Nodes 0 to 2 are in eu, and 3 to 5 in us. */
+@Tag("full")
 class PushRoundsSimTest {
     private RegionFixture fixture;
     private RegionReplicas replicas;

@@ -21,11 +21,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An orchestrator stops the next node as soon as the previous one is ready, so "ready" must mean "is a replica". */
+@Tag("full")
 class ReadinessSimTest {
     private static final int PORT = 7072;
 

@@ -1,5 +1,6 @@
 package io.gramme.node.app;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.api.http.Response;
@@ -16,6 +17,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Membership, moves and metadata in two regions. The first nodes are in eu, which has the majority of the voters. */
+@Tag("full")
 class RegionMembersSimTest {
     private static final Duration ROUND_TRIP = Duration.ofMillis(200);
     private static final int KEY_COUNT = 40;

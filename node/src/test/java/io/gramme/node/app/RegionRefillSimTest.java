@@ -1,5 +1,6 @@
 package io.gramme.node.app;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.runtime.sim.SimFiles;
@@ -15,6 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A region that has lost the owners of a partition gets their data from the other regions. Node 0 is in eu. */
+@Tag("full")
 class RegionRefillSimTest {
     private static final Duration DETECTION_WAIT = Duration.ofSeconds(40);
     private static final List<String> KEYS =

@@ -1,5 +1,6 @@
 package io.gramme.node.app;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.runtime.sim.SimFiles;
@@ -16,6 +17,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Restores from snapshots in two regions. The first nodes are in eu, the home region. */
+@Tag("full")
 class RegionRestoreSimTest {
     private RegionPurgeFixture purgeFixture;
     private RegionFixture fixture;

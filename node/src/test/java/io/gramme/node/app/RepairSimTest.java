@@ -32,9 +32,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Anti-entropy between complete nodes, with the real storage engine and wire protocol. */
+@Tag("full")
 class RepairSimTest {
     private static final List<Integer> PORTS = List.of(7072, 7172, 7272);
 

@@ -1,5 +1,6 @@
 package io.gramme.node.app;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
  * A restore also sets a node's ring back. These rules keep it from voting on strong keys under a ring that it had
  * already left; the model in {@code chaos/model} shows the writes that are lost without them.
  */
+@Tag("full")
 class RestoreDuringMoveSimTest {
     private static final int NEW_OWNER = 3;
 

@@ -1,5 +1,6 @@
 package io.gramme.node.app;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.runtime.sim.SimFiles;
@@ -11,6 +12,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** Writes that reach a restored node before it has checked its records for purged keys. */
+@Tag("full")
 class RestoreUnderLoadSimTest {
     private static final Key PURGED_KEY = Key.of("cart", "anna");
     private static final Key LIVE_KEY = Key.of("cart", "bob");

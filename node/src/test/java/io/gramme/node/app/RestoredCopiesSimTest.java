@@ -1,5 +1,6 @@
 package io.gramme.node.app;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.api.http.admin.SimHealth;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Backups hold a value that was purged later. Nodes 0 to 2 own its key, and node 3 does not. */
+@Tag("full")
 class RestoredCopiesSimTest {
     private static final int NON_OWNER = 3;
 

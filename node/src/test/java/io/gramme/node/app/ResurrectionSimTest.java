@@ -1,5 +1,6 @@
 package io.gramme.node.app;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Test;
  * One test for each way in which other stores have resurrected deleted values. The letters refer to the table of known
  * cases.
  */
+@Tag("full")
 class ResurrectionSimTest {
     private static final Key KEY = Key.of("cart", "anna");
     private static final Key OTHER_KEY = Key.of("cart", "bob");

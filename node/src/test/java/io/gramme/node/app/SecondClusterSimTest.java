@@ -1,5 +1,6 @@
 package io.gramme.node.app;
 
+import org.junit.jupiter.api.Tag;
 import static io.gramme.node.app.ReadinessSimTest.firstReason;
 import static io.gramme.node.app.ReadinessSimTest.unmetCodes;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An initial member that has lost its data must not bootstrap a second cluster. */
+@Tag("full")
 class SecondClusterSimTest {
     private static final String ONE_SEED = "10.0.0.1:7072";
     private static final String THREE_SEEDS = "10.0.0.1:7072,10.0.0.2:7072,10.0.0.3:7072";

@@ -1,5 +1,6 @@
 package io.gramme.node.app;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three complete nodes serve requests across restarts, a dead node and a clean stop. */
+@Tag("full")
 class ServingSimTest {
     private static final List<Integer> PORTS = List.of(7072, 7172, 7272);
 

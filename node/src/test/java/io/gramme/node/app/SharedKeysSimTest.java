@@ -13,9 +13,11 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes that begin with an empty disk after the cluster's secret has been replaced. */
+@Tag("full")
 class SharedKeysSimTest {
     private static final String OLD_SECRET = "the secret of the founders";
     private static final String NEW_SECRET = "the secret that came after it";

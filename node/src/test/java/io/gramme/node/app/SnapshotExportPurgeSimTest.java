@@ -17,9 +17,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An export omits the purged keys of which a part still has an old copy, and no others. */
+@Tag("full")
 class SnapshotExportPurgeSimTest {
     @Test
     void anUndeliveredHintDoesNotReviveAPurgedValue() throws Exception {

@@ -20,9 +20,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The propagation of access tokens to all nodes. */
+@Tag("full")
 class TokenSpreadSimTest {
     private static AccessTokenSpec spec(String name, Permission... permissions) {
         return new AccessTokenSpec(name, Set.of(permissions), List.of(), 0, 0);

@@ -1,5 +1,6 @@
 package io.gramme.node.app;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
@@ -20,6 +21,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The rate and reported progress of a replacement, on a new disk whose fsyncs take 10 ms. */
+@Tag("full")
 class TransferRateSimTest {
     private final SimCluster cluster = new SimCluster(38);
     private final List<Process> nodes = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.gramme.ring.codec;
 
+import org.junit.jupiter.api.Tag;
 import static io.gramme.ring.RingFixture.changed;
 import static io.gramme.ring.RingFixture.commit;
 import static io.gramme.ring.RingFixture.join;
@@ -34,6 +35,7 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
+@Tag("full")
 class RingCodecTest {
     private static final FeatureLevel LEVEL_2 = new FeatureLevel(2, "0.2");
 

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
  * Checks every plan in random ring histories against the rules and against brute-force shares, and compares its moves
  * with the minimum that brute force or a textbook flow finds.
  */
+@Tag("full")
 class PlannerPropertyTest {
     private static final long SEED = Long.getLong("ring.seed", 20_000);
     /** Some 12 000 plans. */

@@ -22,8 +22,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("full")
 class PlannerTest {
     @Test
     void theSameRingAndRequestGiveTheSamePlan() {

@@ -1,5 +1,6 @@
 package io.gramme.spring.cache;
 
+import org.junit.jupiter.api.Tag;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -30,6 +31,7 @@ import org.springframework.cache.support.SimpleCacheManager;
 
 /** Calls the cache through Spring's interceptor. A call that blocks on the paused store never returns. */
 @Timeout(value = 5, unit = java.util.concurrent.TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("full")
 class GrammeCacheTest {
     private static final JavaCodec CODEC = new JavaCodec(GrammeCacheTest.class.getClassLoader());
 

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.cache.annotation.CacheEvict;
@@ -20,6 +21,7 @@ import reactor.core.scheduler.NonBlocking;
 
 /** Calls the cache through Spring's support for Reactor. A call that blocks on the paused store never returns. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("full")
 class ReactiveCacheTest {
     private final ManualStore store = new ManualStore();
     private final GrammeCache cache = newCache();

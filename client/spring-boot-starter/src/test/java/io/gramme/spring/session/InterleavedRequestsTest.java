@@ -1,5 +1,6 @@
 package io.gramme.spring.session;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.client.Codec;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
  * Interleaves requests at every read, write and clock reading, with pauses of any length and with requests that never
  * finish, and checks that a completed logout, id change or attribute removal is never undone.
  */
+@Tag("full")
 class InterleavedRequestsTest {
     private static final int SEEDS = 4_000;
     private static final long[] TIMEOUT_SECONDS = {20, 1_800, 1_800, 30 * 86_400, -1};

@@ -1,5 +1,6 @@
 package io.gramme.examples.boot;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -129,6 +130,7 @@ class ShopIT {
     }
 
     @Test
+    @Tag("smoke")
     void aLoginChangesTheIdAndALogoutEndsItEverywhere() throws Exception {
         browser.send(0, "PUT", "/basket/apples/1");
         String before = browser.cookie();

@@ -1,5 +1,6 @@
 package io.gramme.node.api.http;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -15,6 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** The state of continuous backups on three nodes, and the alarms that the nodes derive from it. */
+@Tag("full")
 class BackupRouteTest {
     private static final String BACKUP = "/v1/admin/backup";
     private static final String PROGRESS = BACKUP + "/progress";

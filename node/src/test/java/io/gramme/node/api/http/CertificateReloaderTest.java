@@ -1,5 +1,6 @@
 package io.gramme.node.api.http;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,6 +22,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Certificate files that change or become invalid while a node is running. */
+@Tag("full")
 class CertificateReloaderTest {
     private static final long DAY_SECONDS = 86_400;
     private static final TestAuthority CA = new TestAuthority("ca");

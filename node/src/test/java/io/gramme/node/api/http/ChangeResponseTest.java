@@ -1,5 +1,6 @@
 package io.gramme.node.api.http;
 
+import org.junit.jupiter.api.Tag;
 import static io.gramme.node.api.http.StatusTableTest.assertProblem;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,6 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A running change feed: slow and disconnected consumers, tokens, draining and metrics. */
+@Tag("full")
 class ChangeResponseTest {
     private static final String FEED = "/v1/changes/shop";
     private static final String PAGE_ORIGIN = "https://app.example.org";

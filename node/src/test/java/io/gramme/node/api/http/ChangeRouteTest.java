@@ -12,9 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The parameters, cursors and formats of {@code GET /v1/changes/{bucket}}. */
+@Tag("full")
 class ChangeRouteTest {
     private static final String POLL = "/v1/changes/shop?follow=false";
     private static final byte[] EMPTY_BODY = {};

@@ -8,11 +8,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A clear is complete only once its deletes have their quorum, whatever an earlier attempt left behind. */
+@Tag("full")
 class ClearRetryTest {
     private static final String BUCKET = "/v1/clear/chat?timeout=5s";
     private static final String COLLECTION = "/v1/clear/chat/room7?timeout=5s";

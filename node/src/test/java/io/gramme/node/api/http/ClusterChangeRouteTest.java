@@ -1,5 +1,6 @@
 package io.gramme.node.api.http;
 
+import org.junit.jupiter.api.Tag;
 import static io.gramme.node.api.http.StatusTableTest.assertProblem;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The feed of the whole cluster, and the option for strong keys, over HTTP. */
+@Tag("full")
 class ClusterChangeRouteTest {
     private static final String COPY = "/v1/changes?from=start&follow=false";
     private static final String CHANGES = "/v1/changes?follow=false&cursor=";

@@ -14,9 +14,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Collections under the mechanisms that copy or remove records: moves, hinted handoff, anti-entropy and purges. */
+@Tag("full")
 class CollectionMoveTest {
     private static final List<String> ITEMS = numbered("s", 60);
 

@@ -24,12 +24,14 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 
 /** Replays every example of openapi.yaml, and checks that it lacks no route, method or status. */
+@Tag("full")
 class ContractTest {
     private static final Set<String> METHODS = Set.of("get", "head", "put", "post", "delete", "patch");
 

@@ -1,5 +1,6 @@
 package io.gramme.node.api.http;
 
+import org.junit.jupiter.api.Tag;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Documents in snapshots: the restore of one node or of the cluster, and the offline export. */
+@Tag("full")
 class DocumentSnapshotTest {
     private static final String INCREMENT = "{'inc':{'':1}}";
 

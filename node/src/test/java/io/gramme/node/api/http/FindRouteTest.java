@@ -1,5 +1,6 @@
 package io.gramme.node.api.http;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -11,6 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The rows and pages of {@code /v1/find}. */
+@Tag("full")
 class FindRouteTest {
     private final FindFixture finds = FindFixture.start(3);
     private final SimHttpClient client = finds.client(0);

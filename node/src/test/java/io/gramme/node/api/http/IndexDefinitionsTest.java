@@ -1,5 +1,6 @@
 package io.gramme.node.api.http;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -15,6 +16,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** The replication of index definitions under faults. A find must be complete or fail. */
+@Tag("full")
 class IndexDefinitionsTest {
     private static final String INDEX = "/v1/indexes/b/i";
     private static final List<Integer> NODES = List.of(0, 1, 2);

@@ -9,9 +9,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The routes that create, report and drop indexes. */
+@Tag("full")
 class IndexRouteTest {
     private static final String CITY = " {\"fields\":[\"/city\"]}";
 

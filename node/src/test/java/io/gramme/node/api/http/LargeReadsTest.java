@@ -1,5 +1,6 @@
 package io.gramme.node.api.http;
 
+import org.junit.jupiter.api.Tag;
 import static io.gramme.node.api.http.CollectionFixture.PATH;
 import static io.gramme.node.api.http.CollectionFixture.assertOk;
 import static io.gramme.node.api.http.CollectionFixture.numbered;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads share a node's memory for values. The first of two owners coordinates, and the tests occupy its memory. */
+@Tag("full")
 class LargeReadsTest {
     private static final int MIB = 1 << 20;
     private static final int VALUE_BYTES = 256 << 10;

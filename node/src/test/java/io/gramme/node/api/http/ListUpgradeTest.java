@@ -25,9 +25,11 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Bucket lists before the feature level rises, while the nodes fill their name indexes, and afterwards. */
+@Tag("full")
 class ListUpgradeTest {
     private static final int PARTITIONS = 16;
     private static final byte[] NO_PREFIX = {};

@@ -10,9 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code Prefer: queue} on the read of a lock. */
+@Tag("full")
 class LockQueueRouteTest {
     private static final String LOCK = "/v1/locks/jobs/a";
     private static final Duration PROMPTLY = Duration.ofMillis(30);

@@ -7,9 +7,11 @@ import io.gramme.ring.FeatureLevel;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The parameter {@code oversize}, with which an import restores a key that concurrent writes took beyond a limit. */
+@Tag("full")
 class OversizePutTest {
     private static final String DOCUMENT = "/v1/kv/posts/42";
 

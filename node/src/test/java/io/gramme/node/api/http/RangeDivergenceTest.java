@@ -16,12 +16,14 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Range queries over owners whose copies differ. Where a test stops the third owner, the other two form the quorum. */
+@Tag("full")
 class RangeDivergenceTest {
     private static final KeyRecord OLD = value(1, "old");
     private static final KeyRecord NEW = value(2, "new");

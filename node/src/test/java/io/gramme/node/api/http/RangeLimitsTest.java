@@ -1,5 +1,6 @@
 package io.gramme.node.api.http;
 
+import org.junit.jupiter.api.Tag;
 import static io.gramme.node.api.http.CollectionFixture.numbered;
 import static io.gramme.node.api.http.CollectionFixture.tombstone;
 import static io.gramme.node.api.http.CollectionFixture.value;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * The bounds on the work, size and duration of a range's page. Both nodes are owners, and the first coordinates.
  * They have the smallest admission limit, which a page's own reads must not exceed.
  */
+@Tag("full")
 class RangeLimitsTest {
     private static final int MIB = 1 << 20;
 

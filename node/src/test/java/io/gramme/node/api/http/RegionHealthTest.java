@@ -10,9 +10,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What health and {@code /v1/ring} report about other regions. */
+@Tag("full")
 class RegionHealthTest {
     private static RegionFixture startCluster(String layout) {
         return RegionFixture.bootstrap(layout, Duration.ofMillis(100), Map.of("regions.maxLag", "40s"));

@@ -1,5 +1,6 @@
 package io.gramme.node.api.http;
 
+import org.junit.jupiter.api.Tag;
 import static io.gramme.node.api.http.DocumentClient.INCREMENT_VIEWS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The parameter {@code regions} and the header {@code Gramme-Regions}, on whole nodes with 200 ms between regions. */
+@Tag("full")
 class RegionQuorumRouteTest {
     private static final Duration ROUND_TRIP = Duration.ofMillis(200);
     private static final String KEY = "/v1/kv/cart/alice";

@@ -9,9 +9,11 @@ import io.gramme.ring.plan.Edit;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What clients receive about a cluster of several regions from {@code /v1/ring} and from batches. */
+@Tag("full")
 class RingRegionsTest {
     private final RegionFixture fixture = RegionFixture.bootstrap("eu:3,us:3", Duration.ofMillis(100));
 

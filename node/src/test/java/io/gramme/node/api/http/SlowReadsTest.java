@@ -9,9 +9,11 @@ import io.gramme.node.base.runtime.sim.SimPageCache;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node whose disk reads are slow keeps its timeouts, and its event loop stays responsive. */
+@Tag("full")
 class SlowReadsTest {
     /** Larger than a page, so that each record needs its own disk read. */
     private static final String VALUE = "v".repeat(8_192);

@@ -15,9 +15,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Strong keys and locks in the features that all routes share: tokens, client streams, diagnostics and snapshots. */
+@Tag("full")
 class StrongSurfaceTest {
     private static final String KEY = "/v1/strong/shop/lamp";
     private static final String[] RETRY_HEADERS = {"Idempotency-Key", "a", "Gramme-Since", "0", "Gramme-Repeat", "true"

@@ -7,9 +7,11 @@ import io.gramme.node.store.causality.HybridClock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The {@code Gramme-Since} with which a response lets a client begin its next strong change. */
+@Tag("full")
 class SuggestedSinceTest {
     private static final String KEY = "/v1/strong/shop/lamp";
     private static final String ADD = "POST " + KEY + "?add=1";

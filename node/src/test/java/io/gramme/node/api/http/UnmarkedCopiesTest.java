@@ -10,9 +10,11 @@ import io.gramme.node.store.causality.Receipts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Changes that a proxy, a browser or an HTTP library sends twice without marking the second copy. */
+@Tag("full")
 class UnmarkedCopiesTest {
     private static final String KEY = "/v1/strong/shop/lamp";
     private static final String ADD = "POST " + KEY + "?add=1000";

@@ -15,9 +15,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A change wakes the watches of its key on every node. No poll is due at the times at which these tests look. */
+@Tag("full")
 class WakeUpRouteTest {
     private static final Duration BETWEEN_POLLS = Duration.ofMillis(2_700);
     private static final Duration PROMPTLY = Duration.ofMillis(30);

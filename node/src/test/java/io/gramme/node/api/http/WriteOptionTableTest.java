@@ -1,5 +1,6 @@
 package io.gramme.node.api.http;
 
+import org.junit.jupiter.api.Tag;
 import static io.gramme.node.api.http.DocumentClient.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
  *   <li>{@code requireContext} guards the puts of plain keys and items, and deletes always need a context or force.
  * </ul>
  */
+@Tag("full")
 class WriteOptionTableTest {
     /**
      * The columns are put, delete, patch (~) and add (+), and for a lock acquire, renew (n) and release. An {@code

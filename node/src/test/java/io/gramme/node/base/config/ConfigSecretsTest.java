@@ -12,11 +12,13 @@ import java.security.KeyPair;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A secret in the wrong place is an error, and the error does not repeat the secret. */
+@Tag("full")
 class ConfigSecretsTest {
     /** An operator's own secret, which has none of the forms that Gramme generates. */
     private static final String SECRET = "Zq7canaryWv93kLmPx21";

@@ -22,9 +22,11 @@ import org.bouncycastle.asn1.sec.SECObjectIdentifiers;
 import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
 import org.bouncycastle.openssl.jcajce.JceOpenSSLPKCS8EncryptorBuilder;
 import org.bouncycastle.util.io.pem.PemObject;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The errors and warnings about a node's configured certificates and keys. */
+@Tag("full")
 class TlsFilesTest {
     private static final TestAuthority CA = new TestAuthority("ca");
     private static final Issued NODE = CA.server("kv1.example.org", "127.0.0.1", "::1");

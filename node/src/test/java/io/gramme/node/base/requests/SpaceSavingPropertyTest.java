@@ -6,9 +6,11 @@ import io.gramme.node.base.requests.Counts.Count;
 import io.gramme.node.base.runtime.SeededRandomness;
 import java.util.HashMap;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the summary with exact counters. */
+@Tag("full")
 class SpaceSavingPropertyTest {
     private static final int ROUNDS = 10_000;
 

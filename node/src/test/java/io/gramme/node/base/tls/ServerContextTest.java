@@ -1,5 +1,6 @@
 package io.gramme.node.base.tls;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Offers the server each cipher suite of the JDK, in handshakes that run in memory. */
+@Tag("full")
 class ServerContextTest {
     private static final TestAuthority CA = new TestAuthority("ca");
     private static final int BUFFER_BYTES = 1 << 16;

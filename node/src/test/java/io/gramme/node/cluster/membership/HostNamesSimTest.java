@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.membership;
 
+import org.junit.jupiter.api.Tag;
 import io.gramme.node.app.SimLoad;
 import io.gramme.node.app.SimCluster;
 import static io.gramme.node.app.RingChangeFixture.awaitServing;
@@ -15,6 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Nodes that know each other by host name, while the addresses of those names change. */
+@Tag("full")
 class HostNamesSimTest {
     private static final int PORT = 7072;
     private static final String SEEDS = "n1.example:7072,n2.example:7072,n3.example:7072";

@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.register;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
@@ -8,6 +9,7 @@ import org.junit.jupiter.api.Test;
  * Seeded runs with crashes, message loss and duelling proposers. {@code -Dgramme.register.seeds=10000} runs more of
  * them, and {@code -Dgramme.register.seed=N} repeats one.
  */
+@Tag("full")
 class RegisterSimTest {
     private static final long SEEDS = Long.getLong("gramme.register.seeds", 2_000);
 

@@ -22,11 +22,13 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Bootstrap creates at most one cluster, whatever network faults occur. */
+@Tag("full")
 class BootstrapSimTest {
     private static List<Integer> ports(int count) {
         List<Integer> ports = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.topology;
 
+import org.junit.jupiter.api.Tag;
 import io.gramme.node.app.SimLoad;
 import io.gramme.node.app.SimCluster;
 import static io.gramme.ring.FeatureLevel.NEWEST;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The effects of the feature level on a cluster of complete nodes from two releases. */
+@Tag("full")
 class LevelSimTest {
     private static final List<Integer> PORTS = List.of(7072, 7172, 7272);
 

@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.topology;
 
+import org.junit.jupiter.api.Tag;
 import io.gramme.node.app.StrongRegionFixture;
 import io.gramme.node.app.PlanCalls;
 import io.gramme.node.app.RegionFixture;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Ring changes that depend on nodes that are down, and the remedies if nodes fail after the commit. */
+@Tag("full")
 class PlanLivenessSimTest {
     private static final Duration ROUND_TRIP = Duration.ofMillis(80);
     private static final Duration DETECTION_WAIT = Duration.ofSeconds(30);

@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.topology;
 
+import org.junit.jupiter.api.Tag;
 import io.gramme.node.app.SimCluster;
 import io.gramme.node.app.SimLoad;
 import io.gramme.node.app.RingChangeFixture;
@@ -19,6 +20,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** Staging and committing plans on complete nodes. */
+@Tag("full")
 class PlanServiceSimTest {
     private static List<PlanResult> submit(Process process, BiConsumer<PlanService, Consumer<PlanResult>> command) {
         List<PlanResult> results = new ArrayList<>();

@@ -18,11 +18,13 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.LoggerFactory;
 
 /** Nodes of two releases in every order that an operator may try. Each step succeeds or is refused with a reason. */
+@Tag("full")
 class UpgradeOrderSimTest {
     private static final List<Integer> PORTS = List.of(7072, 7172, 7272);
     private static final String RELEASE = FeatureLevel.SUPPORTED.release();

@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.transport;
 
+import org.junit.jupiter.api.Tag;
 import io.gramme.node.app.SimLoad;
 import io.gramme.node.app.SimCluster;
 import static io.gramme.node.app.RingChangeFixture.awaitServing;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** How nodes report faults of the network between them. */
+@Tag("full")
 class BadLinksSimTest {
     private static final int FIRST_PORT = 7100;
 

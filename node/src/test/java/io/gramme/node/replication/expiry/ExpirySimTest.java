@@ -1,5 +1,6 @@
 package io.gramme.node.replication.expiry;
 
+import org.junit.jupiter.api.Tag;
 import io.gramme.node.app.PurgeFixture;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,6 +20,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Complete nodes free the bytes of expired values, and no clock error makes them free those of live values. */
+@Tag("full")
 class ExpirySimTest {
     private static final Key KEY = Key.of("cache", "page");
     private static final String VALUE = "x".repeat(10_000);

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.expiry;
 
+import org.junit.jupiter.api.Tag;
 import io.gramme.node.app.SlowDisk;
 import io.gramme.node.app.ExpiryFixture;
 import io.gramme.node.app.PurgeFixture;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Which records the sweep for expiry events stores again, as seen on one owner. */
+@Tag("full")
 class ExpirySweepSimTest {
     private static final Duration SHORT_TTL = Duration.ofSeconds(5);
     private static final Duration TWO_MINUTES = Duration.ofMinutes(2);

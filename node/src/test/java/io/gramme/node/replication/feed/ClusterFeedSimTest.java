@@ -1,5 +1,6 @@
 package io.gramme.node.replication.feed;
 
+import org.junit.jupiter.api.Tag;
 import io.gramme.node.app.FeedConsumer;
 import io.gramme.node.app.StrongFixture;
 import io.gramme.node.app.RingChangeFixture;
@@ -33,6 +34,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The feed of the whole cluster, and strong keys in feeds. */
+@Tag("full")
 class ClusterFeedSimTest {
     private StrongFixture fixture;
     private FeedConsumer consumer;

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.purge;
 
+import org.junit.jupiter.api.Tag;
 import io.gramme.node.app.PurgeResidue;
 import io.gramme.node.app.PurgeFixture;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,6 +13,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** Every owner purges a dead record once the conditions for a purge hold, and not before. */
+@Tag("full")
 class PurgeSimTest {
     private static final Key KEY = Key.of("cart", "anna");
 

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.rebalance;
 
+import org.junit.jupiter.api.Tag;
 import io.gramme.node.app.LostNodesFixture;
 import io.gramme.node.app.RingChangeFixture;
 import static io.gramme.node.app.LostNodesFixture.KEYS;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Recovery from the permanent loss of several nodes, in clusters whose ring has changed before. */
+@Tag("full")
 class LostNodesSimTest {
     private static LostNodesFixture clusterWithKeys(long seed) throws Exception {
         LostNodesFixture fixture = new LostNodesFixture(seed, Map.of());

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.rebalance;
 
+import org.junit.jupiter.api.Tag;
 import io.gramme.node.app.RingChangeFixture;
 import io.gramme.node.app.SimCluster;
 import static java.nio.charset.StandardCharsets.US_ASCII;
@@ -27,6 +28,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** One scenario for each rule of a move, which fails without that rule. */
+@Tag("full")
 class MoveRulesSimTest {
     private static List<PeerAddress> addresses(List<Process> nodes) {
         return nodes.stream().map(node -> node.spec.address).toList();

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.rebalance;
 
+import org.junit.jupiter.api.Tag;
 import io.gramme.node.app.SimLoad;
 import io.gramme.node.app.RingChangeFixture;
 import io.gramme.node.app.SimCluster;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
  * acknowledged write is lost. {@code -Dgramme.moves.seeds=200} runs more seeds, and {@code -Dgramme.moves.seed=17} runs
  * one.
  */
+@Tag("full")
 class MovesUnderDeathSimTest {
     private static final int SEED_COUNT = Integer.getInteger("gramme.moves.seeds", 4);
     private static final int FIRST_SEED = Integer.getInteger("gramme.moves.first", 1);

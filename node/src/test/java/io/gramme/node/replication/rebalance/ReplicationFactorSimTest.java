@@ -1,5 +1,6 @@
 package io.gramme.node.replication.rebalance;
 
+import org.junit.jupiter.api.Tag;
 import io.gramme.node.app.RingChangeFixture;
 import io.gramme.node.app.StrongFixture;
 import io.gramme.node.app.FeedConsumer;
@@ -43,6 +44,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Changes of N in a running cluster of one region. */
+@Tag("full")
 class ReplicationFactorSimTest {
     private static RegionFixture bootstrap(int nodes, int replicas) {
         return RegionFixture.bootstrap(

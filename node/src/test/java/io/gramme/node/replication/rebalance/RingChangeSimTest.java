@@ -1,5 +1,6 @@
 package io.gramme.node.replication.rebalance;
 
+import org.junit.jupiter.api.Tag;
 import io.gramme.node.app.SimLoad;
 import io.gramme.node.app.RingChangeFixture;
 import io.gramme.node.app.SimCluster;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Ring changes on complete nodes under load. */
+@Tag("full")
 class RingChangeSimTest {
     /**
      * Seeds 102 to 116 once timed out: a write whose owner changed in flight waited for a ring that the node already

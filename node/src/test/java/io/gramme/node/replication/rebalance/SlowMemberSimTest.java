@@ -1,5 +1,6 @@
 package io.gramme.node.replication.rebalance;
 
+import org.junit.jupiter.api.Tag;
 import io.gramme.node.app.SlowMemberFixture;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,6 +9,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** {@code ./chaos/run large-moves} runs the same steps on 100 nodes. */
+@Tag("full")
 class SlowMemberSimTest {
     private static final int NODES = 10;
 

@@ -13,11 +13,13 @@ import io.gramme.ring.plan.JoiningNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Bootstrap and joining with {@code node.region}. */
+@Tag("full")
 class RegionBootstrapSimTest {
     private static final Duration ROUND_TRIP = Duration.ofMillis(200);
 

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.region;
 
+import org.junit.jupiter.api.Tag;
 import io.gramme.node.app.FeedConsumer;
 import io.gramme.node.app.StrongRegionFixture;
 import io.gramme.node.app.RegionFixture;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** Feeds with strong keys in a cluster of two regions, of which {@code eu} is the home region at first. */
+@Tag("full")
 class RegionClusterFeedSimTest {
     private final StrongRegionFixture strong = new StrongRegionFixture("eu:3,us:3");
     private final RegionFixture fixture = strong.regionFixture;

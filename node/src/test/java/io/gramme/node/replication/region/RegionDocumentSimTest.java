@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One document in several regions. Nodes 0 to 2 are in eu, the home region, and 3 to 5 in us. */
+@Tag("full")
 class RegionDocumentSimTest {
     private static final int[] ALL_NODES = {0, 1, 2, 3, 4, 5};
     private static final Duration RECEIPT_RETENTION = Duration.ofMillis(PatchReceipts.RETENTION_MILLIS);

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.region;
 
+import org.junit.jupiter.api.Tag;
 import io.gramme.node.app.StrongRegionFixture;
 import io.gramme.node.app.Node;
 import io.gramme.node.app.StrongCommands;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Clients in both regions add to counters while the home region changes back and forth, each time with a fault. No sum
  * may repeat or fall behind one that was returned before its request began. {@code -Dhandover.seeds=N} runs more seeds.
  */
+@Tag("full")
 class RegionHandoverLoadSimTest {
     private static final int NODE_COUNT = 6;
     private static final int KEY_COUNT = 4;

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.region;
 
+import org.junit.jupiter.api.Tag;
 import io.gramme.node.app.StrongRegionFixture;
 import io.gramme.node.app.RegionFixture;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
  * Changes of the home region, which is eu at first. Most tests block all copies, so that only a takeover transfers
  * data.
  */
+@Tag("full")
 class RegionHandoverSimTest {
     private StrongRegionFixture strong;
     private RegionFixture fixture;

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.region;
 
+import org.junit.jupiter.api.Tag;
 import io.gramme.node.app.PlanCalls;
 import io.gramme.node.app.SlowDisk;
 import io.gramme.node.app.RegionReplicas;
@@ -22,6 +23,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What makes a partition due, and what the lag reports. The last three nodes are in us. */
+@Tag("full")
 class RegionLagSimTest {
     private RegionFixture fixture;
     private RegionReplicas replicas;

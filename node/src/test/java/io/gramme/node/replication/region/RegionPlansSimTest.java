@@ -1,5 +1,6 @@
 package io.gramme.node.replication.region;
 
+import org.junit.jupiter.api.Tag;
 import io.gramme.node.app.SimNodes;
 import io.gramme.node.app.PlanCalls;
 import io.gramme.node.app.RegionFixture;
@@ -18,6 +19,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** An operator adds, changes, removes and loses regions through the admin routes. */
+@Tag("full")
 class RegionPlansSimTest {
     private static final Duration ROUND_TRIP = Duration.ofMillis(80);
     private static final int KEY_COUNT = 20;

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.region;
 
+import org.junit.jupiter.api.Tag;
 import io.gramme.node.app.CrossRegionTraffic;
 import io.gramme.node.app.RegionFixture;
 import io.gramme.node.app.RegionPurgeFixture;
@@ -22,6 +23,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Purges and expiry in two regions. Nodes 0 to 2 are in eu, the home region, and 3 to 5 in us. */
+@Tag("full")
 class RegionPurgeSimTest {
     private static final int[] ALL_NODES = {0, 1, 2, 3, 4, 5};
     private static final Duration SECOND = Duration.ofSeconds(1);

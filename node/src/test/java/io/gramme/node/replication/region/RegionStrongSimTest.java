@@ -1,5 +1,6 @@
 package io.gramme.node.replication.region;
 
+import org.junit.jupiter.api.Tag;
 import io.gramme.node.app.StrongRegionFixture;
 import io.gramme.node.app.RegionFixture;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,6 +21,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Strong keys and locks with the home region eu (nodes 0 to 2) and the region us (nodes 3 to 5). */
+@Tag("full")
 class RegionStrongSimTest {
     private final StrongRegionFixture strong = new StrongRegionFixture("eu:3,us:3", "repair.purgeAfter", "1m");
     private final RegionFixture fixture = strong.regionFixture;

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.region;
 
+import org.junit.jupiter.api.Tag;
 import io.gramme.node.app.FeedConsumer;
 import io.gramme.node.app.RegionFixture;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -24,6 +25,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Feeds, clears, explanations and tokens with the regions eu (nodes 0 to 2) and us (nodes 3 to 5). */
+@Tag("full")
 class RegionSurfaceSimTest {
     private final RegionFixture fixture = RegionFixture.bootstrap("eu:3,us:3", Duration.ofMillis(200));
 

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.region;
 
+import org.junit.jupiter.api.Tag;
 import io.gramme.node.app.RegionReplicas;
 import io.gramme.node.app.RegionFixture;
 import static io.gramme.node.app.RegionReplicas.ROUND_TRIP;
@@ -25,6 +26,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Filling a new region and draining a leaving one. Nodes 0 to 2 are in eu. */
+@Tag("full")
 class RegionTransitionsSimTest {
     private RegionFixture fixture;
     private RegionReplicas replicas;

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.repair;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.background.Background;
@@ -20,6 +21,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
+@Tag("full")
 class ScrubberSimTest {
     private static final int PARTITION = 5;
     private static final Duration WEEK = Duration.ofDays(7);

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.strong;
 
+import org.junit.jupiter.api.Tag;
 import io.gramme.node.app.StrongFixture;
 import io.gramme.node.app.StrongNode;
 import static io.gramme.node.app.StrongCommands.add;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Promises and votes count only once they are durable, in either sync mode. */
+@Tag("full")
 class StrongDurabilitySimTest {
     private static final Duration FSYNC_LATENCY = Duration.ofMillis(100);
 

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.strong;
 
+import org.junit.jupiter.api.Tag;
 import io.gramme.node.app.StrongFixture;
 import io.gramme.node.app.StrongNode;
 import static io.gramme.node.app.StrongCommands.add;
@@ -33,6 +34,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Strong keys whose partition moves. Unless a test states otherwise, {@code d} replaces {@code a}. */
+@Tag("full")
 class StrongMovesSimTest {
     private static final Duration LONG_WAIT = Duration.ofSeconds(30);
 

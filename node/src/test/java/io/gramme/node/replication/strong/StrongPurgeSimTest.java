@@ -1,5 +1,6 @@
 package io.gramme.node.replication.strong;
 
+import org.junit.jupiter.api.Tag;
 import io.gramme.node.app.StrongFixture;
 import io.gramme.node.app.PurgeFixture;
 import io.gramme.node.app.StrongNode;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** Purges and repairs of strong keys. */
+@Tag("full")
 class StrongPurgeSimTest {
     private final StrongFixture fixture = StrongFixture.withThreeNodes(StrongFixture.FAST_PURGE);
     private final StrongNode a = fixture.a;

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.strong;
 
+import org.junit.jupiter.api.Tag;
 import io.gramme.node.app.StrongFixture;
 import io.gramme.node.app.RingChangeFixture;
 import io.gramme.node.app.StrongNode;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Strong keys whose owners have lost promises or votes. */
+@Tag("full")
 class StrongRestoreSimTest {
     private static final Duration LONG_WAIT = Duration.ofSeconds(30);
 

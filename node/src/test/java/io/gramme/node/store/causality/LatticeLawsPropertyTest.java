@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Merge is a join: 12 000 triples of reachable records of one key, tags and aliases among them (a retry repeats its
  * context).
  */
+@Tag("full")
 class LatticeLawsPropertyTest {
     @ParameterizedTest
     @EnumSource(SiblingsMode.class)

@@ -1,5 +1,6 @@
 package io.gramme.node.store.causality;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
  * keeps siblings, which wins every merge. Each later write must nevertheless leave one version, and a reader must see
  * one.
  */
+@Tag("full")
 class LwwAfterKeepTest {
     private static final long NOW_MILLIS = 1_700_000_000_000L;
 

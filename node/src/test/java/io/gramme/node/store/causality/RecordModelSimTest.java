@@ -1,5 +1,6 @@
 package io.gramme.node.store.causality;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -7,6 +8,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * The model against the oracle. More steps: {@code -Dcausality.steps=1000000}; one seed again:
  * {@code -Dcausality.seed=N} (the kind is in the failure's message).
  */
+@Tag("full")
 class RecordModelSimTest {
     private static final int STEPS_PER_RUN = 120;
     private static final long STEPS = Long.getLong("causality.steps", 60_000);

@@ -1,5 +1,6 @@
 package io.gramme.node.store.document;
 
+import org.junit.jupiter.api.Tag;
 import static io.gramme.node.store.causality.KeyRecord.merge;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Checks documents against {@link ReferenceDocument} and the merge laws, over seeded histories. Use {@code
  * -Dgramme.model.seeds=N} for a longer search, and {@code -Dgramme.model.steps=N} for shorter counterexamples.
  */
+@Tag("full")
 class DocumentModelTest {
     private static final int SEEDS = Integer.getInteger("gramme.model.seeds", 50);
     private static final int STEPS = Integer.getInteger("gramme.model.steps", 80);

@@ -1,5 +1,6 @@
 package io.gramme.node.store.storage;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.runtime.sim.SimFiles;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Compares bounded cursors with a sorted map, in both directions. Every key and every gap between keys serves as a
  * bound, which covers the boundaries of all nodes and pages.
  */
+@Tag("full")
 class CursorOrderTest {
     private final NavigableMap<byte[], IndexEntry> model = new TreeMap<>(IndexKey::compare);
     private final Random random = new Random(1);

@@ -1,5 +1,6 @@
 package io.gramme.node.store.storage;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.runtime.sim.SimFiles;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The cost of scanning behind deleted and expired items, counted in steps of the cursor. */
+@Tag("full")
 class DeadRangesTest {
     private static final Partitions PARTITIONS = new Partitions(1);
     private static final Key QUEUE = Key.of("jobs", "queue");

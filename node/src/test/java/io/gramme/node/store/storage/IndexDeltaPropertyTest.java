@@ -1,5 +1,6 @@
 package io.gramme.node.store.storage;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The delta against a {@code TreeMap}, large enough for three levels of nodes. */
+@Tag("full")
 class IndexDeltaPropertyTest {
     private final Random random = new Random(21);
     private final IndexDelta delta = new IndexDelta();

@@ -1,5 +1,6 @@
 package io.gramme.node.store.storage;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.runtime.Files;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The group against a sorted map, over random changes, flushes, merges and restarts. */
+@Tag("full")
 class IndexGroupPropertyTest {
     private static final String DIRECTORY = "index";
     /** Few runs, so that merges are frequent; the first run is large, so that they often leave it out. */

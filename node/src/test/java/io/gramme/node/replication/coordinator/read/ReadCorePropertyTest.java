@@ -29,9 +29,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the core with a model that recomputes everything from each node's actual copy. */
+@Tag("full")
 class ReadCorePropertyTest {
     private static final int SEEDS = 20_000;
     private static final SipHash TREE_KEY = SipHash.withKey(3, 4);

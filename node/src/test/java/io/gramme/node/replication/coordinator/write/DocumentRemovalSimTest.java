@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator.write;
 
+import org.junit.jupiter.api.Tag;
 import io.gramme.node.app.DocumentFixture;
 import io.gramme.node.app.PurgeFixture;
 import static io.gramme.node.app.DocumentFixture.A;
@@ -23,6 +24,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Removals of fields, elements and counters under partitions, on complete nodes. */
+@Tag("full")
 class DocumentRemovalSimTest {
     /** An owner can read and write alone. */
     private final DocumentFixture fixture = new DocumentFixture(

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Increments that count once, and metadata that stays bounded, on complete nodes. */
+@Tag("full")
 class DocumentRetrySimTest {
     @Test
     void anIncrementCountsOnceHoweverLongItsFirstOwnerIsCutOff() {

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator.write;
 
+import org.junit.jupiter.api.Tag;
 import io.gramme.node.app.DocumentFixture;
 import static io.gramme.node.app.DocumentFixture.A;
 import static io.gramme.node.app.DocumentFixture.B;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Attempts that arrive after their receipt is gone, or in another order, on complete nodes. */
+@Tag("full")
 class UnrecognisedRetrySimTest {
     private static final int FLOOD_PATCHES = 1_100;
 

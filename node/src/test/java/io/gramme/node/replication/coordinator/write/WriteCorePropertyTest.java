@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator.write;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.replication.coordinator.Choices;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Compares the core with a model that recomputes everything from the history of events. */
+@Tag("full")
 class WriteCorePropertyTest {
     private static final int SEEDS = 20_000;
 

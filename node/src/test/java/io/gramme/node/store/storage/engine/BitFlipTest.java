@@ -1,5 +1,6 @@
 package io.gramme.node.store.storage.engine;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.runtime.Randomness;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Flips bits in every type of file. Corrupt data is never served, and never appears as a missing key without a report.
  */
+@Tag("full")
 class BitFlipTest {
     private static final int KEYS = 60;
 

@@ -15,9 +15,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Readers of the log, while the engine compacts and crashes concurrently. */
+@Tag("full")
 class ChangeLogTest {
     private static final String PADDING = " ".repeat(300);
 

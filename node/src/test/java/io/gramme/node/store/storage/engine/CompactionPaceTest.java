@@ -12,11 +12,13 @@ import io.gramme.ring.Key;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Disk use stays bounded under overwrites, regardless of the background budget and the speed of the writers. */
+@Tag("full")
 class CompactionPaceTest {
     private static final int SEGMENT_BYTES = 8 << 10;
     /** Eight segments correspond to the 512 MiB of a production node. */

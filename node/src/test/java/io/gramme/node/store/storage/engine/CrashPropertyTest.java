@@ -1,5 +1,6 @@
 package io.gramme.node.store.storage.engine;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
  * The recovered writes include all acknowledged ones and only sent ones. This is checked after every prefix of the
  * engine's disk operations, with torn and reordered unsynced writes. {@code -Dcrash.rounds=N} multiplies the rounds.
  */
+@Tag("full")
 class CrashPropertyTest {
     private static final int ROUNDS = Integer.getInteger("crash.rounds", 1);
     private static final long SEED = Long.getLong("crash.seed", 7_001);

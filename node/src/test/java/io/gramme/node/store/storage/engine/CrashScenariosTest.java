@@ -1,5 +1,6 @@
 package io.gramme.node.store.storage.engine;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.runtime.SeededRandomness;
@@ -18,6 +19,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Specific crash scenarios that lost or resurrected data in similar stores. */
+@Tag("full")
 class CrashScenariosTest {
     private static final String FILLER = "a value that is long enough to fill segments of a few kilobytes soon ";
 

@@ -1,5 +1,6 @@
 package io.gramme.node.store.storage.engine;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.runtime.sim.Crash;
@@ -8,6 +9,7 @@ import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 /** Removed keys leave nothing on the disk, regardless of the keys that remain. */
+@Tag("full")
 class DeletedKeysTest {
     private static final String FILLER = "a value that is long enough to fill segments of a few kilobytes soon ";
     private final EngineFixture fixture = new EngineFixture(SimFiles.empty(), 5);

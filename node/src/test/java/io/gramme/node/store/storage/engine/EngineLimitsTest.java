@@ -1,5 +1,6 @@
 package io.gramme.node.store.storage.engine;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -25,6 +26,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** The requests that the engine rejects, and the faults that stop it. */
+@Tag("full")
 class EngineLimitsTest {
     private static Storage.ReserveOutcome reserve(EngineFixture fixture, WriteKind kind, int bytes) {
         return fixture.storage(EngineFixture.key("k")).reserve(kind, bytes);

@@ -1,5 +1,6 @@
 package io.gramme.node.store.storage.engine;
 
+import org.junit.jupiter.api.Tag;
 import static io.gramme.node.store.tree.TreeComparison.differingLeaves;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
  * The engine against a sorted map, over flushes, merges, compactions and restarts of both kinds. {@code
  * -Dtwin.operations} sets how many operations.
  */
+@Tag("full")
 class EngineModelTest {
     private static final int OPERATIONS = Integer.getInteger("twin.operations", 25_000);
     private static final long SEED = Long.getLong("twin.seed", 31);

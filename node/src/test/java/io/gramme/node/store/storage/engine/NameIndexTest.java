@@ -1,5 +1,6 @@
 package io.gramme.node.store.storage.engine;
 
+import org.junit.jupiter.api.Tag;
 import static io.gramme.node.store.storage.engine.EngineFixture.PARTITIONS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The name index must equal the live keys that hold a value, after any crash, rebuild or fill. */
+@Tag("full")
 class NameIndexTest {
     private EngineFixture fixture = new EngineFixture(SimFiles.empty(), 1, EngineFixture.settings(1));
 

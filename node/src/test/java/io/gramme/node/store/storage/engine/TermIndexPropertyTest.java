@@ -1,5 +1,6 @@
 package io.gramme.node.store.storage.engine;
 
+import org.junit.jupiter.api.Tag;
 import static io.gramme.node.store.storage.engine.TermFixture.BY_A;
 import static io.gramme.node.store.storage.engine.TermFixture.BY_A_AND_B;
 import static io.gramme.node.store.storage.engine.TermFixture.BY_B;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
  * A ready secondary index has exactly the entries of the committed records, after any history. {@code
  * -Dcrash.rounds=N} multiplies the rounds.
  */
+@Tag("full")
 class TermIndexPropertyTest {
     private static final int ROUNDS = Integer.getInteger("crash.rounds", 1);
     private static final List<IndexSpec> INDEXES = List.of(BY_A, BY_B, BY_A_AND_B);

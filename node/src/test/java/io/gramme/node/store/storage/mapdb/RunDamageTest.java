@@ -24,9 +24,11 @@ import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A changed byte in a run is detected: no wrong entry, no false miss, nothing skipped in a scan. */
+@Tag("full")
 class RunDamageTest {
     private static final String RUN = "00000000";
     private static final String RUN_FILE = "index/00000000.run";
