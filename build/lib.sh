@@ -60,16 +60,21 @@ await_conformance_cluster() {
   fi
 }
 
+stop_server() {
+  if [ -n "$server" ]; then
+    kill "$server" 2>/dev/null || true
+    wait "$server" 2>/dev/null || true
+    server=''
+  fi
+}
+
 # An exit trap for scripts that use $gramme to run a local cluster in $work/nodes. It also resumes the process $paused
 # and stops the process $server, if they are set.
 remove_local_cluster() {
   local code=$?
   trap - EXIT
   [ -z "$paused" ] || kill -CONT "$paused" 2>/dev/null || true
-  if [ -n "$server" ]; then
-    kill "$server" 2>/dev/null || true
-    wait "$server" 2>/dev/null || true
-  fi
+  stop_server
   if [ -d "$work/nodes" ]; then
     "$gramme" -q -y local down --dir "$work/nodes" --purge >"$work/down.log" 2>&1 || cat "$work/down.log" >&2
   fi

@@ -15,7 +15,11 @@ concurrency:
 jobs:
   checks:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        lane: [quick, analysis, simulations, integration, documents, clients]
     # .ci/run installs its linters with apt-get, so it runs as root on Debian. The init process reaps stopped nodes.
     container:
       image: debian:12
@@ -37,7 +41,27 @@ jobs:
           node-version: 20
       - uses: actions/cache@v4
         with:
-          path: /root/.m2/repository
-          key: maven-${{ hashFiles('**/pom.xml') }}
-          restore-keys: maven-
-      - run: .ci/run
+          path: |
+            /root/.m2
+            ~/.cache
+          key: ${{ matrix.lane }}-${{ hashFiles('**/pom.xml', '**/package-lock.json', '**/requirements.txt') }}
+          restore-keys: ${{ matrix.lane }}-
+      - run: .ci/run ${{ matrix.lane }}
+
+  newer-jdks:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    strategy:
+      matrix:
+        jdk: [21, 25]
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: ${{ matrix.jdk }}
+          cache: maven
+      - run: ./gramme demo --no-shell
+      - run: ./test
