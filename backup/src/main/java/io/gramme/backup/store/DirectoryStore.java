@@ -92,7 +92,13 @@ public final class DirectoryStore implements ObjectStore {
         if (!directory.equals(base) && !Files.isDirectory(directory)) {
             createDirectory(parent(directory), base);
             Files.createDirectory(directory);
-            sync(parent(directory));
+            try {
+                sync(parent(directory));
+            } catch (IOException e) {
+                // Otherwise a retry would find the directory, and take its name for durable.
+                directory.toFile().delete();
+                throw e;
+            }
         }
     }
 

@@ -65,6 +65,11 @@ final class CoverageFiles implements Files {
     }
 
     @Override
+    public void rewrite(String path, long from, long to) throws IOException {
+        disk.rewrite(path, from, to);
+    }
+
+    @Override
     public void truncate(String path, long length) throws IOException {
         boolean shorter = disk.size(path) > length;
         disk.truncate(path, length);

@@ -32,11 +32,14 @@ public interface Files {
 
     void delete(String path) throws IOException;
 
-    /**
-     * Durably truncates a file. Only recovery uses this, on a tail that was never acknowledged. Truncating to the
-     * current size fsyncs a file that a crashed process left behind.
-     */
+    /** Durably truncates a file. Only recovery uses this, on a tail that was never acknowledged. */
     void truncate(String path, long length) throws IOException;
+
+    /**
+     * Makes a range durable that an earlier process wrote, by writing the same bytes again. The range may extend beyond
+     * the file. An fsync alone is not enough: after a failed one, Linux keeps the pages readable but never writes them.
+     */
+    void rewrite(String path, long from, long to) throws IOException;
 
     /**
      * Whether the path exists. Only "no such file" counts as absent.

@@ -198,6 +198,15 @@ class FilesContractTest {
         }
 
         @Test
+        void aRewriteChangesNeitherTheBytesNorTheSize() throws IOException {
+            String text = "0123456789".repeat(20_000);
+            write("a", text);
+            files.rewrite("a", 7, 150_000);
+            files.rewrite("a", 199_990, 300_000);
+            assertThat(read("a", 0, 300_000)).isEqualTo(text);
+        }
+
+        @Test
         void allocationGrowsTheSizeWithZerosAndKeepsThePosition() throws IOException {
             try (AppendFile file = files.create("a")) {
                 file.append(bytes("ab"));

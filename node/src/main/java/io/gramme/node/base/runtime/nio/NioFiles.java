@@ -1,5 +1,6 @@
 package io.gramme.node.base.runtime.nio;
 
+import java.nio.ByteBuffer;
 import io.gramme.node.base.runtime.Files;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -90,6 +91,25 @@ public final class NioFiles implements Files {
             channel.force(true);
         } catch (NoSuchFileException notFound) {
             throw notFound;
+        } catch (IOException e) {
+            throw withPath(path, e);
+        }
+    }
+
+    @Override
+    public void rewrite(String path, long from, long to) throws IOException {
+        try (FileChannel channel = spares.openWithReserve(
+                () -> FileChannel.open(resolve(path), StandardOpenOption.READ, StandardOpenOption.WRITE))) {
+            ByteBuffer chunk = ByteBuffer.allocate(64 << 10);
+            long position = from;
+            while (position < to) {
+                chunk.clear().limit((int) Math.min(chunk.capacity(), to - position));
+                if (channel.read(chunk, position) < 0) {
+                    break;
+                }
+                position += channel.write(chunk.flip(), position);
+            }
+            channel.force(true);
         } catch (IOException e) {
             throw withPath(path, e);
         }

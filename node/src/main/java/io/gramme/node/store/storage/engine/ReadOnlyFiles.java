@@ -58,6 +58,9 @@ final class ReadOnlyFiles implements Files {
     public void truncate(String path, long length) {}
 
     @Override
+    public void rewrite(String path, long from, long to) {}
+
+    @Override
     public boolean exists(String path) throws IOException {
         return files.exists(path);
     }

@@ -207,13 +207,15 @@ final class Recovery {
                 : truncatedAt != null ? SegmentWalk.ExpectedEnd.TRUNCATED : SegmentWalk.ExpectedEnd.SEALED;
         int from =
                 LogPosition.segment(replay.startPosition()) == segment ? LogPosition.offset(replay.startPosition()) : 0;
+        if (mayBeTorn) {
+            SegmentWalk.rewriteUnconfirmedTail(ports.files(), file, segment, from);
+        }
         SegmentWalk.Result result = new SegmentWalk(
                         file, segment, from, expectation, truncatedAt == null ? 0 : truncatedAt)
                 .walk(replay::visit);
         result.damage().forEach(ports.events()::onLogDamage);
         catalog.get(segment).damaged = !result.damage().isEmpty();
         if (result.hasTornTail()) {
-            // This also fsyncs data that a killed process left only in the page cache.
             ports.files().truncate(SegmentFile.path(segment), result.end());
             truncations.put(segment, result.end());
         }

@@ -42,6 +42,7 @@ public final class SegmentScan {
     private ByteBuffer window;
     private int windowStart;
     private int offset;
+    private int syncedOffset;
     private int badSectors;
     private EndReason endReason = EndReason.STOPPED;
 
@@ -89,6 +90,9 @@ public final class SegmentScan {
             }
             if (!matchesLocation(type, windowOffset)) {
                 return null;
+            }
+            if (type == FrameType.BATCH) {
+                syncedOffset = window.getInt(windowOffset + FrameFormat.HEADER_BYTES + 8);
             }
             offset += frameBytes;
         }
@@ -166,6 +170,11 @@ public final class SegmentScan {
     /** Whether any sector was unreadable, in which case an apparently torn tail may have been complete. */
     boolean hasBadSectors() {
         return badSectors > 0;
+    }
+
+    /** The offset up to which the last batch so far records a successful fsync; 0 before the first batch. */
+    int syncedOffset() {
+        return syncedOffset;
     }
 
     public EndReason endReason() {

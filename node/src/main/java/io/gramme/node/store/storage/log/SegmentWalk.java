@@ -55,6 +55,24 @@ public final class SegmentWalk {
         this.truncatedAt = truncatedAt;
     }
 
+    /**
+     * Makes the frames at the end of the log durable for which no later batch records a successful fsync. If theirs
+     * failed, they are only in the page cache, and a node that replayed them would acknowledge a retry of their writes.
+     * Call it before the replay, so that pages that are evicted in between cannot differ from those that are replayed.
+     *
+     * @param from the offset of a frame before which everything is durable, or 0
+     */
+    public static void rewriteUnconfirmedTail(Files files, Files.ReadFile file, int segment, int from)
+            throws IOException {
+        SegmentWalk walk = new SegmentWalk(file, segment, from, ExpectedEnd.MAY_BE_TORN, 0);
+        int end = walk.walk(frame -> {}).end();
+        if (walk.scan.endReason() == SegmentScan.EndReason.SEALED) {
+            files.rewrite(SegmentFile.path(segment), end, end + FrameFormat.SEAL_FRAME_BYTES);
+        } else {
+            files.rewrite(SegmentFile.path(segment), Math.max(from, walk.scan.syncedOffset()), end);
+        }
+    }
+
     /** Visits every readable frame. */
     public Result walk(Visitor visitor) throws IOException {
         while (true) {

@@ -15,7 +15,10 @@ public sealed interface Crash {
     /** A power cut that loses everything unsynced. */
     record SyncedOnly() implements Crash {}
 
-    /** A process crash (kill -9). The operating system keeps running, so all writes survive. */
+    /**
+     * A process crash (kill -9). The operating system keeps running, so all writes survive. Those whose fsync failed
+     * stay readable, but only until a power cut (Rebello et al., ATC 2020).
+     */
     record Everything() implements Crash {}
 
     /**

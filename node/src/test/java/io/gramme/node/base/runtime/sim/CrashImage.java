@@ -28,17 +28,20 @@ final class CrashImage {
     }
 
     private final Survival survival;
+    private final boolean keepsPageCache;
     private final LongPredicate happened;
     private final IdentityHashMap<Inode, Inode> inodes = new IdentityHashMap<>();
 
-    private CrashImage(Survival survival, LongPredicate happened) {
+    private CrashImage(Survival survival, boolean keepsPageCache, LongPredicate happened) {
         this.survival = survival;
+        this.keepsPageCache = keepsPageCache;
         this.happened = happened;
     }
 
     /** @param happened whether an unsynced operation has been made by now */
     static Directory of(Directory root, Crash crash, LongPredicate happened) {
-        return new CrashImage(survivalOf(root, crash, happened), happened).copyDirectory(root);
+        return new CrashImage(survivalOf(root, crash, happened), crash instanceof Crash.Everything, happened)
+                .copyDirectory(root);
     }
 
     /** The unsynced operations of everything that has or had a name, in the order they were made. */
@@ -104,7 +107,10 @@ final class CrashImage {
     private Inode copyInode(Inode original) {
         Inode copy = inodes.get(original);
         if (copy == null) {
-            copy = new Inode(original.id, survival.contentOf(original));
+            FileContent durable = survival.contentOf(original);
+            boolean differs = keepsPageCache && original.hasFailedForce;
+            copy = new Inode(original.id, durable, (differs ? original.visible : durable).copy());
+            copy.hasFailedForce = differs;
             inodes.put(original, copy);
         }
         copy.linkCount++;

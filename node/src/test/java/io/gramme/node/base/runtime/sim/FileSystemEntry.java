@@ -47,6 +47,8 @@ sealed interface FileSystemEntry {
         final List<Unsynced> unsynced = new ArrayList<>();
         /** The number of names that a process sees. */
         int linkCount;
+        /** Whether an fsync has failed, so that the page cache may hold bytes that the disk lacks. */
+        boolean hasFailedForce;
 
         Inode(long id) {
             this(id, new FileContent());
@@ -54,9 +56,13 @@ sealed interface FileSystemEntry {
 
         /** A file all of whose content is durable. */
         Inode(long id, FileContent durable) {
+            this(id, durable, durable.copy());
+        }
+
+        Inode(long id, FileContent durable, FileContent visible) {
             this.id = id;
             this.durable = durable;
-            this.visible = durable.copy();
+            this.visible = visible;
         }
 
         void write(long sequence, long offset, Slice slice) {
@@ -87,6 +93,7 @@ sealed interface FileSystemEntry {
         /** A failed fsync: the kernel marks the pages clean, so later forces succeed without ever writing them. */
         void loseUnsynced() {
             unsynced.clear();
+            hasFailedForce = true;
         }
 
         static void apply(FileContent content, Unsynced operation) {

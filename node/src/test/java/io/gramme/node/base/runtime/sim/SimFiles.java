@@ -1,5 +1,6 @@
 package io.gramme.node.base.runtime.sim;
 
+import java.nio.ByteBuffer;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.sim.DiskLatency.Access;
 import io.gramme.node.base.runtime.sim.FileSystemEntry.Directory;
@@ -243,6 +244,16 @@ public final class SimFiles implements Files {
             throw new IOException(path + ": cannot cut " + inode.visible.length() + " bytes to " + length);
         }
         resize(inode, length);
+        force(path, inode);
+    }
+
+    @Override
+    public void rewrite(String path, long from, long to) throws IOException {
+        Inode inode = disk.file(path);
+        ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(to - from));
+        beforeRead(path, from, to - from);
+        inode.visible.read(from, bytes);
+        append(path, inode, from, Arrays.copyOf(bytes.array(), bytes.position()));
         force(path, inode);
     }
 

@@ -224,7 +224,13 @@ class SimFilesTest {
         file.force();
 
         assertThat(read(files, "a")).isEqualTo("lostkept");
-        assertThat(read(files.crash(Crash.everything()), "a")).isEqualTo("\0\0\0\0kept");
+        SimFiles restarted = files.crash(Crash.everything()).crash(Crash.everything());
+        restarted.truncate("a", 8);
+        assertThat(read(restarted, "a")).isEqualTo("lostkept");
+        assertThat(read(restarted.crashImage(Crash.syncedOnly()), "a")).isEqualTo("\0\0\0\0kept");
+
+        restarted.rewrite("a", 2, 4);
+        assertThat(read(restarted.crash(Crash.syncedOnly()), "a")).isEqualTo("\0\0stkept");
     }
 
     @Test
