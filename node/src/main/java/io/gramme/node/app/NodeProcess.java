@@ -143,10 +143,14 @@ final class NodeProcess {
                 name, QUEUE_CAPACITY, failure -> onFatal("a task on thread " + name + " threw an exception", failure));
     }
 
+    /** Ends the process, even if the error cannot be logged for lack of memory or descriptors. */
     static void onFatal(String message, Throwable cause) {
-        LOG.error("stopping immediately: {}", OpenFiles.current().explain(message), cause);
-        Logging.flush();
-        Runtime.getRuntime().halt(EXIT_FATAL);
+        try {
+            LOG.error("stopping immediately: {}", OpenFiles.current().explain(message), cause);
+            Logging.flush();
+        } finally {
+            Runtime.getRuntime().halt(EXIT_FATAL);
+        }
     }
 
     /**
@@ -157,6 +161,8 @@ final class NodeProcess {
      */
     static void run(Loaded loaded, Optional<Path> file, Consumer<Running> onStarted)
             throws IOException, InterruptedException {
+        // The event loops would keep a process alive whose start has failed.
+        Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> onFatal("the start failed", failure));
         loaded.warnings().forEach(warning -> LOG.warn("{}", warning));
         Running running = start(loaded, file, UnaryOperator.identity());
         CountDownLatch stopped = new CountDownLatch(1);

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * Divides the process's file descriptor limit, so that idle connections cannot starve the store.
  *
  * @param limit the maximum number of open files and sockets
- * @param open the number currently open
+ * @param open the number currently open; negative if none was left to count them
  */
 record OpenFiles(long limit, long open) {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme");
@@ -45,8 +45,17 @@ record OpenFiles(long limit, long open) {
     static OpenFiles current() {
         OperatingSystemMXBean system = ManagementFactory.getOperatingSystemMXBean();
         return system instanceof UnixOperatingSystemMXBean unix && unix.getMaxFileDescriptorCount() > 0
-                ? new OpenFiles(unix.getMaxFileDescriptorCount(), unix.getOpenFileDescriptorCount())
+                ? new OpenFiles(unix.getMaxFileDescriptorCount(), countOpen(unix))
                 : new OpenFiles(Long.MAX_VALUE, 0);
+    }
+
+    /** Counting needs a descriptor too. Without one, Linux JDKs throw and others return -1. */
+    private static long countOpen(UnixOperatingSystemMXBean system) {
+        try {
+            return system.getOpenFileDescriptorCount();
+        } catch (InternalError noDescriptor) {
+            return -1;
+        }
     }
 
     /**
@@ -105,7 +114,6 @@ record OpenFiles(long limit, long open) {
 
     /** Prefixes an error message if descriptors are exhausted, so that the disk is not blamed. */
     String explain(String message) {
-        // Counting descriptors needs one too, so a failed count (negative) also means exhaustion.
         boolean exhausted = limit < Long.MAX_VALUE && (open < 0 || limit - open < MIN_FREE);
         return exhausted
                 ? "this process has reached its limit of " + limit + " open files: " + remedy() + "; original error: "

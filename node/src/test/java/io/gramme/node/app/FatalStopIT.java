@@ -1,5 +1,11 @@
 package io.gramme.node.app;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.ref.Reference;
+import java.util.ArrayList;
+import java.util.List;
+import java.io.FileInputStream;
+import java.io.InputStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.config.GrammeConfig.Log;
@@ -22,7 +28,9 @@ class FatalStopIT {
 
     enum Scenario {
         SLOW_OUTPUT,
-        BLOCKED_OUTPUT
+        BLOCKED_OUTPUT,
+        NO_DESCRIPTORS,
+        NO_MEMORY
     }
 
     @Test
@@ -36,11 +44,25 @@ class FatalStopIT {
         assertThat(run(Scenario.BLOCKED_OUTPUT)).doesNotContain("stopping immediately");
     }
 
+    @Test
+    void namesTheOpenFileLimitIfNoDescriptorIsLeft() throws Exception {
+        assertThat(run(Scenario.NO_DESCRIPTORS)).contains("limit of 512 open files", "ulimit", "the disk failed");
+    }
+
+    @Test
+    void endsTheProcessIfTheErrorCannotBeFormatted() throws Exception {
+        assertThat(run(Scenario.NO_MEMORY)).doesNotContain("sector 7");
+    }
+
     /** Returns the log, once the process has ended with the exit code of a fatal error. */
     private String run(Scenario scenario) throws Exception {
         Path log = directory.resolve("log");
         Path errors = directory.resolve("errors");
         Process process = new ProcessBuilder(
+                        "sh",
+                        "-c",
+                        "ulimit -n 512 && exec \"$@\"",
+                        "sh",
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
                         "-cp",
@@ -55,7 +77,7 @@ class FatalStopIT {
         } finally {
             process.destroyForcibly();
         }
-        assertThat(Files.readString(errors)).doesNotContain("Exception");
+        assertThat(Files.readString(errors)).doesNotContain("Exception", "Error");
         assertThat(process.exitValue()).isEqualTo(1);
         return Files.readString(log);
     }
@@ -68,7 +90,33 @@ class FatalStopIT {
             Executor writer = scenario == Scenario.BLOCKED_OUTPUT ? task -> {} : onceAwaitedBy(Thread.currentThread());
             Logging.installQueued(new Log(LogLevel.INFO, LogFormat.TEXT), System.out, writer);
             LoggerFactory.getLogger("io.gramme").info("an earlier line");
-            NodeProcess.onFatal("the disk failed", new IOException("sector 7"));
+            IOException cause = new IOException("sector 7") {
+                @Override
+                public String getMessage() {
+                    if (scenario == Scenario.NO_MEMORY) {
+                        throw new OutOfMemoryError("Metaspace");
+                    }
+                    return super.getMessage();
+                }
+            };
+            List<InputStream> open = scenario == Scenario.NO_DESCRIPTORS ? useUpDescriptors(cause) : List.of();
+            NodeProcess.onFatal("the disk failed", cause);
+            Reference.reachabilityFence(open);
+        }
+
+        /** A node loads its classes from open jars. Here each needs a descriptor, so they are loaded first. */
+        private static List<InputStream> useUpDescriptors(IOException cause) {
+            LoggerFactory.getLogger(NodeProcess.class.getName()).warn("limit {}", OpenFiles.current().limit(), cause);
+            Logging.flush();
+            List<InputStream> open = new ArrayList<>();
+            try {
+                MethodHandles.lookup().ensureInitialized(NodeProcess.class);
+                while (true) {
+                    open.add(new FileInputStream("/dev/null"));
+                }
+            } catch (IOException | IllegalAccessException exhausted) {
+                return open;
+            }
         }
 
         /** Starts a task only when the thread waits, so that no line is written merely by winning a race. */
