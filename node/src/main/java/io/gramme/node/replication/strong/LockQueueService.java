@@ -138,7 +138,7 @@ final class LockQueueService implements ShardWatches.Queues {
     }
 
     private QueuePlace onJoin(JoinQueue join, NodeId node) {
-        long ticket = join.ticket() == NO_TICKET
+        long ticket = join.ticket() == NO_TICKET || queues.endUnusedTurn(join.key(), join.ticket())
                 ? queues.newTicket(shard.ports.clock().wallMicros())
                 : join.ticket();
         QueuePlace place = queues.join(join.key(), ticket, node, nowMillis());

@@ -48,6 +48,19 @@ final class LockQueues {
         return lastTicket;
     }
 
+    /**
+     * Ends the turn of a waiter that returns although the lock was not granted, and returns whether it had one. That
+     * waiter needs a new ticket, or its failing acquires would keep a free lock from all others.
+     */
+    boolean endUnusedTurn(Key key, long ticket) {
+        Place place = queueOf(key).get(ticket);
+        if (place == null || !place.hasTurn) {
+            return false;
+        }
+        remove(key, List.of(ticket));
+        return true;
+    }
+
     QueuePlace join(Key key, long ticket, NodeId node, long nowMillis) {
         if (waiters >= MAX_WAITERS && !queueOf(key).containsKey(ticket)) {
             return new QueuePlace(NO_TICKET, true);

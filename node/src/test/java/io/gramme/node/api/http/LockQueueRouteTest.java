@@ -101,6 +101,22 @@ class LockQueueRouteTest {
     }
 
     @Test
+    void aWaiterWhoseAcquireFailsLosesItsPlace() {
+        startWithHeldLock(3);
+        SimRequest failing = join(1);
+        SimRequest next = join(2);
+        release();
+        cluster.runUntil("the first waiter has its turn", failing::isDone);
+        client(1).expect(400, "POST " + LOCK + "?ttl=1ms");
+        SimRequest returned = join(1, failing.response().header("Preference-Applied"));
+        cluster.run(step);
+        assertThat(returned.isDone()).isFalse();
+        assertThat(next.response().status()).isEqualTo(404);
+        acquire();
+        assertServedInOrder(List.of(returned));
+    }
+
+    @Test
     void aTicketKeepsItsPlaceAcrossRequestsAndNodes() {
         startWithHeldLock(3);
         SimRequest timedOut = join(0, "queue, wait=1");
