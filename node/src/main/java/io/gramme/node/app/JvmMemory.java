@@ -1,7 +1,6 @@
 package io.gramme.node.app;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
-import io.gramme.node.base.admission.ReadMemory;
 import java.lang.management.ManagementFactory;
 
 /** The memory limits of this JVM. */
@@ -13,8 +12,8 @@ record JvmMemory(long heapBytes, long directBytes) {
     }
 
     /** G1 may need twice a large value's size, and rendering needs more. Unsent responses are in direct memory. */
-    ReadMemory newReadMemory() {
-        return new ReadMemory(Math.min(heapBytes / 8, directBytes / 3));
+    long readMemoryBytes() {
+        return Math.min(heapBytes / 8, directBytes / 3);
     }
 
     /** Returns 0 if the option is not set or not known to this JVM; the limit then equals that of the heap. */

@@ -1,5 +1,6 @@
 package io.gramme.node.app;
 
+import io.gramme.node.base.admission.ReadMemory;
 import com.codahale.metrics.MetricRegistry;
 import io.gramme.common.pem.PemException;
 import io.gramme.node.api.http.CertificateReloader;
@@ -413,6 +414,7 @@ final class NodeProcess {
         LoopPorts writerPorts = new LoopPorts(
                 writer, (delayMillis, task) -> loops.get(0).schedule(delayMillis, () -> writer.execute(task)));
         JvmMemory memory = JvmMemory.current();
+        NodeMetrics recorders = NodeMetrics.of(metrics);
         return new NodePorts(
                 clock,
                 randomness,
@@ -425,10 +427,10 @@ final class NodeProcess {
                 adminExecutor,
                 directory -> new MapDbRuns(files, directory),
                 this::transport,
-                NodeMetrics.of(metrics),
+                recorders,
                 NodeProcess::onFatal,
                 sizes -> sizes.scaledToMemory(memory.heapBytes(), memory.directBytes()),
-                memory.newReadMemory(),
+                new ReadMemory(memory.readMemoryBytes(), recorders.admission()),
                 FeatureLevel.SUPPORTED,
                 traces == null ? SpanSink.NONE : traces.spans());
     }

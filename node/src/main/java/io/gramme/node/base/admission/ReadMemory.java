@@ -1,5 +1,6 @@
 package io.gramme.node.base.admission;
 
+import io.gramme.node.base.metrics.AdmissionMetrics;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -16,11 +17,17 @@ public final class ReadMemory {
     public static final int SMALL_BYTES = 64 << 10;
 
     private final long limitBytes;
+    private final AdmissionMetrics metrics;
     private final Map<String, Long> bytesByRequest = new HashMap<>();
     private volatile long totalBytes;
 
     public ReadMemory(long limitBytes) {
+        this(limitBytes, AdmissionMetrics.NONE);
+    }
+
+    public ReadMemory(long limitBytes, AdmissionMetrics metrics) {
         this.limitBytes = limitBytes;
+        this.metrics = metrics;
     }
 
     /** Returns a hold that belongs to no node, for work that has its own bounds. */
@@ -37,9 +44,15 @@ public final class ReadMemory {
         return totalBytes;
     }
 
+    /** Records that a read was refused for lack of room. */
+    public void countRefusal() {
+        metrics.shed(AdmissionMetrics.ShedReason.READ_MEMORY);
+    }
+
     /** Counts bytes that belong to no running request, or frees them if negative. */
     public synchronized void addUnsent(long bytes) {
         totalBytes += bytes;
+        metrics.setReadMemoryBytes(totalBytes);
     }
 
     /** Whether the other requests hold less than the limit. */
@@ -56,6 +69,7 @@ public final class ReadMemory {
             return false;
         }
         totalBytes += bytes;
+        metrics.setReadMemoryBytes(totalBytes);
         bytesByRequest.merge(requestId, bytes, (held, added) -> held + added == 0 ? null : held + added);
         return true;
     }

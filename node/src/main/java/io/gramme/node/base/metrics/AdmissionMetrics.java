@@ -20,6 +20,9 @@ public interface AdmissionMetrics {
     /** Sets the current limit on concurrent requests per shard. */
     default void setInFlightLimit(int requests) {}
 
+    /** Sets the memory that the node holds for reads of large values. */
+    default void setReadMemoryBytes(long bytes) {}
+
     /** The origin of a request. */
     enum RequestOrigin implements Label {
         CLIENT("client"),
@@ -44,6 +47,8 @@ public interface AdmissionMetrics {
         INFLIGHT("inflight"),
         /** Too many requests are waiting for disk reads. */
         QUEUE_DELAY("queue_delay"),
+        /** Other reads hold the memory for large values. */
+        READ_MEMORY("read_memory"),
         DEADLINE("deadline"),
         DRAINING("draining"),
         /** Too many requests are waiting for other regions, which does not indicate local overload. */

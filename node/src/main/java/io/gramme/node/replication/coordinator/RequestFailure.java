@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator;
 
+import io.gramme.node.base.admission.ReadMemory;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.ring.Epoch;
 import java.util.List;
@@ -58,7 +59,8 @@ public record RequestFailure(
     }
 
     /** The refusal of a read whose value the node has no room to keep. */
-    public static RequestFailure readMemoryFull() {
+    public static RequestFailure readMemoryFull(ReadMemory memory) {
+        memory.countRefusal();
         String detail = "this node's memory for reads of large values is full; retry, or read fewer of them at once";
         return of(Reason.OVERLOADED, Outcome.NONE, detail);
     }

@@ -110,6 +110,9 @@ class LargeReadsTest {
         leaveFree(3 * VALUE_BYTES);
 
         assertThat(getConcurrently(5, target)).extracting(Response::status).containsExactly(200, 200, 200, 503, 503);
+        cluster.run(Duration.ofSeconds(1));
+        assertThat(cluster.admin(0).get("/metrics").text().lines().filter(line -> line.contains("read_memory")))
+                .contains("gramme_shed_total{reason=\"read_memory\"} 2", "gramme_read_memory_bytes " + occupiedBytes);
         leaveFree(0);
         client.expectRejected(503, "overloaded", "GET " + target);
     }

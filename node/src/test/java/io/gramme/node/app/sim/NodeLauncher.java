@@ -132,7 +132,7 @@ public record NodeLauncher(
                 metrics,
                 process.fatalHandler(),
                 adjustEngineSettings,
-                new ReadMemory(READ_MEMORY_BYTES),
+                new ReadMemory(READ_MEMORY_BYTES, metrics.admission()),
                 maxLevel,
                 spans);
         Node node = Node.open(config, ports);

@@ -22,7 +22,6 @@ final class BatchMemory {
             413,
             "response-too-large",
             "the earlier results of this batch already exceed 32 MiB; read this key in another batch");
-    private static final Problem MEMORY_FULL = Problem.of(RequestFailure.readMemoryFull());
 
     private final ReadMemory memory;
     private final String requestId;
@@ -42,7 +41,7 @@ final class BatchMemory {
         if (resultBytes > MAX_RESULT_BYTES) {
             return TOO_LARGE;
         }
-        return (wasRefused || resultBytes > MIB) && !memory.hasRoomFor(requestId) ? MEMORY_FULL : null;
+        return (wasRefused || resultBytes > MIB) && !memory.hasRoomFor(requestId) ? memoryFull() : null;
     }
 
     /** Counts the result of an operation, or returns the problem that must replace it. */
@@ -57,11 +56,15 @@ final class BatchMemory {
         if (bytes > MIB && resultBytes > MAX_RESULT_BYTES) {
             return TOO_LARGE;
         } else if (isLarge && resultBytes > MIB && !memory.hasRoomFor(requestId)) {
-            return MEMORY_FULL;
+            return memoryFull();
         }
         resultBytes += bytes;
         hold.add(isLarge ? COPIES * bytes : bytes);
         return null;
+    }
+
+    private Problem memoryFull() {
+        return Problem.of(RequestFailure.readMemoryFull(memory));
     }
 
     private static List<Sibling> valuesOf(Object result) {

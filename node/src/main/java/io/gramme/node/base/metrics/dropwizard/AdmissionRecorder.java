@@ -8,11 +8,13 @@ final class AdmissionRecorder implements AdmissionMetrics {
     private final LabeledMetrics<RequestOrigin, Counter> inflight;
     private final LabeledMetrics<ShedReason, Counter> shed;
     private final Instruments.SettableGauge limit;
+    private final Instruments.SettableGauge readMemory;
 
     AdmissionRecorder(Instruments instruments) {
         this.inflight = instruments.counters(Families.INFLIGHT, RequestOrigin.class);
         this.shed = instruments.counters(Families.SHED, ShedReason.class);
         this.limit = instruments.settableGauge(Families.INFLIGHT_LIMIT);
+        this.readMemory = instruments.settableGauge(Families.READ_MEMORY);
     }
 
     @Override
@@ -33,5 +35,10 @@ final class AdmissionRecorder implements AdmissionMetrics {
     @Override
     public void setInFlightLimit(int requests) {
         limit.set(requests);
+    }
+
+    @Override
+    public void setReadMemoryBytes(long bytes) {
+        readMemory.set(bytes);
     }
 }

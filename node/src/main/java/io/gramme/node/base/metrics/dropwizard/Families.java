@@ -112,6 +112,8 @@ final class Families {
     static final Family SHED = Family.counter("gramme_shed_total", "Requests rejected by admission control.", "reason");
     static final Family INFLIGHT_LIMIT =
             Family.gauge("gramme_inflight_limit", "Current limit on concurrent requests per shard.");
+    static final Family READ_MEMORY =
+            Family.gauge("gramme_read_memory_bytes", "Large values held for reads and unsent responses.");
 
     static final Family FSYNC_SECONDS =
             Family.secondsHistogram("gramme_log_fsync_seconds", "Duration of an fsync of the log.");
@@ -319,6 +321,7 @@ final class Families {
             INFLIGHT,
             SHED,
             INFLIGHT_LIMIT,
+            READ_MEMORY,
             FSYNC_SECONDS,
             SYNCED_RECORDS,
             LOG_BYTES,

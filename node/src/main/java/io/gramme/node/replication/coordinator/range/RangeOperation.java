@@ -313,7 +313,7 @@ public final class RangeOperation implements RequestTimer.Timed {
                 slot.failure = failure;
             } else if (slot.listed != null && !request.memory().tryAdd(slot.listed.valueBytes())) {
                 slot.listed = null;
-                slot.failure = RequestFailure.readMemoryFull();
+                slot.failure = RequestFailure.readMemoryFull(shard.ports.readMemory());
             }
             if (!slots.isEmpty()) {
                 advance();

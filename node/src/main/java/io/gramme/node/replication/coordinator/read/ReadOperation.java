@@ -151,7 +151,7 @@ public final class ReadOperation implements RequestTimer.Timed {
             memory.add(record.valueBytes());
         } else if (!memory.tryAdd(record.valueBytes())) {
             abandoned = true;
-            onRead.accept(new QuorumRead.Failed(RequestFailure.readMemoryFull()));
+            onRead.accept(new QuorumRead.Failed(RequestFailure.readMemoryFull(shard.ports.readMemory())));
         }
         return !abandoned;
     }
@@ -169,7 +169,7 @@ public final class ReadOperation implements RequestTimer.Timed {
             return;
         }
         if (isKnownNotToFit()) {
-            onRead.accept(new QuorumRead.Failed(RequestFailure.readMemoryFull()));
+            onRead.accept(new QuorumRead.Failed(RequestFailure.readMemoryFull(shard.ports.readMemory())));
             return;
         }
         shard.timer.add(this);
