@@ -171,6 +171,9 @@ public final class RealNode {
         builder.environment().putAll(environment);
         if (distribution != null) {
             builder.environment().put("GRAMME_NODE_OPTS", String.join(" ", jvmOptions));
+        } else if (!settings.containsKey("storage.maxHeadroom")) {
+            // A laptop's disk is often more than 90 % full. The distribution of an older release lacks this setting.
+            builder.environment().putIfAbsent("GRAMME_STORAGE_MAX_HEADROOM", "1GiB");
         }
         try {
             Files.writeString(configFile(), NodeYaml.render(settings));

@@ -167,7 +167,8 @@ public final class LocalCluster {
                             + " was copied from");
         }
         LocalNodeFile.updateDataDir(node);
-        node.managedDirectory().start(Map.of("GRAMME_NODE_OPTS", JVM_OPTIONS));
+        // A laptop's disk is often more than 90 % full, with many gigabytes free.
+        node.managedDirectory().start(Map.of("GRAMME_NODE_OPTS", JVM_OPTIONS, "GRAMME_STORAGE_MAX_HEADROOM", "1GiB"));
     }
 
     /** Stops a node gracefully, or with {@code kill -9} if {@code kill}, and waits for the process to exit. */

@@ -41,10 +41,11 @@ record NodeStore(Engine engine, ClusterKeys keys) {
                         () -> hooks.slowSyncs()
                                 .observe(ports.metrics().storage().get())),
                 ports.readers());
+        long volumeBytes = ports.files().space().totalBytes();
         Engine engine = Engine.open(
                 ports.engineSizes()
-                        .apply(settings(config, keys, ports.shards().size()))
-                        .scaledToVolume(ports.files().space().totalBytes()),
+                        .apply(settings(config, keys, ports.shards().size(), volumeBytes))
+                        .scaledToVolume(volumeBytes),
                 enginePorts);
         return new NodeStore(engine, keys);
     }
@@ -58,7 +59,7 @@ record NodeStore(Engine engine, ClusterKeys keys) {
                 () -> engine.compact((segments, bytes) -> {}));
     }
 
-    private static EngineSettings settings(GrammeConfig config, ClusterKeys keys, int shards) {
+    private static EngineSettings settings(GrammeConfig config, ClusterKeys keys, int shards, long volumeBytes) {
         GrammeConfig.Storage storage = config.storage();
         SyncMode sync = storage.sync() == GrammeConfig.Sync.GROUP ? SyncMode.GROUP : SyncMode.INTERVAL;
         LogSettings base = LogSettings.DEFAULT;
@@ -71,7 +72,7 @@ record NodeStore(Engine engine, ClusterKeys keys) {
                 storage.syncInterval().toMillis(),
                 base.preallocate(),
                 new LogSettings.DiskLimits(
-                        1 - storage.highWatermarkPercent() / 100.0, base.disk().maxReserveBytes()));
+                        storage.freeFraction(volumeBytes), base.disk().maxReserveBytes()));
         return EngineSettings.of(new Partitions(config.replication().partitions()), keys.treeKey(), shards)
                 .withLog(log);
     }

@@ -117,7 +117,8 @@ final class ConfigBuilder {
                 values.get(Schema.SYNC),
                 values.get(Schema.SYNC_INTERVAL),
                 values.get(Schema.SEGMENT_SIZE),
-                values.get(Schema.HIGH_WATERMARK));
+                values.get(Schema.HIGH_WATERMARK),
+                values.get(Schema.MAX_HEADROOM));
     }
 
     private Repair repair() {

@@ -162,8 +162,21 @@ public record GrammeConfig(
      *
      * @param segmentBytes the size of a log segment
      * @param highWatermarkPercent the disk usage above which writes are rejected
+     * @param maxHeadroomBytes the free space with which they are accepted nevertheless
      */
-    public record Storage(Sync sync, Duration syncInterval, long segmentBytes, int highWatermarkPercent) {}
+    public record Storage(
+            Sync sync,
+            Duration syncInterval,
+            long segmentBytes,
+            int highWatermarkPercent,
+            Optional<Long> maxHeadroomBytes) {
+        /** The fraction of a volume that must be free for new values. */
+        public double freeFraction(long volumeBytes) {
+            return Math.min(
+                    1 - highWatermarkPercent / 100.0,
+                    maxHeadroomBytes.map(bytes -> (double) bytes / volumeBytes).orElse(1.0));
+        }
+    }
 
     /** When a write counts as stored. */
     public enum Sync {

@@ -227,6 +227,12 @@ final class Schema {
             ValueTypes.percent(50, 98),
             "90%",
             "Disk usage above which writes are rejected. Reads, deletes and repair continue.");
+    static final Setting<Optional<Long>> MAX_HEADROOM = add(
+            "storage.maxHeadroom",
+            ValueTypes.optionalSize("1GiB", "16TiB"),
+            "",
+            "Free space with which writes are accepted even above `highWatermark`, for a large disk that other files"
+                    + " fill. `gramme local` sets 1GiB.");
 
     static final Setting<Duration> HINTS_MAX_AGE = add(
             "hints.maxAge",

@@ -218,9 +218,17 @@ final class ValueTypes {
     }
 
     static ValueType<Optional<String>> optionalPath() {
-        Function<String, String> path = path().parser();
+        return optional("a path", path().parser());
+    }
+
+    static ValueType<Optional<Long>> optionalSize(String min, String max) {
+        ValueType<Long> size = size(min, max);
+        return optional(size.expected(), size.parser());
+    }
+
+    private static <T> ValueType<Optional<T>> optional(String expected, Function<String, T> parser) {
         return new ValueType<>(
-                "a path, or empty", text -> text.isEmpty() ? Optional.empty() : Optional.of(path.apply(text)));
+                expected + ", or empty", text -> text.isEmpty() ? Optional.empty() : Optional.of(parser.apply(text)));
     }
 
     static <T> ValueType<List<T>> list(ValueType<T> element, int max) {

@@ -50,9 +50,10 @@ public record DiskSpaceState(Level level, Files.Space space, long requiredBytes)
         return level != Level.AMPLE;
     }
 
-    /** Whether less than a hundredth of the disk is left for ordinary writes. */
+    /** Whether less than a hundredth of the disk is left for ordinary writes, or less if its headroom is capped. */
     public boolean isNearlyFull() {
-        return isFull() || space.freeBytes() - requiredBytes < space.totalBytes() / 100;
+        long marginBytes = Math.min(space.totalBytes() / 100, Math.max(requiredBytes, 1L << 30));
+        return isFull() || space.freeBytes() - requiredBytes < marginBytes;
     }
 
     /** Describes the free and the required space, for messages. */
