@@ -230,6 +230,13 @@ class LauncherIT {
                 .contains("the jdk/bin/java is Java " + version + ": set JAVA_HOME");
     }
 
+    @Test
+    void reportsAJavaThatIsTooOldBehindAWrapper() throws Exception {
+        Path launcher = install(dir.resolve("g"));
+        write("the jdk/bin/java", "#!/bin/sh\n[ $1 = -fullversion ] && echo 'openjdk full version \"11.0.21+9\"' >&2\n");
+        assertThat(run(Map.of(), List.of(launcher.toString(), "version"))).contains("is Java 11.0.21: set JAVA_HOME");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"server", "health", "shell"})
     void allowsNativeAccessOnNewerJavaEvenIfTheFlagsAreReplaced(String command) throws Exception {

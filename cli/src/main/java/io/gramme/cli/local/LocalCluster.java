@@ -1,5 +1,7 @@
 package io.gramme.cli.local;
 
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.channels.FileChannel;
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.Await;
 import io.gramme.cli.api.CliResponse;
@@ -173,7 +175,23 @@ public final class LocalCluster {
 
     /** Stops a node gracefully, or with {@code kill -9} if {@code kill}, and waits for the process to exit. */
     public void stop(LocalNode node, boolean kill) throws IOException {
-        node.managedDirectory().stop(node.name(), kill);
+        if (!node.managedDirectory().stop(node.name(), kill) && isLocked(node)) {
+            throw new CommandFailure(
+                    ExitCodes.CONFLICT,
+                    node.name() + " is running in a process that the CLI did not start",
+                    "stop it where it was started");
+        }
+    }
+
+    /** Finds a node that the list of processes does not show: without {@code /proc}, or in another container. */
+    private static boolean isLocked(LocalNode node) throws IOException {
+        try (FileChannel file = FileChannel.open(node.directory().resolve("data/meta/LOCK"))) {
+            return file.tryLock(0, Long.MAX_VALUE, true) == null;
+        } catch (NoSuchFileException neverStarted) {
+            return false;
+        } catch (OverlappingFileLockException lockedInThisProcess) {
+            return true;
+        }
     }
 
     /**

@@ -105,10 +105,7 @@ public record ManagedNodeDirectory(Path directory, String logName) {
 
     /** Starts {@code gramme} with these arguments, after {@code environment} has edited the inherited variables. */
     public void start(List<String> arguments, Consumer<Map<String, String>> environment) throws IOException {
-        List<String> command = new ArrayList<>();
-        if (Files.isExecutable(Path.of("/usr/bin/setsid"))) {
-            command.add("/usr/bin/setsid");
-        }
+        List<String> command = new ArrayList<>(detachedFromTerminal(Path.of("/usr/bin/setsid")));
         command.add(launcher().toString());
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command)
@@ -119,6 +116,13 @@ public record ManagedNodeDirectory(Path directory, String logName) {
         environment.accept(builder.environment());
         long logOffset = logFile().toFile().length();
         writePidFile(builder.start().toHandle(), logOffset);
+    }
+
+    /** The start of a command that survives Ctrl-C. macOS has no setsid, but a JVM keeps ignoring ignored signals. */
+    static List<String> detachedFromTerminal(Path setsid) {
+        return Files.isExecutable(setsid)
+                ? List.of(setsid.toString())
+                : List.of("/bin/sh", "-c", "trap '' INT TSTP; exec \"$0\" \"$@\"");
     }
 
     void writePidFile(ProcessHandle process) throws IOException {

@@ -1,5 +1,8 @@
 package io.gramme.cli.local;
 
+import java.nio.channels.FileChannel;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -78,6 +81,26 @@ class NodeProcessIT {
         Files.writeString(directory.resolve("pid"), process.pid() + ANOTHER_START_TIME);
         assertThat(run("node", "stop").err()).contains("n1 has stopped");
         assertThat(process.toHandle().isAlive()).isFalse();
+    }
+
+    @Test
+    void doesNotPurgeTheDataOfARunningNodeWhoseProcessItCannotFind() throws IOException {
+        LocalCluster cluster = LocalCluster.create(directory, 1, 27900);
+        Path meta = Files.createDirectories(cluster.nodes().get(0).directory().resolve("data/meta"));
+        try (FileChannel file = FileChannel.open(meta.resolve("LOCK"), CREATE, WRITE)) {
+            file.lock();
+            assertThat(run("local", "down", "--purge").err()).contains("n1 is running");
+            assertThat(meta).exists();
+        }
+        assertThat(run("local", "down", "--purge").err()).contains("their data was deleted");
+        assertThat(meta).doesNotExist();
+    }
+
+    @Test
+    void aNodeSurvivesCtrlCWithoutSetsid() throws Exception {
+        List<String> command = new ArrayList<>(ManagedNodeDirectory.detachedFromTerminal(directory.resolve("absent")));
+        command.addAll(List.of("sh", "-c", "kill -s INT $$; echo survived"));
+        assertThat(new ProcessBuilder(command).start().getInputStream()).hasContent("survived");
     }
 
     /** The parent, {@code cat}, never waits for its child, like the first process of many containers. */
