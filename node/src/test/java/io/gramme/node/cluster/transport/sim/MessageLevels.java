@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.transport.sim;
 
+import io.gramme.node.cluster.transport.MapMessage;
 import io.gramme.node.cluster.transport.Message;
 import io.gramme.node.cluster.transport.MessageCodec;
 import io.gramme.node.cluster.transport.Request;
@@ -12,7 +13,8 @@ import java.util.function.Supplier;
  * release decodes every message, so it would not notice.
  *
  * <p>A request needs the level of its sender's ring. A reply needs only the highest level of any sender so far, because
- * a node may receive a request before the ring that allows it.
+ * a node may receive a request before the ring that allows it. So does the push of a metadata map, which follows a
+ * peer's announcement of that map.
  */
 public final class MessageLevels {
     private FeatureLevel highest = FeatureLevel.FIRST;
@@ -42,7 +44,7 @@ public final class MessageLevels {
         if (senderLevel.number() > highest.number()) {
             highest = senderLevel;
         }
-        FeatureLevel level = message instanceof Request ? senderLevel : highest;
+        FeatureLevel level = message instanceof Request && !(message instanceof MapMessage.Push) ? senderLevel : highest;
         if (!MessageRegistry.maySend(message.getClass(), level)) {
             throw new AssertionError(message.getClass().getSimpleName() + " was sent at feature level " + level
                     + ", below its level in MessageRegistry");
