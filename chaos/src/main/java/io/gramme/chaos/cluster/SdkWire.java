@@ -30,6 +30,7 @@ public final class SdkWire implements Wire {
     private final SimLoop loop;
     private final Randomness random;
     private final Map<String, StreamConnection> connections = new HashMap<>();
+    private long disconnectedUntilNanos;
     private boolean reliable;
     private boolean closed;
 
@@ -45,10 +46,20 @@ public final class SdkWire implements Wire {
         return Duration.ofMillis(MAX_DELAY_MILLIS);
     }
 
+    /** Breaks all connections and refuses new ones for a while, even beyond {@link #heal}. */
+    public void disconnect(Duration duration) {
+        disconnectedUntilNanos = loop.nowNanos() + duration.toNanos();
+        cutConnections();
+    }
+
+    private void cutConnections() {
+        new TreeMap<>(connections).values().forEach(StreamConnection::cut);
+    }
+
     @Override
     public CompletableFuture<RawAnswer> send(URI address, RawRequest request, Duration timeout) {
         CompletableFuture<RawAnswer> response = new CompletableFuture<>();
-        if (nodeAt(address) == null) {
+        if (nodeAt(address) == null || loop.nowNanos() < disconnectedUntilNanos) {
             after(Duration.ZERO, () -> fail(response, "connection refused", false, false));
             return response;
         }
@@ -136,6 +147,6 @@ public final class SdkWire implements Wire {
     @Override
     public void close() {
         closed = true;
-        new TreeMap<>(connections).values().forEach(StreamConnection::cut);
+        cutConnections();
     }
 }

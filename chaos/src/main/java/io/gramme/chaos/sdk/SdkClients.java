@@ -16,22 +16,23 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Runs the applications on two clients of the SDK, which may be in different regions. */
+/** Runs the applications on clients of the SDK, which may be in different regions. */
 public final class SdkClients {
     /** The bucket of the plain and strong keys. */
     static final String BUCKET = "sdk";
     /** The merge bucket. */
     static final String COUNTER_BUCKET = "sdk-counters";
 
-    private static final int CLIENTS = 2;
+    private static final int SHARED_CLIENTS = 2;
     private static final int DATA_PORT = 7070;
     private static final Duration VERIFY_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration VERIFY_PAUSE = Duration.ofMillis(500);
 
     private final Cluster cluster;
     private final SdkCalls calls;
-    private final List<SdkWire> wires = new ArrayList<>();
-    private final List<GrammeClient> clients = new ArrayList<>();
+    /** The clients that the applications share, followed by those that an application has requested for itself. */
+    private final List<Connected> clients = new ArrayList<>();
+
     private final List<Application> applications = new ArrayList<>();
     private final boolean usesCounters;
     private Duration maxDelay = Duration.ZERO;
@@ -44,6 +45,9 @@ public final class SdkClients {
      */
     public record Conditions(boolean strongKeys, boolean counters) {}
 
+    /** A client and its network. */
+    record Connected(GrammeClient client, SdkWire wire) {}
+
     public SdkClients(Cluster cluster, Conditions conditions, Consumer<String> problems, CoverageCollector coverage) {
         this.cluster = cluster;
         this.calls = new SdkCalls(problems, coverage);
@@ -54,6 +58,7 @@ public final class SdkClients {
         }
         if (conditions.strongKeys) {
             applications.add(new UniqueNames(calls, cluster.simulation().loop()::nowNanos));
+            applications.add(new ExclusiveJobs(calls, cluster.simulation().loop(), this::connect));
         }
     }
 
@@ -68,7 +73,7 @@ public final class SdkClients {
 
     /** Begins one call, or a batch of several. */
     public void startCalls(Randomness random) {
-        while (clients.size() < CLIENTS) {
+        while (clients.size() < SHARED_CLIENTS) {
             connect(random.fork("client " + clients.size()));
         }
         if (usesCounters) {
@@ -77,7 +82,7 @@ public final class SdkClients {
                     .limit(1)
                     .forEach(node -> DocumentClients.createMergeBucket(node, COUNTER_BUCKET));
         }
-        GrammeClient client = clients.get(random.nextInt(CLIENTS));
+        GrammeClient client = clients.get(random.nextInt(SHARED_CLIENTS)).client;
         Batch batch = random.nextInt(4) == 0 ? client.batch() : null;
         for (int remaining = batch == null ? 1 : 1 + random.nextInt(4); remaining > 0; remaining--) {
             applications.get(random.nextInt(applications.size())).startCall(client, batch, random);
@@ -87,7 +92,7 @@ public final class SdkClients {
         }
     }
 
-    private void connect(Randomness random) {
+    private Connected connect(Randomness random) {
         int members = cluster.shape().nodes();
         String region = cluster.shape().topology().regionOf(random.nextInt(members));
         GrammeClient.Builder builder =
@@ -98,13 +103,14 @@ public final class SdkClients {
             }
         }
         SdkWire wire = new SdkWire(cluster, random.fork("wire"));
-        wires.add(wire);
-        clients.add(SimulatedClients.build(builder, wire));
+        Connected connected = new Connected(SimulatedClients.build(builder, wire), wire);
+        clients.add(connected);
+        return connected;
     }
 
     /** Ends the faults of the clients' network. */
     public void heal() {
-        wires.forEach(wire -> maxDelay = wire.heal());
+        clients.forEach(connected -> maxDelay = connected.wire.heal());
     }
 
     /** Waits until no call or delayed request is in flight. */
@@ -121,7 +127,7 @@ public final class SdkClients {
     public void verify() {
         if (!clients.isEmpty()) {
             applications.forEach(this::verify);
-            clients.forEach(GrammeClient::close);
+            clients.forEach(connected -> connected.client.close());
         }
     }
 
@@ -130,7 +136,7 @@ public final class SdkClients {
         for (long remaining = VERIFY_TIMEOUT.dividedBy(VERIFY_PAUSE);
                 remaining > 0 && !completed.contains(true);
                 remaining--) {
-            application.verify(clients.get(0), completed::add);
+            application.verify(clients.get(0).client, completed::add);
             cluster.runUntil(VERIFY_TIMEOUT, calls::isIdle);
             if (!completed.contains(true)) {
                 cluster.run(VERIFY_PAUSE);

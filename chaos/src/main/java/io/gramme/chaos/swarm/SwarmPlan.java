@@ -200,6 +200,7 @@ public record SwarmPlan(
 
     /**
      * Whether applications use the SDK beside the other clients. Their oracles allow for no loss of acknowledged data.
+     * Every such plan with strong keys uses it, because only the SDK reaches watches and the queues of locks.
      */
     boolean usesSdk() {
         boolean keepsData = !losesData()
@@ -208,7 +209,7 @@ public record SwarmPlan(
                 && steps.stream()
                         .noneMatch(
                                 step -> step.action() == Action.REGION_LOSS || step.action() == Action.REGION_REMOVAL);
-        return keepsData && new SeededRandomness(seed).fork("sdk").nextInt(5) < 2;
+        return keepsData && (hasStrongKeys() || new SeededRandomness(seed).fork("sdk").nextInt(5) < 2);
     }
 
     /** Whether the run has secondary indexes, and therefore JSON values. */
