@@ -17,7 +17,6 @@ public final class Call<R> {
     private @Nullable R result;
     private long runnableNanosAtEnd;
     private int resultCount;
-    private boolean lost;
 
     Call(String machine, SimLoop loop, int budgetMillis) {
         this.machine = machine;
@@ -31,15 +30,6 @@ public final class Call<R> {
         resultCount++;
         result = received;
         runnableNanosAtEnd = loop.runnableNanos();
-    }
-
-    /** Records that no result will arrive, because the connection broke or the client cancelled. */
-    void markLost() {
-        lost = true;
-    }
-
-    public boolean isLost() {
-        return lost;
     }
 
     /** The machine that the request was sent to. */

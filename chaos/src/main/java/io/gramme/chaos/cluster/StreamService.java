@@ -25,35 +25,20 @@ import io.gramme.node.replication.coordinator.ListResult;
 import io.gramme.node.store.causality.EncodedContexts;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Serves a node's data routes over client streams, on its first event loop. Records the coordinator's requests and
- * results, so that the frames can be checked against them.
- */
+/** Serves a node's data routes over client streams, on its first event loop. The request tap observes them. */
 final class StreamService {
     private static final int TIMEOUT_MILLIS = 2_000;
 
     private final RunningNode running;
-    private final NodePorts ports;
     private final Streams streams;
-    private final Map<String, ObservedRequest> observed = new HashMap<>();
-
-    /**
-     * One request and its result, as seen at the coordinator.
-     *
-     * @param wallMillis the node's clock when it responded
-     */
-    record ObservedRequest(Object request, Object result, long wallMillis) {}
 
     StreamService(RunningNode running, NodePorts ports, Ring ring) {
         Node node = running.node();
         this.running = running;
-        this.ports = ports;
         LoopPorts loop = ports.shards().get(0);
         List<byte[]> contextKeys = node.contextKeys(ring.shape().cluster());
         DataServices services = new DataServices(
@@ -82,12 +67,6 @@ final class StreamService {
         return streams.open(new StreamClient(null, null, "client"), port);
     }
 
-    /** Removes and returns the record of a request, or {@code null} if it never reached the coordinator. */
-    @Nullable
-    ObservedRequest removeObserved(String requestId) {
-        return observed.remove(requestId);
-    }
-
     private final class ObservedCoordinator implements Coordinator {
         private final Coordinator delegate;
 
@@ -100,9 +79,6 @@ final class StreamService {
             Consumer<Object> observer = running.observe(request);
             delegate.execute(request, result -> {
                 observer.accept(result);
-                observed.put(
-                        request.requestId(),
-                        new ObservedRequest(request, result, ports.clock().wallMillis()));
                 onResult.accept(result);
             });
         }

@@ -1,6 +1,5 @@
 package io.gramme.chaos.documents;
 
-import io.gramme.chaos.cluster.ClientTransport;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.base.runtime.Randomness;
@@ -27,7 +26,6 @@ final class ChangeCall {
     private final DocumentChange change;
     private final WriteRequest request;
     private final Behavior behavior;
-    private final ClientTransport transport;
     private final Randomness random;
     private Consumer<Boolean> endListener = outcomeKnown -> {};
     private int awaitedAttempt;
@@ -108,9 +106,7 @@ final class ChangeCall {
             DocumentChange change,
             WriteRequest request,
             Behavior behavior,
-            ClientTransport transport,
             Randomness random) {
-        this.transport = transport;
         this.clients = clients;
         this.change = change;
         this.request = request;
@@ -143,7 +139,7 @@ final class ChangeCall {
         unknownOutcomes++;
         int machine = chooseMachine(attempt);
         WriteRequest sent = attemptRequest(budgetMillis, mark);
-        clients.send(transport, machine, sent, result -> onResult(attempt, machine, sent, result));
+        clients.send(machine, sent, result -> onResult(attempt, machine, sent, result));
         boolean hedges = attempt == 1 && behavior.hedgeMillis > 0 && behavior.maxAttempts() > 1;
         clients.after(hedges ? behavior.hedgeMillis : budgetMillis + TIMEOUT_MARGIN_MILLIS, () -> retryOrEnd(attempt));
     }

@@ -1,11 +1,9 @@
 package io.gramme.chaos.documents;
 
 import io.gramme.chaos.cluster.Call;
-import io.gramme.chaos.cluster.ClientTransport;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RegionQuorums;
 import io.gramme.chaos.cluster.RunningNode;
-import io.gramme.chaos.cluster.StreamClientTransport;
 import io.gramme.chaos.documents.DocumentHistory.ViewConditions;
 import io.gramme.chaos.oracle.ReadCheck;
 import io.gramme.chaos.oracle.ResponderTracker;
@@ -14,6 +12,7 @@ import io.gramme.chaos.reach.CoverageCollector;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.ReadResult;
@@ -55,25 +54,14 @@ public final class DocumentClients {
     private final Observers observers;
     private final ClockSkewMonitor clockSkew;
     private final WriteChecks writeChecks;
-    private final ClientTransport direct;
-    private final ClientTransport streams;
     private final Map<Key, DocumentHistory> histories = new LinkedHashMap<>();
     private final Map<String, DocumentChange> changes = new HashMap<>();
-    private final Map<@Nullable RequestId, DocumentChange> changesById = new HashMap<>();
 
     /** A stack, which all keys share. */
     private final Deque<Sender> idleSenders = new ArrayDeque<>();
 
     private int senderCount;
     private boolean stopped;
-
-    /**
-     * The conditions of a run that determine which guarantees apply.
-     *
-     * @param fixedOwners whether there is one region, whose owners never change and never lose an acknowledged write
-     * @param streams whether half of the clients use client streams
-     */
-    public record Conditions(boolean fixedOwners, boolean streams) {}
 
     /** @param onCall receives each call and its machine, to check that it gets one response in time */
     public record Observers(
@@ -82,19 +70,15 @@ public final class DocumentClients {
     /** @param number the number of its next patch */
     private record Sender(String name, long number) {}
 
+    /** @param fixedOwners whether there is one region, whose owners never change and never lose an acknowledged write */
     public DocumentClients(
-            Cluster cluster, ResponderTracker responderTracker, Conditions conditions, Observers observers) {
+            Cluster cluster, ResponderTracker responderTracker, boolean fixedOwners, Observers observers) {
         this.responderTracker = responderTracker;
         this.cluster = cluster;
 
         this.observers = observers;
         this.clockSkew = new ClockSkewMonitor(cluster);
-        this.writeChecks = new WriteChecks(cluster, this, responderTracker, conditions.fixedOwners);
-        this.direct = ClientTransport.direct(cluster);
-        this.streams = conditions.streams
-                ? new StreamClientTransport(
-                        cluster, () -> observers.coverage.count(CoverageEvent.DOCUMENT_STREAMED), () -> {})
-                : direct;
+        this.writeChecks = new WriteChecks(cluster, this, responderTracker, fixedOwners);
     }
 
     /** Whether a key is in the merge bucket. */
@@ -165,10 +149,9 @@ public final class DocumentClients {
         return histories.computeIfAbsent(key, unused -> new DocumentHistory(key, clockSkew, observers.problems));
     }
 
-    /** Returns the change of a request. Over a client stream, the node chooses the id for its logs. */
     @Nullable
     DocumentChange changeOf(WriteRequest request) {
-        return changesById.getOrDefault(request.id(), changes.get(request.requestId()));
+        return changes.get(request.requestId());
     }
 
     /** Starts to build a change. Some machine must be running. */
@@ -184,25 +167,18 @@ public final class DocumentClients {
         Sender sender = behavior.retryMode() == ChangeCall.RetryMode.SEQUENCE && !patch.isPutOrDelete()
                 ? acquireSender()
                 : null;
-        // A stream carries a TTL instead of the expiry time, and only a request id links its forwards to the change.
-        boolean mayStream =
-                expiryMillis == 0 && (behavior.retryMode() != ChangeCall.RetryMode.NEVER || !patch.isPutOrDelete());
-        ClientTransport transport = mayStream && random.nextInt(2) == 0 ? streams : direct;
         RequestId id = null;
         if (sender != null) {
-            id = transport.sequenceId(sender.name, sender.number);
+            id = Mutation.Patch.sequenceId(sender.name, sender.number);
         } else if (behavior.retryMode() != ChangeCall.RetryMode.NEVER) {
-            id = transport.idempotencyId(new RequestId(random.nextLong(), random.nextLong()));
-        }
-        if (id != null) {
-            changesById.put(id, change);
+            id = new RequestId(random.nextLong(), random.nextLong());
         }
         Integer w = random.nextInt(4) == 0 ? 1 + random.nextInt(3) : null;
         DocumentView base = change.contextView;
         WriteRequest request = new WriteRequest(
                 change.key,
                 patch.mutation(expiryMillis, sender != null),
-                base == null ? null : transport.roundTrip(change.key, base.context()),
+                base == null ? null : base.context(),
                 id,
                 new WriteRequest.Options(
                         w,
@@ -219,7 +195,7 @@ public final class DocumentClients {
                 .map(RunningNode::ring)
                 .anyMatch(ring -> ring != null && ring.level().number() < RETRIES_LEVEL);
         history(change.key).begin(change, expiryMillis);
-        new ChangeCall(this, change, request, behavior, transport, random).start(outcomeKnown -> {
+        new ChangeCall(this, change, request, behavior, random).start(outcomeKnown -> {
             if (!outcomeKnown) {
                 count(CoverageEvent.PATCH_UNKNOWN);
             } else if (sender != null) {
@@ -233,9 +209,9 @@ public final class DocumentClients {
     }
 
     /** Sends one attempt. A machine that is down refuses the connection. */
-    void send(ClientTransport transport, int machine, WriteRequest request, Consumer<WriteResult> onResult) {
+    void send(int machine, WriteRequest request, Consumer<WriteResult> onResult) {
         if (isUsable(machine)) {
-            trackCall(transport.write(machine, request, onResult), machine);
+            trackCall(cluster.node(machine).write(request, onResult), machine);
         } else {
             onResult.accept(RequestFailure.of(Reason.STARTING, Outcome.NONE, "connection refused"));
         }
@@ -271,13 +247,12 @@ public final class DocumentClients {
         Integer r = random.nextInt(3) == 0 ? 1 + random.nextInt(3) : null;
         ReadRequest request = new ReadRequest(key, r, null, Cluster.BUDGET_MILLIS, false, null, "read")
                 .withRegions(RegionQuorums.choose(cluster, random));
-        ClientTransport transport = random.nextInt(2) == 0 ? streams : direct;
-        Call<ReadResult> call = transport.read(machine, request, (result, endWallMillis) -> {
+        Call<ReadResult> call = node.read(request, result -> {
             ViewConditions conditions = readConditions(
                     node,
                     startNanos,
                     responderTracker.of(node.region(), request, result),
-                    Math.min(wallMillis, endWallMillis));
+                    Math.min(wallMillis, node.wallMillis()));
             if (result instanceof ReadResult.Found found) {
                 onView.accept(check(key, found.view(), conditions));
             } else if (result instanceof ReadResult.NotFound notFound) {

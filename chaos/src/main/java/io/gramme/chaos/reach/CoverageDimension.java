@@ -28,7 +28,6 @@ public enum CoverageDimension {
     FEEDS(CoverageEvent.FEED_COMPARED),
     CLUSTER_FEEDS(CoverageEvent.CLUSTER_FEED_COMPARED),
     BACKUPS(CoverageEvent.BACKUP_COMPARED),
-    STREAMS(CoverageEvent.STREAM_ANSWERED),
     SDK(CoverageEvent.SDK_CART_CHECKED),
     SDK_LOCKS(CoverageEvent.SDK_LOCK_GRANTED),
     BUCKET_SETTINGS(CoverageEvent.SETTING_CHANGED, CoverageEvent.SETTING_PENDING),

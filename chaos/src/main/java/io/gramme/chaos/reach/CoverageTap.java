@@ -11,6 +11,8 @@ import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteStatus;
 import io.gramme.node.cluster.transport.StrongMessage.Prepare;
 import io.gramme.node.cluster.transport.StrongMessage.Promise;
+import io.gramme.node.cluster.transport.WatchMessage.QueuePlace;
+import io.gramme.node.cluster.transport.WatchMessage.Wake;
 import io.gramme.node.cluster.transport.WireLimits;
 import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.causality.KeyRecord;
@@ -56,6 +58,10 @@ final class CoverageTap implements MessageTap {
             coverage.count(CoverageEvent.STRONG_TAKEOVER);
         } else if (message instanceof Promise promise && isPurged(promise.record())) {
             coverage.count(CoverageEvent.STRONG_PURGED);
+        } else if (message instanceof Wake) {
+            coverage.count(CoverageEvent.WAKE_SENT);
+        } else if (message instanceof QueuePlace) {
+            coverage.count(CoverageEvent.LOCK_QUEUE_JOINED_REMOTELY);
         }
         next.onMessage(machine, message);
     }

@@ -1,7 +1,6 @@
 package io.gramme.chaos.sdk;
 
 import io.gramme.chaos.cluster.Cluster;
-import io.gramme.chaos.cluster.SdkWire;
 import io.gramme.chaos.documents.DocumentClients;
 import io.gramme.chaos.reach.CoverageCollector;
 import io.gramme.chaos.reach.CoverageEvent;
@@ -102,7 +101,7 @@ public final class SdkClients {
                 builder.endpoint("http://" + cluster.machine(machine).name() + ":" + DATA_PORT);
             }
         }
-        SdkWire wire = new SdkWire(cluster, random.fork("wire"));
+        SdkWire wire = new SdkWire(cluster, random.fork("wire"), calls::count);
         Connected connected = new Connected(SimulatedClients.build(builder, wire), wire);
         clients.add(connected);
         return connected;

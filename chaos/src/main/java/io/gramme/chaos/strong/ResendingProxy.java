@@ -8,7 +8,6 @@ import io.gramme.node.replication.coordinator.StrongCommand;
 import io.gramme.node.replication.coordinator.StrongRequest;
 import io.gramme.node.replication.coordinator.StrongResult;
 import io.gramme.node.store.causality.Receipts;
-import io.gramme.node.store.causality.RequestId;
 import io.gramme.ring.Key;
 import java.util.function.Consumer;
 
@@ -95,11 +94,6 @@ final class ResendingProxy implements RetriedCall.Port {
                 onEnd.run();
             }
         });
-    }
-
-    @Override
-    public RequestId idempotencyId(RequestId generated) {
-        return network.idempotencyId(generated);
     }
 
     @Override

@@ -52,9 +52,6 @@ final class RetriedCall {
         /** Sends a request to a random machine. Returns {@code false} if that is not running. */
         boolean send(StrongRequest request, Randomness random, Consumer<StrongResult> onResult);
 
-        /** Returns the request id that nodes see when the client generates the given one. */
-        RequestId idempotencyId(RequestId generated);
-
         void after(long millis, Runnable task);
 
         void count(CoverageEvent event);
@@ -106,7 +103,7 @@ final class RetriedCall {
         this.behavior = behavior;
         this.random = random;
         boolean needsId = command.isChange() && behavior.maxAttempts > 1;
-        this.id = needsId ? port.idempotencyId(new RequestId(random.nextLong(), random.nextLong())) : null;
+        this.id = needsId ? new RequestId(random.nextLong(), random.nextLong()) : null;
     }
 
     /** @param version any number; a recent version avoids a round trip */

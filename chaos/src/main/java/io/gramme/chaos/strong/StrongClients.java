@@ -3,7 +3,6 @@ package io.gramme.chaos.strong;
 import io.gramme.chaos.cluster.Call;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
-import io.gramme.chaos.cluster.StreamClientTransport;
 import io.gramme.chaos.reach.CoverageCollector;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.history.CheckResult;
@@ -15,7 +14,6 @@ import io.gramme.node.base.runtime.sim.SimLoop;
 import io.gramme.node.replication.coordinator.StrongCommand;
 import io.gramme.node.replication.coordinator.StrongRequest;
 import io.gramme.node.replication.coordinator.StrongResult;
-import io.gramme.node.store.causality.RequestId;
 import io.gramme.node.store.causality.Sibling;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
@@ -57,7 +55,6 @@ public final class StrongClients {
     private final StrongHistory history;
     private final StrongListCheck listCheck;
     private final StrongChanges changes;
-    private final StreamClientTransport streams;
     private final Set<Key> keys = new LinkedHashSet<>();
     private final Set<Key> cutKeys = new HashSet<>();
     private final Map<Key, Integer> cutCounts = new HashMap<>();
@@ -79,9 +76,8 @@ public final class StrongClients {
      * @param maxDelay the maximum delay of a message
      * @param firstClockStepNanos when the first wall clock steps, counted from {@link #begin}; {@link Long#MAX_VALUE}
      *     if none does
-     * @param streams whether half of the calls use client streams
      */
-    public record Conditions(Duration maxDelay, long firstClockStepNanos, boolean streams) {
+    public record Conditions(Duration maxDelay, long firstClockStepNanos) {
         boolean clocksAgree() {
             return firstClockStepNanos == Long.MAX_VALUE;
         }
@@ -105,8 +101,6 @@ public final class StrongClients {
         this.history = new StrongHistory(observers.writer);
         this.changes = new StrongChanges(loop::nowNanos);
         this.listCheck = new StrongListCheck(cluster, observers);
-        this.streams = new StreamClientTransport(
-                cluster, () -> count(CoverageEvent.STREAM_ANSWERED), () -> count(CoverageEvent.STREAM_CALL_LOST));
     }
 
     /** Marks the start of the plan's steps. */
@@ -197,27 +191,6 @@ public final class StrongClients {
             RetriedCall.Behavior behavior,
             Randomness random,
             Consumer<@Nullable StrongResult> onEnd) {
-        Path path = conditions.streams && random.nextInt(2) == 0 ? Path.STREAM : Path.DIRECT;
-        call(new Network(key, path), request, behavior, random, onEnd);
-    }
-
-    /** Waits for a while in the queue of a lock. The history contains it as a read. */
-    void awaitTurn(Key key, Randomness random, Runnable onEnd) {
-        call(
-                new Network(key, Path.LOCK_QUEUE),
-                ModeledRequest.GET,
-                randomBehavior(random),
-                random,
-                read -> onEnd.run());
-    }
-
-    private void call(
-            Network network,
-            ModeledRequest request,
-            RetriedCall.Behavior behavior,
-            Randomness random,
-            Consumer<@Nullable StrongResult> onEnd) {
-        Key key = network.key;
         keys.add(key);
         long startNanos = loop.nowNanos();
         StrongCall call = request.call().expiringFrom(earliestExpiryNanos(request, startNanos));
@@ -230,7 +203,7 @@ public final class StrongClients {
         Consumer<RetriedCall.CallResult> listObserver = isHistoryCut(key)
                 ? unused -> {}
                 : listCheck.onCall(key, request).andThen(changes.onCall(key, request.command()));
-        newCall(network, request.command(), behavior, random).start(sinceVersion(random), callResult -> {
+        newCall(key, request.command(), behavior, random).start(sinceVersion(random), callResult -> {
             inFlight--;
             StrongResult result = callResult.result();
             listObserver.accept(callResult);
@@ -248,13 +221,10 @@ public final class StrongClients {
         });
     }
 
-    private RetriedCall newCall(
-            Network network, StrongCommand command, RetriedCall.Behavior behavior, Randomness random) {
-        Key key = network.key;
-        boolean mayBeResent = command.isChange()
-                && behavior.maxAttempts() > 1
-                && network.path == Path.DIRECT
-                && !behavior.equals(RetriedCall.Behavior.RELIABLE);
+    private RetriedCall newCall(Key key, StrongCommand command, RetriedCall.Behavior behavior, Randomness random) {
+        Network network = new Network(key);
+        boolean mayBeResent =
+                command.isChange() && behavior.maxAttempts() > 1 && !behavior.equals(RetriedCall.Behavior.RELIABLE);
         if (!mayBeResent || random.fork("proxy").nextInt(4) > 0) {
             return new RetriedCall(network, key, command, behavior, random);
         }
@@ -354,25 +324,11 @@ public final class StrongClients {
         }
     }
 
-    private enum Path {
-        DIRECT,
-        STREAM,
-        /** A client stream, in any seed, because only the routes have queues. */
-        LOCK_QUEUE
-    }
-
     private final class Network implements RetriedCall.Port {
         private final Key key;
-        private final Path path;
 
-        Network(Key key, Path path) {
+        Network(Key key) {
             this.key = key;
-            this.path = path;
-        }
-
-        @Override
-        public RequestId idempotencyId(RequestId generated) {
-            return path == Path.STREAM ? streams.idempotencyId(generated) : generated;
         }
 
         /** Most clients choose only among the running machines. */
@@ -386,13 +342,7 @@ public final class StrongClients {
             if (!cluster.machine(machine).isRunning()) {
                 return false;
             }
-            observers.onSent.accept(
-                    switch (path) {
-                        case DIRECT -> cluster.node(machine).executeStrong(request, onResult);
-                        case STREAM -> streams.executeStrong(machine, request, onResult);
-                        case LOCK_QUEUE -> streams.readInQueue(machine, request, onResult);
-                    },
-                    machine);
+            observers.onSent.accept(cluster.node(machine).executeStrong(request, onResult), machine);
             return true;
         }
 

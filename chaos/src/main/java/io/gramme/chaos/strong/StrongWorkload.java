@@ -118,7 +118,6 @@ public final class StrongWorkload {
             case 0 -> call(key, ModeledRequest.DELETE, random);
             case 1, 2 -> call(key, ModeledRequest.release(pickRecent(granted, random)), random);
             case 3 -> call(key, ModeledRequest.renew(pickRecent(granted, random), leaseMillis(random)), random);
-            case 4, 5, 6, 7, 8, 9, 10, 11 -> clients.awaitTurn(key, random, () -> acquire(key, granted, random));
             default -> acquire(key, granted, random);
         }
     }

@@ -10,7 +10,7 @@ import java.util.Set;
 public enum Bias {
     /** The default swarm, which can generate every plan that the other biases can. */
     NONE,
-    /** Half of the clients use client streams in every seed. */
+    /** Every seed has strong keys, so that the SDK and its locks run unless acknowledged data may be lost. */
     STREAMS,
     /** Most operations are on strong keys. Every other seed has disk faults. */
     STRONG,
@@ -45,10 +45,6 @@ public enum Bias {
 
     boolean chooseMultiRegion(Randomness random) {
         return this == REGIONS || random.nextInt(5) < (favoursAWorkload() ? 1 : 2);
-    }
-
-    boolean chooseStreams(Randomness random) {
-        return this == STREAMS || random.nextInt(4) == 0;
     }
 
     /** The coverage events that may be rare with this bias. */

@@ -49,10 +49,7 @@ final class DocumentTraffic {
         this.observers = observers;
         this.random = cluster.simulation().fork("document traffic");
         this.clients = new DocumentClients(
-                cluster,
-                responders,
-                new DocumentClients.Conditions(stableOwners && !plan.shape().hasRegions(), plan.usesClientStreams()),
-                observers);
+                cluster, responders, stableOwners && !plan.shape().hasRegions(), observers);
         this.workload = new DocumentWorkload(clients, random.fork("mix"));
     }
 

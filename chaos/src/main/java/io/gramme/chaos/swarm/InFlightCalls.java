@@ -31,10 +31,6 @@ final class InFlightCalls {
         while (calls.hasNext()) {
             Map.Entry<Call<?>, Integer> entry = calls.next();
             Call<?> call = entry.getKey();
-            if (call.isLost()) {
-                calls.remove();
-                continue;
-            }
             boolean overdue = call.elapsedNanos() > call.budgetMillis() * 1_000_000L * 101 / 100 + TIMEOUT_SLACK_NANOS;
             SimNode<RunningNode> machine = cluster.machine(entry.getValue());
             boolean undisturbed = faults.lastDisruptedNanos(entry.getValue()) < call.startNanos()

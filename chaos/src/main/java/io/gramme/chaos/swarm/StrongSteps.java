@@ -25,10 +25,10 @@ final class StrongSteps {
         this.nextNumber = plan.steps().size();
     }
 
-    /** In one of three seeds, adds a call on a strong key to every other plain operation. */
-    static SwarmPlan maybeAddTo(SwarmPlan plan) {
+    /** Adds a call on a strong key to every other plain operation, in one of three seeds or if the bias needs it. */
+    static SwarmPlan maybeAddTo(SwarmPlan plan, Bias bias) {
         StrongSteps generator = new StrongSteps(plan);
-        return generator.random.nextInt(3) == 0 ? generator.generate(50, 100) : plan;
+        return generator.random.nextInt(3) == 0 || bias == Bias.STREAMS ? generator.generate(50, 100) : plan;
     }
 
     /** Replaces most of the plain operations with calls on strong keys. */

@@ -48,9 +48,7 @@ final class StrongTraffic {
         this.enabled = plan.hasStrongKeys();
         this.random = cluster.simulation().fork("strong traffic");
         this.clients = new StrongClients(
-                cluster,
-                new StrongClients.Conditions(plan.maxDelay(), plan.firstClockStepNanos(), plan.usesClientStreams()),
-                observers);
+                cluster, new StrongClients.Conditions(plan.maxDelay(), plan.firstClockStepNanos()), observers);
         this.workload = new StrongWorkload(clients, random.fork("mix"));
         this.audit = new StrongAudit(cluster, clients);
     }

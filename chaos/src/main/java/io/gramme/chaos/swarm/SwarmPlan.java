@@ -18,7 +18,6 @@ import java.util.stream.IntStream;
  * @param spares the number of machines with empty disks in addition to the initial members
  * @param keys the number of keys per bucket
  * @param keyMix the kinds of key that the clients use
- * @param usesClientStreams whether half of the clients use client streams
  * @param losesNodes whether the run ends with the permanent loss of nodes and a recovery
  */
 public record SwarmPlan(
@@ -31,7 +30,6 @@ public record SwarmPlan(
         int valueBytes,
         KeyMix keyMix,
         List<Step> steps,
-        boolean usesClientStreams,
         boolean losesNodes) {
     private static final Duration LONG_DELAY = Duration.ofMinutes(10);
     private static final Duration SHORT_DELAY = Duration.ofSeconds(3);
@@ -66,7 +64,7 @@ public record SwarmPlan(
         RegionLayout layout = bias.chooseMultiRegion(random.fork("regions")) ? RegionLayout.generate(seed) : null;
         int scaledOperations = layout == null ? operations : (2 * operations + 4) / 5;
         SwarmPlan plan = new PlanGenerator(seed, scaledOperations, workload, layout).generate();
-        plan = workload == Bias.STRONG ? StrongSteps.withMostlyStrongKeys(plan) : StrongSteps.maybeAddTo(plan);
+        plan = workload == Bias.STRONG ? StrongSteps.withMostlyStrongKeys(plan) : StrongSteps.maybeAddTo(plan, bias);
         plan = layout == null ? plan : RegionSteps.add(plan, layout);
         plan = workload == Bias.DOCUMENTS ? DocumentSteps.withMostlyDocuments(plan) : DocumentSteps.maybeAddTo(plan);
         if (plan.allowsConsumers()) {
@@ -74,8 +72,7 @@ public record SwarmPlan(
         }
         plan = SettingSteps.maybeAddTo(plan);
         plan = plan.isShort() ? BackupSteps.maybeAddTo(plan) : plan;
-        plan = IndexSteps.maybeAddTo(plan);
-        return bias.chooseStreams(random.fork("streams")) ? plan.withStreams() : plan;
+        return IndexSteps.maybeAddTo(plan);
     }
 
     /** Consumers need a region that survives. */
@@ -99,33 +96,13 @@ public record SwarmPlan(
     /** Returns a copy with other steps. */
     public SwarmPlan with(List<Step> newSteps) {
         return new SwarmPlan(
-                seed,
-                shape,
-                diskFaultMachine,
-                deadMachine,
-                spares,
-                keys,
-                valueBytes,
-                keyMix,
-                newSteps,
-                usesClientStreams,
-                losesNodes);
+                seed, shape, diskFaultMachine, deadMachine, spares, keys, valueBytes, keyMix, newSteps, losesNodes);
     }
 
     /** Returns a copy with another cluster. */
     SwarmPlan with(ClusterShape newShape) {
         return new SwarmPlan(
-                seed,
-                newShape,
-                diskFaultMachine,
-                deadMachine,
-                spares,
-                keys,
-                valueBytes,
-                keyMix,
-                steps,
-                usesClientStreams,
-                losesNodes);
+                seed, newShape, diskFaultMachine, deadMachine, spares, keys, valueBytes, keyMix, steps, losesNodes);
     }
 
     /** Returns a copy with only the clients' steps, on the newest release. */
@@ -133,8 +110,7 @@ public record SwarmPlan(
         List<Step> faultless =
                 steps.stream().filter(step -> !isDisruptive(step)).toList();
         ClusterShape upgraded = shape.withLevel(FeatureLevel.NEWEST);
-        return new SwarmPlan(
-                seed, upgraded, -1, -1, spares, keys, valueBytes, keyMix, faultless, usesClientStreams, false);
+        return new SwarmPlan(seed, upgraded, -1, -1, spares, keys, valueBytes, keyMix, faultless, false);
     }
 
     /** Whether the run has no faults, ring changes or upgrades. */
@@ -148,26 +124,9 @@ public record SwarmPlan(
         return step.action().isFault() && step.action() != Action.ENABLE_STRONG;
     }
 
-    /** Returns a copy in which half of the clients use client streams. */
-    public SwarmPlan withStreams() {
-        return new SwarmPlan(
-                seed, shape, diskFaultMachine, deadMachine, spares, keys, valueBytes, keyMix, steps, true, losesNodes);
-    }
-
     /** Returns a copy that ends with the permanent loss of nodes. */
     public SwarmPlan withNodeLoss() {
-        return new SwarmPlan(
-                seed,
-                shape,
-                diskFaultMachine,
-                deadMachine,
-                spares,
-                keys,
-                valueBytes,
-                keyMix,
-                steps,
-                usesClientStreams,
-                true);
+        return new SwarmPlan(seed, shape, diskFaultMachine, deadMachine, spares, keys, valueBytes, keyMix, steps, true);
     }
 
     /** Describes the plan, excluding its steps. */
@@ -209,7 +168,8 @@ public record SwarmPlan(
                 && steps.stream()
                         .noneMatch(
                                 step -> step.action() == Action.REGION_LOSS || step.action() == Action.REGION_REMOVAL);
-        return keepsData && (hasStrongKeys() || new SeededRandomness(seed).fork("sdk").nextInt(5) < 2);
+        return keepsData
+                && (hasStrongKeys() || new SeededRandomness(seed).fork("sdk").nextInt(5) < 2);
     }
 
     /** Whether the run has secondary indexes, and therefore JSON values. */

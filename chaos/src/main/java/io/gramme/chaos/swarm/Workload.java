@@ -1,10 +1,9 @@
 package io.gramme.chaos.swarm;
 
 import io.gramme.chaos.cluster.Call;
-import io.gramme.chaos.cluster.ClientTransport;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RegionQuorums;
-import io.gramme.chaos.cluster.StreamClientTransport;
+import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.oracle.LogicalWrite;
 import io.gramme.chaos.oracle.Oracle;
 import io.gramme.chaos.oracle.PagedQuery;
@@ -59,8 +58,6 @@ final class Workload {
     private final List<ClientContexts> clients = new ArrayList<>();
     private final Map<Call<?>, Integer> open = new LinkedHashMap<>();
     private final Counts counts = new Counts();
-    private final ClientTransport direct;
-    private final ClientTransport streams;
     private final KeySpace keys;
     private final CoverageCollector coverage;
     private final List<PagedScan> scans = new ArrayList<>();
@@ -82,13 +79,6 @@ final class Workload {
         this.oracle = oracle;
         this.keys = new KeySpace(plan);
         this.coverage = coverage;
-        this.direct = ClientTransport.direct(cluster);
-        this.streams = plan.usesClientStreams()
-                ? new StreamClientTransport(
-                        cluster,
-                        () -> coverage.count(CoverageEvent.STREAM_ANSWERED),
-                        () -> coverage.count(CoverageEvent.STREAM_CALL_LOST))
-                : direct;
         ReplicaInspector replicas = new ReplicaInspector(cluster);
         this.reads = new ReadCheck(oracle, responders, key -> replicas.reportTo(key, oracle));
         this.responses = new ResponseChecks(cluster, plan, oracle, reads, counts);
@@ -118,9 +108,8 @@ final class Workload {
         return open;
     }
 
-    /** One client operation with its client, transport and key. */
-    private record ClientOperation(
-            Step step, ClientContexts client, ClientTransport transport, Key key, Randomness random) {
+    /** One client operation with its client and key. */
+    private record ClientOperation(Step step, ClientContexts client, Key key, Randomness random) {
         int machine() {
             return step.machine();
         }
@@ -128,10 +117,8 @@ final class Workload {
 
     void apply(Step step) {
         Randomness random = step.randomness();
-        int clientIndex = random.nextInt(CLIENTS);
-        ClientContexts client = clients.get(clientIndex);
-        ClientOperation op = new ClientOperation(
-                step, client, clientIndex % 2 == 0 ? direct : streams, keys.randomKey(random), random);
+        ClientContexts client = clients.get(random.nextInt(CLIENTS));
+        ClientOperation op = new ClientOperation(step, client, keys.randomKey(random), random);
         if (!cluster.machine(op.machine()).isRunning()) {
             counts.skipped++;
             return;
@@ -224,7 +211,7 @@ final class Workload {
                 WriteRequest.Options.DEFAULT,
                 Cluster.BUDGET_MILLIS,
                 "write");
-        Call<WriteResult> call = direct.write(machine, request, observe(request, null, regionOf(machine)));
+        Call<WriteResult> call = cluster.node(machine).write(request, observe(request, null, regionOf(machine)));
         open.put(call, machine);
         return call;
     }
@@ -245,7 +232,7 @@ final class Workload {
 
     /** Reads a key, and then deletes or overwrites all that was read. The step's machine must be running. */
     void replace(Step step, Key key) {
-        ClientOperation op = new ClientOperation(step, clients.get(0), direct, key, step.randomness());
+        ClientOperation op = new ClientOperation(step, clients.get(0), key, step.randomness());
         if (step.action() == Action.DELETE) {
             afterRead(op, context -> write(op, context, Content.deletion(wallMillis(op))));
         } else {
@@ -286,7 +273,6 @@ final class Workload {
 
     private void read(
             ClientOperation op, @Nullable CausalContext session, boolean consistent, Consumer<ReadResult> onResult) {
-        CausalContext readAfter = op.transport.roundTrip(op.key, session);
         int r = randomQuorum(op.random);
         int pr = op.random.nextInt(5) == 0 ? Math.min(2, Math.max(r, 1)) : 0;
         ReadRequest request = new ReadRequest(
@@ -295,10 +281,10 @@ final class Workload {
                         pr == 0 ? null : pr,
                         randomTimeoutMillis(op.random),
                         consistent,
-                        readAfter,
+                        session,
                         "read")
                 .withRegions(RegionQuorums.choose(cluster, op.random));
-        send(op.transport, op.machine(), request, op.step, result -> {
+        send(op.machine(), request, op.step, result -> {
             CausalContext context = contextOf(result);
             if (context != null) {
                 op.client.onRead(op.key, context);
@@ -318,18 +304,14 @@ final class Workload {
     /** Reads in a session with the bucket's settings. The machine must be running. */
     Call<ReadResult> read(int machine, Key key, CausalContext session) {
         ReadRequest request = new ReadRequest(key, null, null, Cluster.BUDGET_MILLIS, false, session, "read");
-        return send(direct, machine, request, "after healing", result -> {});
+        return send(machine, request, "after healing", result -> {});
     }
 
-    private Call<ReadResult> send(
-            ClientTransport transport,
-            int machine,
-            ReadRequest request,
-            Object location,
-            Consumer<ReadResult> onResult) {
+    private Call<ReadResult> send(int machine, ReadRequest request, Object location, Consumer<ReadResult> onResult) {
         ObjLongConsumer<ReadResult> observer = responses.onRead(request, regionOf(machine), location);
-        Call<ReadResult> call = transport.read(machine, request, (result, wallMillis) -> {
-            observer.accept(result, wallMillis);
+        RunningNode node = cluster.node(machine);
+        Call<ReadResult> call = node.read(request, result -> {
+            observer.accept(result, node.wallMillis());
             onResult.accept(result);
         });
         open.put(call, machine);
@@ -359,7 +341,7 @@ final class Workload {
     private void write(ClientOperation op, @Nullable CausalContext context, Content content) {
         boolean hasRequestId = content.tombstone() || op.random.nextInt(2) == 0;
         RequestId id = hasRequestId ? newRequestId(op) : null;
-        WriteRequest.Options options = randomOptions(op, content.tombstone());
+        WriteRequest.Options options = randomOptions(op);
         LogicalWrite write = oracle.begin(writeSpec(op, content, context, id, options));
         send(op, write, op.machine(), options, result -> {});
     }
@@ -414,13 +396,13 @@ final class Workload {
             @Nullable RequestId id,
             WriteRequest.Options options) {
         boolean conditional = !options.preconditions().isEmpty();
-        return new LogicalWrite.WriteSpec(op.key, content, op.transport.roundTrip(op.key, context), id, conditional);
+        return new LogicalWrite.WriteSpec(op.key, content, context, id, conditional);
     }
 
     /** Sends the same write to a second node, as if the first response had been lost. */
     private void writeTwice(ClientOperation op) {
         RequestId id = newRequestId(op);
-        WriteRequest.Options options = randomOptions(op, false);
+        WriteRequest.Options options = randomOptions(op);
         LogicalWrite write =
                 oracle.begin(writeSpec(op, uniqueValue(op), op.client.lastReadContext(op.key), id, options));
         int retryMachine = op.random.nextInt(cluster.machines().size());
@@ -457,7 +439,7 @@ final class Workload {
                 randomTimeoutMillis(op.random),
                 "write");
         Consumer<WriteResult> observer = responses.onWrite(write, request, regionOf(machine));
-        Call<WriteResult> call = op.transport.write(machine, request, result -> {
+        Call<WriteResult> call = cluster.node(machine).write(request, result -> {
             observer.accept(result);
             if (result instanceof WriteResult.Written written) {
                 op.client.onWritten(write.key(), written.context());
@@ -468,20 +450,18 @@ final class Workload {
     }
 
     private static RequestId newRequestId(ClientOperation op) {
-        return op.transport.idempotencyId(new RequestId(op.random.nextLong(), op.random.nextLong()));
+        return new RequestId(op.random.nextLong(), op.random.nextLong());
     }
 
-    private WriteRequest.Options randomOptions(ClientOperation op, boolean isDelete) {
+    private WriteRequest.Options randomOptions(ClientOperation op) {
         Randomness random = op.random;
-        // The HTTP API supports these options only for puts.
-        boolean supportsAllOptions = !isDelete || op.transport == direct;
         int w = randomQuorum(random);
         boolean setsPw = random.nextInt(6) == 0;
         return new WriteRequest.Options(
                 w == 0 ? null : w,
                 setsPw ? Math.max(1, Math.min(w, 2)) : null,
-                new Preconditions(List.of(), random.nextInt(20) == 0, random.nextInt(20) == 0 && supportsAllOptions),
-                random.nextInt(8) == 0 && supportsAllOptions,
+                new Preconditions(List.of(), random.nextInt(20) == 0, random.nextInt(20) == 0),
+                random.nextInt(8) == 0,
                 RegionQuorums.choose(cluster, random));
     }
 

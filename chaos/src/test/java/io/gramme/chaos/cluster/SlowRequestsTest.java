@@ -5,15 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gramme.chaos.sim.DiskSpeed;
 import io.gramme.chaos.sim.Simulation;
 import io.gramme.chaos.sim.Trace;
+import io.gramme.common.stream.Fields;
+import io.gramme.common.stream.Frame;
 import io.gramme.node.base.requests.SlowRequest;
 import io.gramme.node.base.requests.SlowSyncs;
-import io.gramme.node.replication.coordinator.Mutation;
-import io.gramme.node.replication.coordinator.Preconditions;
-import io.gramme.node.replication.coordinator.WriteRequest;
-import io.gramme.node.replication.coordinator.WriteResult;
-import io.gramme.node.store.causality.Content;
-import io.gramme.node.store.causality.ValueBytes;
-import io.gramme.ring.Key;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,21 +16,23 @@ import org.junit.jupiter.api.Test;
 
 /** Checks a node's list of slow requests in a degraded cluster. */
 class SlowRequestsTest {
-    private static final WriteRequest.Options WRITE_TO_ALL =
-            new WriteRequest.Options(3, null, Preconditions.NONE, false);
-
     @Test
     void identifiesTheReplicaWithASlowDisk() throws Exception {
         Cluster cluster =
                 Cluster.serving(new Simulation(8, Trace.hashOnly()), ClusterShape.of(3), new BootstrappedDisks());
-        ClientTransport transport = new StreamClientTransport(cluster, () -> {}, () -> {});
+        Simulation simulation = cluster.simulation();
+        StreamConnection stream =
+                new StreamConnection(simulation.loop(), cluster.node(0), simulation.fork("stream"), () -> {});
         cluster.machine(2).disk(new DiskSpeed(Duration.ofMillis(300), 1));
         for (int i = 0; i < 5; i++) {
-            Content content = Content.value(ValueBytes.of("v"), "text/plain", 1);
-            Key key = Key.of("cart", "key" + i);
-            WriteRequest put = new WriteRequest(
-                    key, Mutation.of(content, false), null, null, WRITE_TO_ALL, Cluster.BUDGET_MILLIS, "put");
-            assertThat(cluster.await(transport.write(0, put, result -> {}))).isInstanceOf(WriteResult.Written.class);
+            String target = "/v1/kv/cart/key" + i + "?w=3";
+            List<Integer> statuses = new ArrayList<>();
+            stream.send(new StreamConnection.Pending(
+                    id -> new Frame.Request(id, "PUT", target, new Fields(), new byte[] {'v'}),
+                    response -> statuses.add(response.status()),
+                    () -> {}));
+            cluster.runUntil(Duration.ofSeconds(3), () -> !statuses.isEmpty());
+            assertThat(statuses).containsExactly(204);
         }
         List<SlowRequest> slow = new ArrayList<>();
         cluster.node(0)

@@ -13,7 +13,7 @@ class SwarmPlanTest {
     private static final List<Map.Entry<String, Predicate<SwarmPlan>>> FEATURES = List.of(
             Map.entry("regions", plan -> plan.shape().topology().regions().size() > 1),
             Map.entry("a change of N", hasAction(Action.REPLICAS_CHANGE)),
-            Map.entry("streams", SwarmPlan::usesClientStreams),
+            Map.entry("the SDK", SwarmPlan::usesSdk),
             Map.entry("strong keys", hasAction(Action.STRONG_OPERATION)),
             Map.entry("documents", hasAction(Action.DOCUMENT)),
             Map.entry("feeds", hasAction(Action.START_FEED_CONSUMER)),

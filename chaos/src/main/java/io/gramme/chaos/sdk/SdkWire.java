@@ -1,5 +1,9 @@
-package io.gramme.chaos.cluster;
+package io.gramme.chaos.sdk;
 
+import io.gramme.chaos.cluster.Cluster;
+import io.gramme.chaos.cluster.RunningNode;
+import io.gramme.chaos.cluster.StreamConnection;
+import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.client.transport.RawAnswer;
 import io.gramme.client.transport.RawRequest;
 import io.gramme.client.transport.Wire;
@@ -16,38 +20,44 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The SDK's network and clock in a simulation. Requests reach the nodes' routes over client streams. As behind a bad
  * proxy, some arrive after their retries, some fail although they are delivered later, and some lose their response.
+ * Connections occasionally break. A request that times out, or whose future is cancelled, is cancelled on the node.
  */
-public final class SdkWire implements Wire {
+final class SdkWire implements Wire {
     private static final int FAULT_ONE_IN = 16;
     private static final int MAX_DELAY_MILLIS = 2_500;
+    private static final int CUT_ONE_IN = 50;
+    private static final int CUT_WITHIN_NANOS = 20_000_000;
 
     private final Cluster cluster;
     private final SimLoop loop;
     private final Randomness random;
+    private final Consumer<CoverageEvent> coverage;
     private final Map<String, StreamConnection> connections = new HashMap<>();
     private long disconnectedUntilNanos;
     private boolean reliable;
     private boolean closed;
 
-    public SdkWire(Cluster cluster, Randomness random) {
+    SdkWire(Cluster cluster, Randomness random, Consumer<CoverageEvent> coverage) {
         this.cluster = cluster;
         this.loop = cluster.simulation().loop();
         this.random = random;
+        this.coverage = coverage;
     }
 
     /** Ends the faults of this network. Returns the time for which delayed requests may still arrive. */
-    public Duration heal() {
+    Duration heal() {
         reliable = true;
         return Duration.ofMillis(MAX_DELAY_MILLIS);
     }
 
     /** Breaks all connections and refuses new ones for a while, even beyond {@link #heal}. */
-    public void disconnect(Duration duration) {
+    void disconnect(Duration duration) {
         disconnectedUntilNanos = loop.nowNanos() + duration.toNanos();
         cutConnections();
     }
@@ -90,19 +100,50 @@ public final class SdkWire implements Wire {
         if (node == null) {
             return;
         }
-        StreamConnection connection = connections.get(node.machine());
-        if (connection == null || !connection.isOpenTo(node)) {
-            connection = new StreamConnection(loop, node, random.fork("stream " + random.nextLong()));
-            connections.put(node.machine(), connection);
-        }
+        StreamConnection connection = connectionTo(node);
         Fields fields = new Fields();
         new TreeMap<>(request.headers()).forEach((name, value) -> fields.add(name.toLowerCase(Locale.ROOT), value));
-        connection.send(
-                new StreamConnection.Pending(
-                        id -> new Frame.Request(id, request.method(), request.target(), fields, request.body()),
-                        (frame, observed) -> response.complete(toResponse(frame)),
-                        () -> fail(response, "connection closed", true, false)),
-                false);
+        int requestId = connection.send(new StreamConnection.Pending(
+                id -> new Frame.Request(id, request.method(), request.target(), fields, request.body()),
+                frame -> {
+                    countResponse(frame);
+                    response.complete(toResponse(frame));
+                },
+                () -> {
+                    coverage.accept(CoverageEvent.STREAM_BROKEN);
+                    fail(response, "connection closed", true, false);
+                }));
+        // A request that the client gave up while it was delayed runs to its end.
+        if (!response.isDone()) {
+            response.whenComplete((result, failure) -> {
+                if (connection.cancel(requestId)) {
+                    coverage.accept(CoverageEvent.STREAM_CALL_CANCELLED);
+                }
+            });
+        }
+        if (!reliable && random.nextInt(CUT_ONE_IN) == 0) {
+            after(Duration.ofNanos(random.nextInt(CUT_WITHIN_NANOS)), connection::cut);
+        }
+    }
+
+    private StreamConnection connectionTo(RunningNode node) {
+        StreamConnection connection = connections.get(node.machine());
+        if (connection == null || !connection.isOpenTo(node)) {
+            connection = new StreamConnection(
+                    loop,
+                    node,
+                    random.fork("stream " + random.nextLong()),
+                    () -> coverage.accept(CoverageEvent.STREAM_FRAGMENTED));
+            connections.put(node.machine(), connection);
+        }
+        return connection;
+    }
+
+    private void countResponse(Frame.Response frame) {
+        String applied = String.valueOf(frame.fields().get("preference-applied"));
+        if (frame.status() == 404 && applied.contains("queue=") && applied.contains("wait=")) {
+            coverage.accept(CoverageEvent.SDK_TURN_AWAITED);
+        }
     }
 
     private static RawAnswer toResponse(Frame.Response frame) {
