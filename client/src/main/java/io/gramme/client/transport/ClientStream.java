@@ -22,9 +22,6 @@ final class ClientStream implements Exchange.Carrier {
     /** The number of requests in flight at which a second stream is opened. */
     private static final int BUSY_THRESHOLD = 100;
 
-    private static final long MAX_SILENCE_NANOS = 1_000_000_000L;
-    /** The interval of the liveness check while requests are in flight. */
-    private static final long LIVENESS_INTERVAL_NANOS = 500_000_000L;
     /** The number of consecutive unanswered pings after which the connection is considered dead. */
     private static final int MAX_PINGS = 2;
 
@@ -40,6 +37,10 @@ final class ClientStream implements Exchange.Carrier {
     private final Connection connection;
     private final String token;
     private final StreamWriter writer;
+    private final long maxSilenceNanos;
+    /** The interval of the liveness check while requests are in flight. */
+    private final long livenessIntervalNanos;
+
     private final Map<Integer, Exchange> inFlight = new HashMap<>();
     /** Requests that exceed the node's concurrency limit. */
     private final Deque<Exchange> queued = new ArrayDeque<>();
@@ -69,6 +70,8 @@ final class ClientStream implements Exchange.Carrier {
         this.token = token;
         this.connection = connection;
         this.writer = new StreamWriter(pool.pools(), connection);
+        this.maxSilenceNanos = pool.pools().settings().maxSilenceNanos();
+        this.livenessIntervalNanos = maxSilenceNanos / MAX_PINGS;
     }
 
     SubmitResult send(Exchange exchange) {
@@ -144,7 +147,7 @@ final class ClientStream implements Exchange.Carrier {
         }
         if (!livenessCheckScheduled && !exchange.isLongPoll()) {
             livenessCheckScheduled = true;
-            pool.pools().timers().after(LIVENESS_INTERVAL_NANOS, new LivenessCheck());
+            pool.pools().timers().after(livenessIntervalNanos, new LivenessCheck());
         }
         if (!exchange.attachTo(this)) {
             abandon(exchange);
@@ -262,7 +265,7 @@ final class ClientStream implements Exchange.Carrier {
                     || retired
                     || inFlight.get(exchange.id) != exchange
                     || sinceNanos == 0
-                    || System.nanoTime() - sinceNanos <= MAX_SILENCE_NANOS) {
+                    || System.nanoTime() - sinceNanos <= maxSilenceNanos) {
                 return;
             }
             retired = true;
@@ -311,7 +314,7 @@ final class ClientStream implements Exchange.Carrier {
                     silentSinceNanos = now;
                 }
                 boolean isSilent = sinceNanos != 0
-                        && now - sinceNanos > LIVENESS_INTERVAL_NANOS / 2
+                        && now - sinceNanos > livenessIntervalNanos / 2
                         && writer.fitsSocketBuffer()
                         && !connection.hasUnread();
                 isDead = isSilent && pings == MAX_PINGS;
@@ -324,7 +327,7 @@ final class ClientStream implements Exchange.Carrier {
                 writer.fail(new IOException("the node did not respond to pings on the connection"));
             } else {
                 writer.flush();
-                pool.pools().timers().after(LIVENESS_INTERVAL_NANOS, this);
+                pool.pools().timers().after(livenessIntervalNanos, this);
             }
         }
     }

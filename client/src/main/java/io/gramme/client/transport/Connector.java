@@ -18,20 +18,21 @@ import org.jspecify.annotations.Nullable;
 
 /** Opens connections on the calling thread and tracks the open ones. Thread-safe. */
 final class Connector {
-    private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
     private static final long HANDSHAKE_TIMEOUT_NANOS = 30_000_000_000L;
 
     private final HostResolver resolver;
     private final ClientTls tls;
     private final TimerWheel timers;
+    private final int connectTimeoutMillis;
     private final Set<Connection> open = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
     private @Nullable SSLSocketFactory socketFactory;
 
-    Connector(HostResolver resolver, ClientTls tls, TimerWheel timers) {
+    Connector(HostResolver resolver, ClientTls tls, TimerWheel timers, long connectTimeoutNanos) {
         this.resolver = resolver;
         this.tls = tls;
         this.timers = timers;
+        this.connectTimeoutMillis = Math.toIntExact(connectTimeoutNanos / 1_000_000);
     }
 
     /** Connects to the first of the host's addresses that accepts the connection. */
@@ -48,8 +49,7 @@ final class Connector {
             try {
                 socket.setTcpNoDelay(true);
                 socket.connect(
-                        new InetSocketAddress(InetAddress.getByName(address), authority.port()),
-                        CONNECT_TIMEOUT_MILLIS);
+                        new InetSocketAddress(InetAddress.getByName(address), authority.port()), connectTimeoutMillis);
             } catch (IOException e) {
                 socket.close();
                 resolver.markSuspect(host, address);

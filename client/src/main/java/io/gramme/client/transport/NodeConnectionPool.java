@@ -188,7 +188,7 @@ final class NodeConnectionPool {
             return;
         }
         UpgradeTimeout timeout = new UpgradeTimeout(connection);
-        Runnable cancelTimeout = pools.timers().after(UPGRADE_WAIT_NANOS, timeout);
+        Runnable cancelTimeout = pools.timers().after(pools.settings().maxSilenceNanos(), timeout);
         try {
             HttpReader in = new HttpReader(connection.in());
             connection.out().write(upgradeRequest(headers));

@@ -43,12 +43,13 @@ final class NodeConnectionPools implements ThreadFactory, Executor {
      * @param maxConnections the maximum number of HTTP connections per node
      * @param idleNanos an unused stream is closed after one to two times this period
      * @param upgradeRetryNanos the delay before requesting a stream again from a node that offered none
+     * @param maxSilenceNanos how long a node may take to accept a connection, or to respond to an upgrade or a ping
      */
-    record Settings(int maxConnections, long idleNanos, long upgradeRetryNanos) {}
+    record Settings(int maxConnections, long idleNanos, long upgradeRetryNanos, long maxSilenceNanos) {}
 
     NodeConnectionPools(Settings settings, ClientTls tls, HostResolver.Lookup lookup) {
         this.settings = settings;
-        this.connector = new Connector(new HostResolver(this, lookup), tls, timers);
+        this.connector = new Connector(new HostResolver(this, lookup), tls, timers, settings.maxSilenceNanos());
     }
 
     Settings settings() {

@@ -26,6 +26,7 @@ public final class SocketWire implements Wire {
     private static final int MAX_CONNECTIONS = 64;
     private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final long UPGRADE_RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long MAX_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final NodeConnectionPools pools;
     private final LeakGuard guard;
@@ -50,7 +51,8 @@ public final class SocketWire implements Wire {
                 new NodeConnectionPools.Settings(
                         Math.min(MAX_CONNECTIONS, Math.max(MIN_CONNECTIONS, maxInFlightPerNode)),
                         IDLE_TIMEOUT_NANOS,
-                        UPGRADE_RETRY_NANOS),
+                        UPGRADE_RETRY_NANOS,
+                        MAX_SILENCE_NANOS),
                 tls,
                 new HostResolver.Lookup() {
                     @Override

@@ -27,6 +27,9 @@ public final class TestNode implements AutoCloseable {
         PROXY
     }
 
+    /** As on a real node. The kernel drops connection attempts beyond it, and repeats them only after a second. */
+    private static final int BACKLOG = 1_024;
+
     final AtomicInteger connections = new AtomicInteger();
     final AtomicInteger httpRequests = new AtomicInteger();
     final AtomicInteger pings = new AtomicInteger();
@@ -59,7 +62,7 @@ public final class TestNode implements AutoCloseable {
             targets.add(request.target());
             return handler.apply(request);
         };
-        this.server = socketFactory.createServerSocket(port, 200, InetAddress.getByName(address));
+        this.server = socketFactory.createServerSocket(port, BACKLOG, InetAddress.getByName(address));
         start(this::accept);
     }
 

@@ -20,18 +20,30 @@ public final class WireFixture {
     /** A timeout that no test reaches, so it cannot be what ended a request or a connection. */
     static final Duration NEVER = Duration.ofHours(1);
 
+    private static final Duration MAX_SILENCE = Duration.ofSeconds(1);
+
     private WireFixture() {}
 
     static SocketWire wire(Duration idleTimeout, Duration upgradeRetry) {
-        return new SocketWire(
-                new NodeConnectionPools.Settings(8, idleTimeout.toNanos(), upgradeRetry.toNanos()),
-                ClientTls.USUAL,
-                InetAddress::getAllByName);
+        return wire(idleTimeout, upgradeRetry, MAX_SILENCE, InetAddress::getAllByName);
     }
 
     static SocketWire wire(HostResolver.Lookup lookup) {
+        return wire(NEVER, NEVER, MAX_SILENCE, lookup);
+    }
+
+    private static SocketWire wire(
+            Duration idleTimeout, Duration upgradeRetry, Duration maxSilence, HostResolver.Lookup lookup) {
         return new SocketWire(
-                new NodeConnectionPools.Settings(8, NEVER.toNanos(), NEVER.toNanos()), ClientTls.USUAL, lookup);
+                new NodeConnectionPools.Settings(
+                        8, idleTimeout.toNanos(), upgradeRetry.toNanos(), maxSilence.toNanos()),
+                ClientTls.USUAL,
+                lookup);
+    }
+
+    /** Returns a wire that never mistakes a stalled node for a dead one. */
+    static SocketWire wireWithoutTimeouts() {
+        return wire(NEVER, NEVER, NEVER, InetAddress::getAllByName);
     }
 
     static CompletableFuture<RawAnswer> send(Wire wire, URI node, String target, Duration timeout) {
