@@ -58,7 +58,7 @@ class IgnoredArgumentsIT {
     }
 
     private static Result run(String line) {
-        return InProcessCli.run(List.of(line.split(" ", -1)));
+        return InProcessCli.runWithoutReadTimeouts(List.of(line.split(" ", -1)));
     }
 
     private Result runAtNode(String line) {
@@ -251,7 +251,7 @@ class IgnoredArgumentsIT {
 
     private CliContext shell(String options) {
         PrintStream output = new PrintStream(shellOutput, true, StandardCharsets.UTF_8);
-        CliContext shell = new CliContext(output, output);
+        CliContext shell = new CliContext(output, output, InProcessCli.UNREACHABLE_TIMEOUTS);
         Commands.forArguments(shell, "shell").parseArgs(("shell " + options).split(" ", -1));
         return shell;
     }

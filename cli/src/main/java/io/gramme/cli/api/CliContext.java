@@ -1,5 +1,6 @@
 package io.gramme.cli.api;
 
+import io.gramme.cli.api.NodeHttp.ReadTimeouts;
 import io.gramme.cli.command.AmountConverters;
 import io.gramme.cli.command.CliDirectory;
 import io.gramme.cli.command.CliVersion;
@@ -121,6 +122,7 @@ public final class CliContext {
 
     private final Console console;
     private final EndpointOrder endpointOrder = new EndpointOrder();
+    private final ReadTimeouts readTimeouts;
     private @Nullable TargetCluster target;
 
     /**
@@ -130,6 +132,11 @@ public final class CliContext {
      * @param err the stream for all other output
      */
     public CliContext(PrintStream out, PrintStream err) {
+        this(out, err, ReadTimeouts.USUAL);
+    }
+
+    public CliContext(PrintStream out, PrintStream err, ReadTimeouts readTimeouts) {
+        this.readTimeouts = readTimeouts;
         this.console = new Console(out, err, () -> new Console.Options(format, quiet, verbose, noColor));
     }
 
@@ -139,7 +146,7 @@ public final class CliContext {
 
     /** A new instance for one command of a shell, with the same streams and the same default output format. */
     public CliContext forShellCommand() {
-        CliContext copy = new CliContext(console.out(), console.err());
+        CliContext copy = new CliContext(console.out(), console.err(), readTimeouts);
         copy.format = format;
         return copy;
     }
@@ -198,6 +205,11 @@ public final class CliContext {
 
     /** An HTTP client with the deadline of {@code --timeout}, or the given default. */
     public NodeHttp http(Duration defaultTimeout) {
-        return new NodeHttp(timeoutOr(defaultTimeout), target().credentials(), endpointOrder);
+        return new NodeHttp(timeoutOr(defaultTimeout), target().credentials(), endpointOrder, readTimeouts);
+    }
+
+    /** An HTTP client for the polls of a command whose {@code --timeout} limits the whole wait. */
+    public NodeHttp pollingHttp(Duration pollTimeout) {
+        return new NodeHttp(pollTimeout, target().credentials(), new EndpointOrder(), readTimeouts);
     }
 }

@@ -61,6 +61,7 @@ public final class NodeHttp {
     private final Duration timeout;
     private final Credentials credentials;
     private final EndpointOrder order;
+    private final ReadTimeouts readTimeouts;
     private @Nullable SSLSocketFactory socketFactory;
 
     /** @param timeout the deadline given to nodes; this client waits slightly longer */
@@ -75,13 +76,22 @@ public final class NodeHttp {
      * @param credentials the credentials to present to nodes
      */
     public NodeHttp(Duration timeout, Credentials credentials) {
-        this(timeout, credentials, new EndpointOrder());
+        this(timeout, credentials, new EndpointOrder(), ReadTimeouts.USUAL);
     }
 
-    NodeHttp(Duration timeout, Credentials credentials, EndpointOrder order) {
+    NodeHttp(Duration timeout, Credentials credentials, EndpointOrder order, ReadTimeouts readTimeouts) {
         this.order = order;
+        this.readTimeouts = readTimeouts;
         this.timeout = timeout;
         this.credentials = credentials;
+    }
+
+    /** Decides how long to wait for a node's response. Tests use it to separate a hung node from a slow machine. */
+    @FunctionalInterface
+    public interface ReadTimeouts {
+        ReadTimeouts USUAL = (baseUri, usual) -> usual;
+
+        Duration of(URI baseUri, Duration usual);
     }
 
     /**
@@ -311,7 +321,8 @@ public final class NodeHttp {
         HttpURLConnection connection = (HttpURLConnection)
                 URI.create(origin(baseUri) + path(baseUri, request)).toURL().openConnection();
         connection.setConnectTimeout(CONNECT_TIMEOUT_MILLIS);
-        connection.setReadTimeout(Math.toIntExact(Math.min(readTimeout.toMillis(), Integer.MAX_VALUE)));
+        long readTimeoutMillis = readTimeouts.of(baseUri, readTimeout).toMillis();
+        connection.setReadTimeout(Math.toIntExact(Math.min(readTimeoutMillis, Integer.MAX_VALUE)));
         connection.setInstanceFollowRedirects(false);
         connection.setUseCaches(false);
         connection.setRequestMethod(request.method());

@@ -85,7 +85,7 @@ final class WaitCommand implements Runnable {
 
     /** @param epoch the oldest ring that counts; empty for any */
     private void await(Duration defaultTimeout, String epoch) {
-        NodeHttp http = new NodeHttp(Duration.ofSeconds(2), cli.target().credentials());
+        NodeHttp http = cli.pollingHttp(Duration.ofSeconds(2));
         startNanos = System.nanoTime();
         lastProgressNanos = startNanos;
         RingPoller poller = new RingPoller(cli, http);

@@ -2,6 +2,7 @@ package io.gramme.cli.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.gramme.cli.ClosedPort;
 import io.gramme.cli.FakeNode;
@@ -26,7 +27,10 @@ class FailoverIT {
     private static final CliRequest PUT = new CliRequest("PUT", "/v1/kv/b/k", Map.of(), new byte[] {1});
     private static final CliRequest GET = CliRequest.get("/v1/kv/b/k");
 
-    private final NodeHttp http = new NodeHttp(Duration.ofMillis(1));
+    private final NodeHttp http =
+            new NodeHttp(Duration.ofSeconds(5), Credentials.NONE, new EndpointOrder(), this::readTimeout);
+    private URI hungEndpoint;
+    private int waitsForHungEndpoint;
     private FakeNode first;
     private FakeNode second;
 
@@ -35,9 +39,6 @@ class FailoverIT {
         first = new FakeNode();
         second = new FakeNode();
         second.on("GET /v1/kv/b/k", 200, Map.of(), "value").on("PUT /v1/kv/b/k", 204, Map.of(), "");
-        // Loads the classes of client and server, so that only a hung node reaches the short timeout.
-        new NodeHttp(Duration.ofMinutes(1)).send(endpoints().get(1), GET);
-        second.requests.clear();
     }
 
     @AfterEach
@@ -50,30 +51,51 @@ class FailoverIT {
         return List.of(TargetCluster.parseAddress(first.address()), TargetCluster.parseAddress(second.address()));
     }
 
+    private void hangFirst() {
+        first.hang();
+        hungEndpoint = endpoints().get(0);
+    }
+
+    /** Only a hung node reaches its timeout. */
+    private Duration readTimeout(URI endpoint, Duration usual) {
+        if (!endpoint.equals(hungEndpoint)) {
+            return usual.multipliedBy(100);
+        }
+        waitsForHungEndpoint++;
+        return usual.dividedBy(100);
+    }
+
+    /** The hung node may record a request after the client has given up on it. */
+    private void assertHungEndpointReceivedOnly(String line) {
+        assertThat(waitsForHungEndpoint).isOne();
+        await().atMost(Duration.ofMinutes(2)).until(() -> !first.requests.isEmpty());
+        assertThat(requestLines(first)).containsExactly(line);
+    }
+
     private static List<String> requestLines(FakeNode node) {
         return node.requests.stream().map(FakeNode.Request::line).toList();
     }
 
     @Test
     void readsFromTheNextEndpointAndWaitsForAHungOneOnlyOnce() {
-        first.hang();
+        hangFirst();
         assertThat(http.send(endpoints(), GET).body()).asString().isEqualTo("value");
         assertThat(http.send(endpoints(), GET).body()).asString().isEqualTo("value");
-        assertThat(requestLines(first)).containsExactly("GET /v1/kv/b/k");
+        assertHungEndpointReceivedOnly("GET /v1/kv/b/k");
     }
 
     @Test
     void doesNotSendAWriteToAHungEndpoint() {
-        first.hang();
+        hangFirst();
         assertThat(http.send(endpoints(), PUT).status()).isEqualTo(204);
-        assertThat(requestLines(first)).doesNotContain("PUT /v1/kv/b/k");
+        assertHungEndpointReceivedOnly("HEAD /v1/ring");
         assertThat(requestLines(second)).containsOnlyOnce("PUT /v1/kv/b/k");
     }
 
     @Test
     void doesNotRepeatAWriteThatGotNoResponse() {
         http.send(endpoints(), GET);
-        first.hang();
+        hangFirst();
         assertThatThrownBy(() -> http.send(endpoints(), PUT))
                 .isInstanceOfSatisfying(
                         CommandFailure.class,

@@ -51,7 +51,8 @@ class StrongRetriesIT {
     }
 
     private Result add() {
-        return InProcessCli.run(List.of("add", "b/k", "1", "-e", first.address() + "," + second.address()));
+        return InProcessCli.runWithoutReadTimeouts(
+                List.of("add", "b/k", "1", "-e", first.address() + "," + second.address()));
     }
 
     /** One header of each attempt, at the first node and then at the second. */
@@ -110,10 +111,16 @@ class StrongRetriesIT {
     @Test
     void takesTheFirstVersionFromTheClock() {
         first.on(ADD, 200, VERSION_HEADER, "5");
+        long startNanos = System.nanoTime();
         long startMillis = System.currentTimeMillis();
         add();
-        assertThat(Long.parseLong(firstSinceHeader()) >> 16)
-                .isBetween(startMillis - 5_000, System.currentTimeMillis() - 5_000);
+        long endMillis = System.currentTimeMillis();
+        long elapsedMillis = (System.nanoTime() - startNanos) / 1_000_000 + 1;
+        // If the wall clock stepped, the command read it either before the step or after it.
+        assertThat((Long.parseLong(firstSinceHeader()) >> 16) + 5_000)
+                .satisfiesAnyOf(
+                        millis -> assertThat(millis).isBetween(startMillis, startMillis + elapsedMillis),
+                        millis -> assertThat(millis).isBetween(endMillis - elapsedMillis, endMillis));
     }
 
     @Test
@@ -160,7 +167,8 @@ class StrongRetriesIT {
     @Test
     void anUnreachableNodeDoesNotMakeTheOutcomeUnknown() {
         second.on(ADD, 503, Map.of(), problem("no-majority", "none"));
-        Result result = InProcessCli.run(List.of("add", "b/k", "1", "-e", ClosedPort.ADDRESS + "," + second.address()));
+        Result result = InProcessCli.runWithoutReadTimeouts(
+                List.of("add", "b/k", "1", "-e", ClosedPort.ADDRESS + "," + second.address()));
         assertThat(result.code()).isEqualTo(ExitCodes.UNAVAILABLE);
         assertThat(sentHeaders("Gramme-Repeat")).containsOnly("false");
     }
@@ -169,8 +177,8 @@ class StrongRetriesIT {
     void readsFromANodeThatReachesAMajority() {
         first.on("GET /v1/strong/b/k", 503, Map.of(), problem("no-majority", "none"));
         second.on("GET /v1/strong/b/k", 200, VERSION_HEADER, "value");
-        Result result =
-                InProcessCli.run(List.of("get", "b/k", "--strong", "-e", first.address() + "," + second.address()));
+        Result result = InProcessCli.runWithoutReadTimeouts(
+                List.of("get", "b/k", "--strong", "-e", first.address() + "," + second.address()));
         assertThat(result).isEqualTo(new Result(0, "value", ""));
     }
 }

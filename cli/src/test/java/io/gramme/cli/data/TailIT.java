@@ -71,7 +71,7 @@ class TailIT {
     }
 
     private InProcessCli.Result tail(String... options) {
-        return InProcessCli.run(arguments(options));
+        return InProcessCli.runWithoutReadTimeouts(arguments(options));
     }
 
     private List<String> queries() {
@@ -103,6 +103,7 @@ class TailIT {
                 "-Dgramme.terminal=true"));
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), Gramme.class.getName()));
         command.addAll(arguments(options));
+        command.addAll(List.of("--timeout", "10m"));
         process = new ProcessBuilder(command)
                 .redirectError(dir.resolve("err").toFile())
                 .start();
