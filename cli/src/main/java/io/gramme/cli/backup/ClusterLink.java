@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -32,8 +33,9 @@ import org.jspecify.annotations.Nullable;
  * {@link #fetchSource}; the rest is thread-safe.
  */
 final class ClusterLink {
+    static final int POLLS_PER_RING = 5;
+
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
-    private static final int POLLS_PER_RING = 5;
     private static final String RING = "/v1/ring";
 
     /** @param home the data addresses of the home region's live members */
@@ -41,6 +43,8 @@ final class ClusterLink {
 
     private final TargetCluster target;
     private final @Nullable String tokenFile;
+    private final Duration timeout;
+    private final Executor probes;
     private final AtomicReference<Home> newest = new AtomicReference<>(Home.UNKNOWN);
     private @Nullable String token;
     private @Nullable URI lastRingAddress;
@@ -53,6 +57,12 @@ final class ClusterLink {
 
     /** @param tokenFile replaces the target's token, and is read again for each poll */
     ClusterLink(TargetCluster target, @Nullable String tokenFile) {
+        this(target, tokenFile, TIMEOUT, ClusterLink::startProbeThread);
+    }
+
+    ClusterLink(TargetCluster target, @Nullable String tokenFile, Duration timeout, Executor probes) {
+        this.timeout = timeout;
+        this.probes = probes;
         this.target = target;
         this.tokenFile = tokenFile;
         this.token = tokenFile == null ? target.token() : TargetCluster.readValidToken(tokenFile);
@@ -60,7 +70,7 @@ final class ClusterLink {
     }
 
     private NodeHttp newHttp() {
-        return new NodeHttp(TIMEOUT, target.credentials().withToken(token));
+        return new NodeHttp(timeout, target.credentials().withToken(token));
     }
 
     NodeHttp http() {
@@ -131,11 +141,15 @@ final class ClusterLink {
         for (List<Member> region : remoteRegions.values()) {
             if (region.stream().noneMatch(Member::isAlive)) {
                 Member member = region.get(Math.floorMod(cutOffTurn, region.size()));
-                Thread thread = new Thread(() -> probe(member, ring), "backup-agent-probe");
-                thread.setDaemon(true);
-                thread.start();
+                probes.execute(() -> probe(member, ring));
             }
         }
+    }
+
+    static void startProbeThread(Runnable probe) {
+        Thread thread = new Thread(probe, "backup-agent-probe");
+        thread.setDaemon(true);
+        thread.start();
     }
 
     private void probe(Member member, CliResponse known) {

@@ -2,7 +2,6 @@ package io.gramme.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.gramme.backup.agent.AgentPorts.FeedListener;
 import io.gramme.backup.agent.AgentPorts.FeedTarget;
@@ -20,16 +19,20 @@ import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How the agent's polls and feeds find a node of their cluster. */
+/** How the agent's polls and feeds find a node of their cluster. Probes run inline, so they end before their poll. */
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ClusterLinkIT {
     private FakeCluster first;
     private FakeCluster second;
@@ -39,7 +42,7 @@ class ClusterLinkIT {
     void start() throws IOException {
         first = new FakeCluster("ours");
         second = new FakeCluster("ours");
-        link = linkTo(first, null);
+        link = linkTo(first, null, Runnable::run);
     }
 
     @AfterEach
@@ -48,8 +51,9 @@ class ClusterLinkIT {
         second.close();
     }
 
-    private static ClusterLink linkTo(FakeCluster endpoint, String tokenFile) {
-        return new ClusterLink(new TargetCluster(List.of(uri(endpoint)), null, Credentials.NONE), tokenFile);
+    private static ClusterLink linkTo(FakeCluster endpoint, String tokenFile, Executor probes) {
+        TargetCluster target = new TargetCluster(List.of(uri(endpoint)), null, Credentials.NONE);
+        return new ClusterLink(target, tokenFile, Duration.ofHours(1), probes);
     }
 
     private static URI uri(FakeCluster cluster) {
@@ -163,11 +167,15 @@ class ClusterLinkIT {
     void pollsAndFeedsLeaveAHomeRegionThatWasDroppedWhileItWasCutOff() {
         setRegion(first, 0, 7, second.node.address(), "alive");
         assertThat(link.fetchSource().path("home").asInt()).isZero();
+        assertThat(second.requests("GET")).as("probes of a live region").isEmpty();
         setRegion(first, 0, 7, second.node.address(), "dead");
         setRegion(second, 1, 8, first.node.address(), "dead");
 
-        await().until(() -> link.fetchSource().path("home").asInt() == 1);
-        await().until(() -> read(1, 0).equals(List.of("page []")));
+        for (int poll = 1; poll < ClusterLink.POLLS_PER_RING; poll++) {
+            link.fetchSource();
+        }
+        assertThat(link.fetchSource().path("home").asInt()).isEqualTo(1);
+        assertThat(read(1, 0)).containsExactly("page []");
         assertThat(first.requests("GET /v1/changes")).isEmpty();
         assertThat(second.requests("GET /v1/changes")).hasSize(1);
     }
@@ -184,12 +192,12 @@ class ClusterLinkIT {
 
     @Test
     void pollsDoNotWaitForARegionThatHangs() throws IOException {
+        link = linkTo(first, null, ClusterLink::startProbeThread);
         try (ServerSocket hanging = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             setRegion(first, 0, 7, "127.0.0.1:" + hanging.getLocalPort(), "dead");
 
             assertThat(link.fetchSource().path("ring").asInt()).isEqualTo(7);
 
-            hanging.setSoTimeout(10_000);
             try (Socket probe = hanging.accept()) {
                 // The probe still waits for its response, so its connection is open after the request.
                 probe.setSoTimeout(100);
@@ -211,7 +219,7 @@ class ClusterLinkIT {
     @Test
     void usesARenewedToken(@TempDir Path dir) throws IOException {
         Path file = Files.writeString(dir.resolve("token"), "\uFEFFold\r\n");
-        link = linkTo(first, file.toString());
+        link = linkTo(first, file.toString(), Runnable::run);
         link.fetchSource();
         Files.writeString(file, "new\n");
         link.fetchSource();
