@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.InProcessCli.Result;
+import io.gramme.cli.api.Await;
 import io.gramme.cli.output.Json;
 import io.gramme.client.Bucket;
 import io.gramme.client.Codec;
@@ -48,10 +49,6 @@ class VerifyIT {
                 .endpoint("http://127.0.0.1:" + nodes.basePort())
                 .requestTimeout(Duration.ofSeconds(30))
                 .build();
-        // The first grant on a new node may take longer than the short leases of the workload.
-        client.locks("warm-up")
-                .acquire("lock", Duration.ofMinutes(1), Duration.ofMinutes(1))
-                .close();
     }
 
     @AfterAll
@@ -69,6 +66,19 @@ class VerifyIT {
         return InProcessCli.run(args);
     }
 
+    /** Runs the command while the action runs, and then interrupts it. */
+    private static Result runCliDuring(Runnable action, String line, String... extraArgs) throws Exception {
+        FutureTask<Result> run = new FutureTask<>(() -> runCli(line + " --duration 10m", extraArgs));
+        Thread command = new Thread(run);
+        command.start();
+        try {
+            action.run();
+        } finally {
+            command.interrupt();
+        }
+        return run.get(2, TimeUnit.MINUTES);
+    }
+
     private static Bucket<String, String> plain(String bucket) {
         return client.bucket(bucket, Codec.utf8(), Codec.utf8());
     }
@@ -83,14 +93,26 @@ class VerifyIT {
                 .orElseThrow();
     }
 
+    private static String awaitStrongKey(String bucket, String prefix) {
+        return awaitKey(() -> strong(bucket).allKeys(KeyQuery.all().withPrefix(prefix)));
+    }
+
     private static List<String> checkResults(Result result) throws IOException {
         return Json.read(result.out()).path("checks").findValuesAsText("result");
     }
 
     @Test
-    void passesAndLeavesAHistoryAndAnEmptyBucket() throws IOException {
+    void passesAndLeavesAHistoryAndAnEmptyBucket() throws Exception {
         Path file = directory.resolve("history.jsonl");
-        Result result = runCli("verify --bucket healthy --clients 36 --duration 3s -o json --history", file.toString());
+        Runnable awaitWritesOfEachWorkload = () -> {
+            // Gives the checks a history with many overlapping operations.
+            Await.pause(Duration.ofSeconds(3));
+            awaitKey(() -> plain("healthy").allKeys(KeyQuery.all()));
+            awaitStrongKey("healthy", "counter");
+            awaitStrongKey("healthy", "fenced");
+        };
+        Result result = runCliDuring(
+                awaitWritesOfEachWorkload, "verify --bucket healthy --clients 36 -o json --history", file.toString());
 
         assertThat(result.code()).as(result.toString()).isZero();
         assertThat(checkResults(result)).containsExactly("passed", "passed", "passed");
@@ -108,21 +130,14 @@ class VerifyIT {
 
     @Test
     void reportsKeysChangedByAnotherClientAndEndsEarlyWhenInterrupted() throws Exception {
-        FutureTask<Result> run =
-                new FutureTask<>(() -> runCli("verify --bucket tampered --keys 1 --duration 10m -o json"));
-        Thread command = new Thread(run);
-        command.start();
-        try {
+        Runnable tamper = () -> {
             String setKey = awaitKey(() -> plain("tampered").allKeys(KeyQuery.all()));
-            String counterKey =
-                    awaitKey(() -> strong("tampered").allKeys(KeyQuery.all().withPrefix("counter")));
+            String counterKey = awaitStrongKey("tampered", "counter");
             plain("tampered").put(setKey, "foreign", Context.none());
             strong("tampered").add(counterKey, 1000);
-        } finally {
-            command.interrupt();
-        }
+        };
+        Result result = runCliDuring(tamper, "verify --bucket tampered --keys 1 -o json");
 
-        Result result = run.get(1, TimeUnit.MINUTES);
         assertThat(result.code()).as(result.toString()).isEqualTo(11);
         assertThat(checkResults(result)).startsWith("violated", "violated");
         assertThat(strong("tampered").allKeys(KeyQuery.all())).isEmpty();
@@ -131,7 +146,7 @@ class VerifyIT {
     @Test
     void isInconclusiveIfNoWriteSucceeds() throws IOException {
         assertThat(runCli("bucket create tiny maxValueBytes=1").code()).isZero();
-        Result result = runCli("verify --bucket tiny --duration 1s");
+        Result result = runCli("verify --bucket tiny --duration 1ms");
         assertThat(result.code()).as(result.toString()).isEqualTo(12);
         assertThat(result.out()).contains("plain-writes: no write succeeded; the last error was: ");
     }

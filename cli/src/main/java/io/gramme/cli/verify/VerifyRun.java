@@ -85,7 +85,8 @@ final class VerifyRun implements Closeable {
 
     private void runClient(VerifyClient client, int firstStep) {
         try {
-            for (int step = firstStep; client.hasTimeLeft(0); step++) {
+            // A client whose thread starts after the end of a short run still takes one step.
+            for (int step = firstStep; step == firstStep || client.hasTimeLeft(0); step++) {
                 workloads.get(step % workloads.size()).step(client);
             }
         } catch (RuntimeException | Error failure) {
