@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -19,6 +20,7 @@ import java.util.function.Predicate;
 final class LossyWire implements Wire {
     private final Wire delegate = new SocketWire(256);
     private final Predicate<RawRequest> shouldDrop;
+    private final LongSupplier clockNanos;
     private final Map<URI, Integer> inFlight = new HashMap<>();
     private int lostResponses;
     private int peakPerNode;
@@ -26,6 +28,11 @@ final class LossyWire implements Wire {
     private long bytes;
 
     LossyWire(Predicate<RawRequest> shouldDrop) {
+        this(shouldDrop, System::nanoTime);
+    }
+
+    LossyWire(Predicate<RawRequest> shouldDrop, LongSupplier clockNanos) {
+        this.clockNanos = clockNanos;
         this.shouldDrop = shouldDrop;
     }
 
@@ -75,7 +82,7 @@ final class LossyWire implements Wire {
 
     @Override
     public long nanos() {
-        return delegate.nanos();
+        return clockNanos.getAsLong();
     }
 
     @Override

@@ -212,7 +212,9 @@ class StrongKeysIT {
     @Test
     void aWaiterGetsTheLockOfAHolderThatStopsRenewing(RealCluster cluster) {
         long token;
-        try (GrammeClient abandoningClient = withLongTimeouts(cluster).build()) {
+        // The holder's clock stands still, so it accepts the short lease however late the grant arrives.
+        LossyWire wire = new LossyWire(request -> false, () -> 0);
+        try (GrammeClient abandoningClient = withLongTimeouts(cluster).build(wire)) {
             token = abandoningClient
                     .locks("locks-expiry")
                     .acquire("a", Duration.ofSeconds(1), TIMEOUT)
