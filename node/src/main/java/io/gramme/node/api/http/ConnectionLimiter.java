@@ -24,10 +24,10 @@ import java.util.function.Supplier;
  */
 final class ConnectionLimiter {
     private static final int MAX_EXCESS = 256;
-    private static final long EXCESS_TIMEOUT_MILLIS = 1_000;
 
     private final Vertx vertx;
     private final Limit limit;
+    private final long excessTimeoutMillis;
     private final HttpMetrics metrics;
     private final Supplier<String> requestIds;
     /** The connections within the limit, each with the source of its idle time. */
@@ -59,9 +59,11 @@ final class ConnectionLimiter {
         }
     }
 
-    ConnectionLimiter(Vertx vertx, Limit limit, HttpMetrics metrics, Supplier<String> requestIds) {
+    ConnectionLimiter(
+            Vertx vertx, Limit limit, long excessTimeoutMillis, HttpMetrics metrics, Supplier<String> requestIds) {
         this.vertx = vertx;
         this.limit = limit;
+        this.excessTimeoutMillis = excessTimeoutMillis;
         this.metrics = metrics;
         this.requestIds = requestIds;
     }
@@ -86,7 +88,7 @@ final class ConnectionLimiter {
                 closeExcess(excess.iterator().next());
             }
             excess.add(connection);
-            vertx.setTimer(EXCESS_TIMEOUT_MILLIS, timerId -> closeExcess(connection));
+            vertx.setTimer(excessTimeoutMillis, timerId -> closeExcess(connection));
         }
     }
 

@@ -117,8 +117,8 @@ public final class HttpServers {
             Supplier<Consumer<HttpServerRequest>> handlerFactory) {
         return server -> {
             RequestPreprocessor preprocessor = preprocessorFactory.get();
-            ConnectionLimiter limiter =
-                    new ConnectionLimiter(vertx, limit, parts.connectionMetrics(), preprocessor::requestId);
+            ConnectionLimiter limiter = new ConnectionLimiter(
+                    vertx, limit, timeouts.excessMillis(), parts.connectionMetrics(), preprocessor::requestId);
             Consumer<HttpServerRequest> handler = handlerFactory.get();
             Consumer<HttpServerRequest> certificateChecked = request -> {
                 if (!tls.rejectIfCertificateMissing(request, preprocessor::requestId)) {

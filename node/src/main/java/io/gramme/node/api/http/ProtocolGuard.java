@@ -106,9 +106,10 @@ final class ProtocolGuard extends ChannelDuplexHandler {
      * @param idleMillis how long a connection may stay open without traffic
      * @param lingerMillis how long a client has to read an error response that ends its connection
      * @param handshakeMillis how long a client has to establish TLS
+     * @param excessMillis how long a connection beyond the limit stays open
      */
-    record ConnectionTimeouts(long idleMillis, long lingerMillis, long handshakeMillis) {
-        static final ConnectionTimeouts DEFAULTS = new ConnectionTimeouts(120_000, 1_000, 10_000);
+    record ConnectionTimeouts(long idleMillis, long lingerMillis, long handshakeMillis, long excessMillis) {
+        static final ConnectionTimeouts DEFAULTS = new ConnectionTimeouts(120_000, 1_000, 10_000, 1_000);
     }
 
     /** Guards a new connection. Returns the source of its idle time, which is 0 while it is in use. */

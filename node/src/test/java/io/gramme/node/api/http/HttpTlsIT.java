@@ -53,7 +53,8 @@ class HttpTlsIT {
 
     private static final int LARGE_BYTES = 6 << 20;
 
-    private ConnectionTimeouts timeouts = new ConnectionTimeouts(NEVER_MILLIS, NEVER_MILLIS, NEVER_MILLIS);
+    private ConnectionTimeouts timeouts =
+            new ConnectionTimeouts(NEVER_MILLIS, NEVER_MILLIS, NEVER_MILLIS, NEVER_MILLIS);
     private final Vertx vertx = Vertx.vertx();
     private final Clock clock = new SystemClock();
     private int port;
@@ -344,7 +345,7 @@ class HttpTlsIT {
 
     @Test
     void timesOutAnIncompleteHandshake() throws Exception {
-        timeouts = new ConnectionTimeouts(NEVER_MILLIS, NEVER_MILLIS, 1_500);
+        timeouts = new ConnectionTimeouts(NEVER_MILLIS, NEVER_MILLIS, 1_500, NEVER_MILLIS);
         listen(TlsMode.ON);
         for (byte[] prefix : List.of(new byte[0], new byte[] {22, 3, 1})) {
             try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {

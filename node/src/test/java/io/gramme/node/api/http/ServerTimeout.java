@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class ServerTimeout {
     /** How long {@link ConnectionLimiter} waits for the request of a connection beyond the limit. */
-    static final long EXCESS_CONNECTION_MILLIS = 1_000;
+    static final long EXCESS_CONNECTION_MILLIS = ProtocolGuard.ConnectionTimeouts.DEFAULTS.excessMillis();
 
     private ServerTimeout() {}
 
