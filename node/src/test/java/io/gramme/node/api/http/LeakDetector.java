@@ -1,6 +1,6 @@
 package io.gramme.node.api.http;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -10,6 +10,7 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.util.ResourceLeakDetector;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.LoggerFactory;
@@ -19,8 +20,6 @@ import org.slf4j.LoggerFactory;
  * detector reports a buffer only after it has been garbage collected and another one is allocated.
  */
 final class LeakDetector implements AutoCloseable {
-    private static final int MAX_ATTEMPTS = 100;
-
     private final ResourceLeakDetector.Level previousLevel = ResourceLeakDetector.getLevel();
     private final Logger logger = (Logger) LoggerFactory.getLogger(ResourceLeakDetector.class);
     private final List<String> reports = new CopyOnWriteArrayList<>();
@@ -41,15 +40,18 @@ final class LeakDetector implements AutoCloseable {
     /**
      * Returns the detector's reports. Collects garbage until the detector has reported a deliberately leaked buffer.
      */
-    List<String> leakedBuffers() throws InterruptedException {
+    List<String> leakedBuffers() {
         String marker = "lost on purpose";
         leak(marker);
-        for (int attempts = 0; reports.stream().noneMatch(message -> message.contains(marker)); attempts++) {
-            assertThat(attempts).as("the detector reported no buffer").isLessThan(MAX_ATTEMPTS);
-            System.gc();
-            Thread.sleep(20);
-            PooledByteBufAllocator.DEFAULT.directBuffer(16).release();
-        }
+        await("the report of the deliberate leak")
+                .atMost(ClusterExtension.WAIT)
+                .pollInterval(Duration.ofMillis(20))
+                .pollInSameThread()
+                .until(() -> {
+                    PooledByteBufAllocator.DEFAULT.directBuffer(16).release();
+                    System.gc();
+                    return reports.stream().anyMatch(message -> message.contains(marker));
+                });
         return reports.stream().filter(report -> !report.contains(marker)).toList();
     }
 
