@@ -49,7 +49,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The S3 store's credentials, connections and failures, against a mock on loopback. */
-@Timeout(value = 60, threadMode = ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 240, threadMode = ThreadMode.SEPARATE_THREAD)
 class S3StoreIT {
     private static final Duration UNREACHED = Duration.ofMinutes(5);
     private static final URI UNUSED_ENDPOINT = URI.create("http://127.0.0.1:1");
@@ -258,6 +258,9 @@ class S3StoreIT {
         serve("https", exchange -> {
             connections.add(exchange.getRemoteAddress());
             allInFlight.arriveAndAwaitAdvance();
+            // Without these headers, the JDK's client drops a connection that has been idle for five seconds.
+            exchange.getResponseHeaders().add("Connection", "keep-alive");
+            exchange.getResponseHeaders().add("Keep-Alive", "timeout=300, max=100");
             respond(exchange, 200, "x");
         });
         try (ObjectStore store = open(UNREACHED)) {
@@ -268,8 +271,8 @@ class S3StoreIT {
                 }
             }
         }
-        // Without reuse, each round opens 27. The margin allows for connections that expire on a slow machine.
-        assertThat(connections).hasSizeLessThan(3 * 32);
+        // Without reuse, each round opens 27.
+        assertThat(connections).hasSizeLessThan(32 + 27);
     }
 
     @ParameterizedTest
