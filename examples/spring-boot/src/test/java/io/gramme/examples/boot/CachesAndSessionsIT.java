@@ -69,9 +69,16 @@ class CachesAndSessionsIT {
         client = builder().build();
     }
 
+    /**
+     * The client retries all requests of a node that stalls for 1.5 s. The limit of requests in flight is also the size
+     * of its retry budget, which must cover all attempts of the concurrent puts.
+     */
     private static GrammeClient.Builder builder() {
-        GrammeClient.Builder builder =
-                GrammeClient.builder().requestTimeout(TIMEOUT).attemptTimeout(Duration.ofSeconds(20));
+        GrammeClient.Builder builder = GrammeClient.builder()
+                .requestTimeout(TIMEOUT)
+                .attemptTimeout(TIMEOUT)
+                .maxAttempts(10)
+                .maxInFlightPerNode(4_096);
         CLUSTER.cluster().nodes().forEach(node -> builder.endpoint(node.data().toString()));
         return builder;
     }
@@ -128,16 +135,13 @@ class CachesAndSessionsIT {
     }
 
     @Test
-    void aHitRemovesAccumulatedSiblings() throws InterruptedException {
+    void aHitRemovesAccumulatedSiblings() {
         Bucket<String, Object> bucket = client.bucket("limits.siblings", Codec.utf8(), CODEC);
         for (int sibling = 0; sibling < 5; sibling++) {
             bucket.put("key", "value", Context.none());
         }
         assertThat(manager().getCache("siblings").get("key", String.class)).isEqualTo("value");
-        for (int attempt = 0; attempt < 600 && !bucket.getAll("key").isEmpty(); attempt++) {
-            Thread.sleep(100);
-        }
-        assertThat(bucket.getAll("key").all()).isEmpty();
+        Await.until("the key", TIMEOUT, () -> bucket.getAll("key").isEmpty() ? "" : "still has siblings");
     }
 
     @Test
