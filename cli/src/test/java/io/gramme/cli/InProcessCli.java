@@ -24,7 +24,7 @@ public final class InProcessCli {
         return run(args, ReadTimeouts.USUAL);
     }
 
-    /** Like {@link #run(List)}, but never mistakes a stalled node for a hung one, however short {@code --timeout} is. */
+    /** Never mistakes a stalled node for a hung one, however short {@code --timeout} is. */
     public static Result runWithoutReadTimeouts(List<String> args) {
         return run(args, UNREACHABLE_TIMEOUTS);
     }

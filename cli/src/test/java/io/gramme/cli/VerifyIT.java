@@ -73,9 +73,11 @@ class VerifyIT {
         command.start();
         try {
             action.run();
-        } finally {
+        } catch (RuntimeException failure) {
             command.interrupt();
+            throw new AssertionError(run.get(2, TimeUnit.MINUTES).toString(), failure);
         }
+        command.interrupt();
         return run.get(2, TimeUnit.MINUTES);
     }
 
