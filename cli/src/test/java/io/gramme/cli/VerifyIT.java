@@ -67,8 +67,8 @@ class VerifyIT {
     }
 
     /** Runs the command while the action runs, and then interrupts it. */
-    private static Result runCliDuring(Runnable action, String line, String... extraArgs) throws Exception {
-        FutureTask<Result> run = new FutureTask<>(() -> runCli(line + " --duration 10m", extraArgs));
+    private static Result verifyDuring(Runnable action, String options, String... extraArgs) throws Exception {
+        FutureTask<Result> run = new FutureTask<>(() -> runCli("verify --duration 10m " + options, extraArgs));
         Thread command = new Thread(run);
         command.start();
         try {
@@ -113,8 +113,8 @@ class VerifyIT {
             awaitStrongKey("healthy", "counter");
             awaitStrongKey("healthy", "fenced");
         };
-        Result result = runCliDuring(
-                awaitWritesOfEachWorkload, "verify --bucket healthy --clients 36 -o json --history", file.toString());
+        Result result = verifyDuring(
+                awaitWritesOfEachWorkload, "--bucket healthy --clients 36 -o json --history", file.toString());
 
         assertThat(result.code()).as(result.toString()).isZero();
         assertThat(checkResults(result)).containsExactly("passed", "passed", "passed");
@@ -138,7 +138,7 @@ class VerifyIT {
             plain("tampered").put(setKey, "foreign", Context.none());
             strong("tampered").add(counterKey, 1000);
         };
-        Result result = runCliDuring(tamper, "verify --bucket tampered --keys 1 -o json");
+        Result result = verifyDuring(tamper, "--bucket tampered --keys 1 -o json");
 
         assertThat(result.code()).as(result.toString()).isEqualTo(11);
         assertThat(checkResults(result)).startsWith("violated", "violated");
