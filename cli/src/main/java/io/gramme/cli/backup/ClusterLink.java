@@ -73,6 +73,10 @@ final class ClusterLink {
         return new NodeHttp(timeout, target.credentials().withToken(token));
     }
 
+    Duration maxFeedSilence() {
+        return timeout.multipliedBy(5);
+    }
+
     NodeHttp http() {
         return http;
     }

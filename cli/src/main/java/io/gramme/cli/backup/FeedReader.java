@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.StringJoiner;
 import java.util.concurrent.Executor;
@@ -27,7 +26,6 @@ final class FeedReader implements FeedConnection, Runnable {
     /** A page has about 8 MiB, and its last key may have 16 MiB of siblings, which grow as JSON. */
     static final int MAX_PAGE_BYTES = 112 << 20;
 
-    private static final Duration MAX_SILENCE = Duration.ofSeconds(10);
     private static final int BUFFER_BYTES = 64 << 10;
 
     private final ClusterLink link;
@@ -72,7 +70,7 @@ final class FeedReader implements FeedConnection, Runnable {
             try {
                 // Another cluster would refuse the cursor, and that would end a sound generation.
                 link.fetchRingAt(address);
-                connection = link.http().openStream(address, path(), MAX_SILENCE);
+                connection = link.http().openStream(address, path(), link.maxFeedSilence());
                 InputStream in = bodyOf(connection);
                 hasOpened = true;
                 readPages(in);
