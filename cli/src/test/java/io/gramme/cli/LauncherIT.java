@@ -233,7 +233,9 @@ class LauncherIT {
     @Test
     void reportsAJavaThatIsTooOldBehindAWrapper() throws Exception {
         Path launcher = install(dir.resolve("g"));
-        write("the jdk/bin/java", "#!/bin/sh\n[ $1 = -fullversion ] && echo 'openjdk full version \"11.0.21+9\"' >&2\n");
+        write(
+                "the jdk/bin/java",
+                "#!/bin/sh\n[ $1 = -fullversion ] && echo 'openjdk full version \"11.0.21+9\"' >&2\n");
         assertThat(run(Map.of(), List.of(launcher.toString(), "version"))).contains("is Java 11.0.21: set JAVA_HOME");
     }
 

@@ -1,6 +1,5 @@
 package io.gramme.history;
 
-import org.junit.jupiter.api.Tag;
 import static io.gramme.history.StrongCall.acquire;
 import static io.gramme.history.StrongCall.add;
 import static io.gramme.history.StrongCall.delete;
@@ -23,6 +22,7 @@ import io.gramme.history.StrongReply.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;

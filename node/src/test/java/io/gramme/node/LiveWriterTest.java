@@ -1,6 +1,5 @@
 package io.gramme.node;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaAccess;
@@ -15,6 +14,7 @@ import io.gramme.node.store.storage.Storage.Reservation;
 import io.gramme.ring.Key;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**

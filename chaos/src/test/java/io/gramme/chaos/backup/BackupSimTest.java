@@ -1,6 +1,5 @@
 package io.gramme.chaos.backup;
 
-import org.junit.jupiter.api.Tag;
 import static io.gramme.chaos.backup.BackupFixture.key;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -34,6 +33,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The real agent beside simulated nodes, through accidents, outages and recoveries. */

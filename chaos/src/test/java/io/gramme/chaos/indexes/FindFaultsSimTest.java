@@ -1,6 +1,5 @@
 package io.gramme.chaos.indexes;
 
-import org.junit.jupiter.api.Tag;
 import static io.gramme.chaos.indexes.FindFixture.key;
 import static io.gramme.chaos.indexes.FindFixture.numberRows;
 import static io.gramme.chaos.indexes.FindFixture.rows;
@@ -32,6 +31,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A find is complete or fails, during ring changes, builds, failures and overload. */

@@ -1,6 +1,5 @@
 package io.gramme.chaos.indexes;
 
-import org.junit.jupiter.api.Tag;
 import static io.gramme.chaos.indexes.FindFixture.key;
 import static io.gramme.chaos.indexes.FindFixture.numberRows;
 import static io.gramme.chaos.indexes.FindFixture.rows;
@@ -20,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Finds return the rows that gets would, although owners disagree and keys change or expire. */

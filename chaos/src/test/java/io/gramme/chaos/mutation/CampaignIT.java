@@ -87,11 +87,7 @@ class CampaignIT {
     @Test
     void reportsThatAHarmlessPatchSurvives() throws Exception {
         MutationResult result = campaign.test(mutation(
-                "scenario owners-not-found",
-                TALLY_SOURCE,
-                "@@",
-                "-        count = 0;",
-                "+        count = 1 - 1;"));
+                "scenario owners-not-found", TALLY_SOURCE, "@@", "-        count = 0;", "+        count = 1 - 1;"));
         assertThat(result.state()).as(result.progressLine()).isEqualTo(MutationResult.State.SURVIVED);
     }
 
@@ -110,11 +106,7 @@ class CampaignIT {
     @Test
     void isInconclusiveIfThePatchDoesNotCompile() throws Exception {
         MutationResult result = campaign.test(mutation(
-                "scenario owners-not-found",
-                TALLY_SOURCE,
-                "@@",
-                "-        count = 0;",
-                "+        count = none;"));
+                "scenario owners-not-found", TALLY_SOURCE, "@@", "-        count = 0;", "+        count = none;"));
         assertThat(result.state()).isEqualTo(MutationResult.State.BROKEN);
         assertThat(result.message()).contains("does not compile");
     }

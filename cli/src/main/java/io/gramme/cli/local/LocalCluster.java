@@ -1,7 +1,5 @@
 package io.gramme.cli.local;
 
-import java.nio.channels.OverlappingFileLockException;
-import java.nio.channels.FileChannel;
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.Await;
 import io.gramme.cli.api.CliResponse;
@@ -17,6 +15,8 @@ import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

@@ -1,6 +1,5 @@
 package io.gramme.cli.local;
 
-import java.nio.channels.FileChannel;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,6 +13,7 @@ import io.gramme.cli.InProcessCli.Result;
 import io.gramme.cli.api.Credentials;
 import io.gramme.cli.command.ExitCodes;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package io.gramme.node.app;
 
-import io.gramme.node.base.admission.ReadMemory;
 import com.codahale.metrics.MetricRegistry;
 import io.gramme.common.pem.PemException;
 import io.gramme.node.api.http.CertificateReloader;
@@ -9,6 +8,7 @@ import io.gramme.node.api.http.HttpServers;
 import io.gramme.node.api.http.HttpTls;
 import io.gramme.node.api.http.StartupParts;
 import io.gramme.node.api.http.admin.OperatorRoutes;
+import io.gramme.node.base.admission.ReadMemory;
 import io.gramme.node.base.config.Address;
 import io.gramme.node.base.config.ConfigResult.Loaded;
 import io.gramme.node.base.config.GrammeConfig;

@@ -1,20 +1,20 @@
 package io.gramme.node.app;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.ref.Reference;
-import java.util.ArrayList;
-import java.util.List;
-import java.io.FileInputStream;
-import java.io.InputStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.config.GrammeConfig.Log;
 import io.gramme.node.base.config.GrammeConfig.LogFormat;
 import io.gramme.node.base.config.GrammeConfig.LogLevel;
 import io.gramme.node.base.logging.Logging;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.lang.invoke.MethodHandles;
+import java.lang.ref.Reference;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -106,7 +106,8 @@ class FatalStopIT {
 
         /** A node loads its classes from open jars. Here each needs a descriptor, so they are loaded first. */
         private static List<InputStream> useUpDescriptors(IOException cause) {
-            LoggerFactory.getLogger(NodeProcess.class.getName()).warn("limit {}", OpenFiles.current().limit(), cause);
+            LoggerFactory.getLogger(NodeProcess.class.getName())
+                    .warn("limit {}", OpenFiles.current().limit(), cause);
             Logging.flush();
             List<InputStream> open = new ArrayList<>();
             try {

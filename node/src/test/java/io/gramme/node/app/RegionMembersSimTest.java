@@ -1,6 +1,5 @@
 package io.gramme.node.app;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.api.http.Response;
@@ -14,6 +13,7 @@ import io.gramme.ring.plan.Edit;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Membership, moves and metadata in two regions. The first nodes are in eu, which has the majority of the voters. */

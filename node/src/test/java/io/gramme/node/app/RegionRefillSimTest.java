@@ -1,6 +1,5 @@
 package io.gramme.node.app;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.runtime.sim.SimFiles;
@@ -13,6 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A region that has lost the owners of a partition gets their data from the other regions. Node 0 is in eu. */

@@ -1,6 +1,5 @@
 package io.gramme.node.app;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.runtime.sim.SimFiles;
@@ -9,6 +8,7 @@ import io.gramme.ring.Key;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Writes that reach a restored node before it has checked its records for purged keys. */

@@ -1,6 +1,5 @@
 package io.gramme.ring.codec;
 
-import org.junit.jupiter.api.Tag;
 import static io.gramme.ring.RingFixture.changed;
 import static io.gramme.ring.RingFixture.commit;
 import static io.gramme.ring.RingFixture.join;
@@ -33,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("full")

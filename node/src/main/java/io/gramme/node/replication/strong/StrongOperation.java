@@ -105,7 +105,8 @@ final class StrongOperation implements RequestTimer.Timed {
     private boolean tryKeep(long valueBytes) {
         boolean kept = memory == null || memory.tryAdd(valueBytes);
         if (!kept) {
-            end(new Decided(RequestFailure.readMemoryFull(dependencies.shard().ports.readMemory())));
+            end(new Decided(
+                    RequestFailure.readMemoryFull(dependencies.shard().ports.readMemory())));
         }
         return kept;
     }

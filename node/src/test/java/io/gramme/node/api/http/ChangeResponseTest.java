@@ -1,6 +1,5 @@
 package io.gramme.node.api.http;
 
-import org.junit.jupiter.api.Tag;
 import static io.gramme.node.api.http.StatusTableTest.assertProblem;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A running change feed: slow and disconnected consumers, tokens, draining and metrics. */

@@ -22,7 +22,11 @@ class HeadroomTest {
         client.expect(204, "PUT /v1/kv/b/k {}");
         client.expect(201, "PUT /v1/indexes/b/name {\"fields\":[\"/name\"]}");
         cluster.run(Duration.ofSeconds(10));
-        assertThat(client.expect(200, "GET /v1/indexes/b/name").json().path("state").asText()).isEqualTo("ready");
+        assertThat(client.expect(200, "GET /v1/indexes/b/name")
+                        .json()
+                        .path("state")
+                        .asText())
+                .isEqualTo("ready");
 
         nodes.disk(0).setOtherUsageBytes(VOLUME_BYTES - (900L << 20));
         cluster.run(Duration.ofSeconds(3));

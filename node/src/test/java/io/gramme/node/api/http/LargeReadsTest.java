@@ -1,6 +1,5 @@
 package io.gramme.node.api.http;
 
-import org.junit.jupiter.api.Tag;
 import static io.gramme.node.api.http.CollectionFixture.PATH;
 import static io.gramme.node.api.http.CollectionFixture.assertOk;
 import static io.gramme.node.api.http.CollectionFixture.numbered;
@@ -23,6 +22,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -1,6 +1,5 @@
 package io.gramme.node.api.http;
 
-import org.junit.jupiter.api.Tag;
 import static io.gramme.node.api.http.CollectionFixture.numbered;
 import static io.gramme.node.api.http.CollectionFixture.tombstone;
 import static io.gramme.node.api.http.CollectionFixture.value;
@@ -16,6 +15,7 @@ import io.gramme.node.store.causality.ValueBytes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -1,6 +1,5 @@
 package io.gramme.node.api.http;
 
-import org.junit.jupiter.api.Tag;
 import static io.gramme.node.api.http.DocumentClient.INCREMENT_VIEWS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The parameter {@code regions} and the header {@code Gramme-Regions}, on whole nodes with 200 ms between regions. */

@@ -1,7 +1,5 @@
 package io.gramme.node.app.sim;
 
-import io.gramme.node.cluster.membership.KnownRing;
-import java.util.concurrent.atomic.AtomicReference;
 import io.gramme.node.app.LoopPorts;
 import io.gramme.node.app.Node;
 import io.gramme.node.app.NodeMetrics;
@@ -16,6 +14,7 @@ import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.sim.SimExecutor;
 import io.gramme.node.base.traces.SpanSink;
+import io.gramme.node.cluster.membership.KnownRing;
 import io.gramme.node.cluster.topology.BootstrapGuard.FormerMembership;
 import io.gramme.node.cluster.transport.MessageCodec;
 import io.gramme.node.cluster.transport.NodeTransport;
@@ -34,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;

@@ -1,6 +1,5 @@
 package io.gramme.node.app.sim;
 
-import io.gramme.node.cluster.transport.sim.MessageLevels;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.FatalHandler;
 import io.gramme.node.base.runtime.Files;
@@ -12,6 +11,7 @@ import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.base.runtime.sim.SimLoop;
 import io.gramme.node.base.runtime.sim.SimTimers;
 import io.gramme.node.cluster.transport.PeerAddress;
+import io.gramme.node.cluster.transport.sim.MessageLevels;
 import io.gramme.node.cluster.transport.sim.SimNetwork;
 import io.gramme.node.cluster.transport.sim.SimSockets;
 import java.io.IOException;

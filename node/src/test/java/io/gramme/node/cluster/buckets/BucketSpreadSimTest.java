@@ -1,11 +1,11 @@
 package io.gramme.node.cluster.buckets;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.app.Node;
 import io.gramme.node.app.PurgeFixture;
 import io.gramme.node.app.RingChangeFixture;
 import io.gramme.node.app.SimCluster;
-import io.gramme.node.app.Node;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.cluster.buckets.BucketEditor.EditResult;
 import io.gramme.node.cluster.buckets.BucketEditor.Saved;

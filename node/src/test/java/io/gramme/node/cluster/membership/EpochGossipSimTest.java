@@ -1,10 +1,10 @@
 package io.gramme.node.cluster.membership;
 
-import io.gramme.node.app.RingChangeFixture;
-import io.gramme.node.app.SimCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.gossip.MemberView;
+import io.gramme.node.app.RingChangeFixture;
+import io.gramme.node.app.SimCluster;
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
 import io.gramme.node.cluster.topology.PlanEdit;

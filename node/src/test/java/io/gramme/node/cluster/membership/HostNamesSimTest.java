@@ -1,18 +1,18 @@
 package io.gramme.node.cluster.membership;
 
-import org.junit.jupiter.api.Tag;
-import io.gramme.node.app.SimLoad;
-import io.gramme.node.app.SimCluster;
 import static io.gramme.node.app.RingChangeFixture.awaitServing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.common.names.DnsCache;
+import io.gramme.node.app.SimCluster;
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
+import io.gramme.node.app.SimLoad;
 import io.gramme.node.cluster.transport.PeerAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes that know each other by host name, while the addresses of those names change. */

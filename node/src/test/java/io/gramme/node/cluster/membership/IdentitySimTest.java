@@ -1,12 +1,11 @@
 package io.gramme.node.cluster.membership;
 
-import io.gramme.node.app.RingChangeFixture;
-import io.gramme.node.app.SimCluster;
-import io.gramme.node.app.Node;
 import static io.gramme.node.app.RingChangeFixture.PORTS;
 import static io.gramme.node.app.RingChangeFixture.awaitServing;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.app.RingChangeFixture;
+import io.gramme.node.app.SimCluster;
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
 import io.gramme.node.base.runtime.sim.Crash;

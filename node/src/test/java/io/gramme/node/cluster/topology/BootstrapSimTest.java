@@ -1,9 +1,9 @@
 package io.gramme.node.cluster.topology;
 
-import io.gramme.node.app.SimCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gramme.node.app.SimCluster;
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
 import io.gramme.node.base.runtime.Randomness;

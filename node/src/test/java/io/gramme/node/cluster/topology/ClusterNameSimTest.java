@@ -1,9 +1,9 @@
 package io.gramme.node.cluster.topology;
 
-import io.gramme.node.app.SimCluster;
-import io.gramme.node.app.ReleasedCodec;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.app.ReleasedCodec;
+import io.gramme.node.app.SimCluster;
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package io.gramme.node.cluster.topology;
 
-import io.gramme.node.app.SlowDisk;
-import io.gramme.node.app.SimCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.app.SimCluster;
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
+import io.gramme.node.app.SlowDisk;
 import io.gramme.node.base.runtime.sim.Crash;
 import io.gramme.node.base.runtime.sim.DiskLatency.Access;
 import io.gramme.node.base.runtime.sim.SimFiles;

@@ -1,14 +1,13 @@
 package io.gramme.node.cluster.topology;
 
-import org.junit.jupiter.api.Tag;
-import io.gramme.node.app.SimLoad;
-import io.gramme.node.app.SimCluster;
 import static io.gramme.ring.FeatureLevel.NEWEST;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gramme.node.app.SimCluster;
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
+import io.gramme.node.app.SimLoad;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.ring.FeatureLevel;
 import java.io.IOException;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -1,19 +1,19 @@
 package io.gramme.node.cluster.topology;
 
-import org.junit.jupiter.api.Tag;
-import io.gramme.node.app.StrongRegionFixture;
-import io.gramme.node.app.PlanCalls;
-import io.gramme.node.app.RegionFixture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.node.api.http.Response;
+import io.gramme.node.app.PlanCalls;
+import io.gramme.node.app.RegionFixture;
+import io.gramme.node.app.StrongRegionFixture;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.ring.ProvisionalNames;
 import java.time.Duration;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

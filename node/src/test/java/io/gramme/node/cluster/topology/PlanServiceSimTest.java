@@ -1,12 +1,11 @@
 package io.gramme.node.cluster.topology;
 
-import org.junit.jupiter.api.Tag;
-import io.gramme.node.app.SimCluster;
-import io.gramme.node.app.SimLoad;
-import io.gramme.node.app.RingChangeFixture;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.app.RingChangeFixture;
+import io.gramme.node.app.SimCluster;
 import io.gramme.node.app.SimCluster.Process;
+import io.gramme.node.app.SimLoad;
 import io.gramme.node.base.runtime.sim.SimExecutor;
 import io.gramme.ring.MemberState;
 import io.gramme.ring.Ring;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Staging and committing plans on complete nodes. */

@@ -1,11 +1,11 @@
 package io.gramme.node.cluster.topology;
 
-import io.gramme.node.app.SimCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.gramme.node.app.SimCluster;
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
 import io.gramme.ring.FeatureLevel;
@@ -80,7 +80,10 @@ class UpgradeOrderSimTest {
                 new Order("OOO", upgradeAllSteps + "raise, raise", SUCCESS),
                 new Order("OOO", upgradeAllSteps + "raise, 4 new", SUCCESS),
                 new Order("OOO", upgradeAllSteps + "raise, 3 old", "start release " + RELEASE + " or a newer one"),
-                new Order("OOO", upgradeAllSteps + "raise, 4 old", "upgrade the older node to release " + RELEASE + " or later"),
+                new Order(
+                        "OOO",
+                        upgradeAllSteps + "raise, 4 old",
+                        "upgrade the older node to release " + RELEASE + " or later"),
                 new Order("OOO", upgradeAllSteps + "kill 3, raise, 3 new", SUCCESS),
                 new Order("NNN", "3 old", "start release " + RELEASE + " or a newer one"),
                 new Order("NNN", "4 old", "upgrade the older node to release " + RELEASE + " or later"));

@@ -1,13 +1,12 @@
 package io.gramme.node.cluster.transport;
 
-import org.junit.jupiter.api.Tag;
-import io.gramme.node.app.SimLoad;
-import io.gramme.node.app.SimCluster;
 import static io.gramme.node.app.RingChangeFixture.awaitServing;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.app.SimCluster;
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
+import io.gramme.node.app.SimLoad;
 import io.gramme.node.cluster.membership.PeerProblem;
 import io.gramme.node.cluster.transport.sim.Link;
 import java.time.Duration;
@@ -15,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How nodes report faults of the network between them. */

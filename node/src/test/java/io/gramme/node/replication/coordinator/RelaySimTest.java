@@ -1,6 +1,5 @@
 package io.gramme.node.replication.coordinator;
 
-import io.gramme.node.store.storage.TrustedRecords;
 import static io.gramme.node.cluster.buckets.RegionQuorum.EACH;
 import static io.gramme.node.cluster.buckets.RegionQuorum.LOCAL;
 import static io.gramme.node.replication.coordinator.TestRegions.KEY;
@@ -27,6 +26,7 @@ import io.gramme.node.store.causality.Sibling;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.LedgerRead;
 import io.gramme.node.store.storage.Storage;
+import io.gramme.node.store.storage.TrustedRecords;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
 import io.gramme.ring.NodeId;

@@ -1,6 +1,5 @@
 package io.gramme.node.replication.coordinator;
 
-import io.gramme.node.store.storage.TrustedRecords;
 import io.gramme.node.base.admission.AdmissionGate;
 import io.gramme.node.base.metrics.AdmissionMetrics;
 import io.gramme.node.base.metrics.CoordinatorMetrics;
@@ -33,6 +32,7 @@ import io.gramme.node.store.causality.SipHash;
 import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.TrustedRecords;
 import io.gramme.node.store.storage.memory.MemoryStorage;
 import io.gramme.node.store.storage.memory.MerkleTreeStorage;
 import io.gramme.node.store.tree.TreeKey;

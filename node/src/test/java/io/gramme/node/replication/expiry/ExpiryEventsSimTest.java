@@ -1,16 +1,16 @@
 package io.gramme.node.replication.expiry;
 
-import io.gramme.node.app.DocumentFixture;
-import io.gramme.node.app.ExpiryFixture;
-import io.gramme.node.app.FeedConsumer;
-import io.gramme.node.app.Node;
-import io.gramme.node.app.PurgeFixture;
 import static io.gramme.node.app.DocumentFixture.A;
 import static io.gramme.node.app.DocumentFixture.B;
 import static io.gramme.node.app.ExpiryFixture.KEY;
 import static io.gramme.node.replication.feed.FeedStart.Initial.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.app.DocumentFixture;
+import io.gramme.node.app.ExpiryFixture;
+import io.gramme.node.app.FeedConsumer;
+import io.gramme.node.app.Node;
+import io.gramme.node.app.PurgeFixture;
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.replication.feed.FeedSelection;
 import java.time.Duration;

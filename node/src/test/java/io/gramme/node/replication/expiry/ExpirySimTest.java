@@ -1,9 +1,8 @@
 package io.gramme.node.replication.expiry;
 
-import org.junit.jupiter.api.Tag;
-import io.gramme.node.app.PurgeFixture;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.app.PurgeFixture;
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
 import io.gramme.node.store.causality.KeyRecord;
@@ -17,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Complete nodes free the bytes of expired values, and no clock error makes them free those of live values. */

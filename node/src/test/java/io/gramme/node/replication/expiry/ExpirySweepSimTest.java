@@ -1,15 +1,14 @@
 package io.gramme.node.replication.expiry;
 
-import org.junit.jupiter.api.Tag;
-import io.gramme.node.app.SlowDisk;
-import io.gramme.node.app.ExpiryFixture;
-import io.gramme.node.app.PurgeFixture;
 import static io.gramme.node.app.ExpiryFixture.BUCKET;
 import static io.gramme.node.app.ExpiryFixture.KEY;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.app.ExpiryFixture;
+import io.gramme.node.app.PurgeFixture;
 import io.gramme.node.app.SimCluster.Process;
+import io.gramme.node.app.SlowDisk;
 import io.gramme.node.base.runtime.sim.DiskLatency;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.cluster.buckets.BucketSettings;
@@ -25,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which records the sweep for expiry events stores again, as seen on one owner. */

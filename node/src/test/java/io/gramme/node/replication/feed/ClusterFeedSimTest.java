@@ -1,17 +1,16 @@
 package io.gramme.node.replication.feed;
 
-import org.junit.jupiter.api.Tag;
-import io.gramme.node.app.FeedConsumer;
-import io.gramme.node.app.StrongFixture;
-import io.gramme.node.app.RingChangeFixture;
-import io.gramme.node.app.StrongNode;
 import static io.gramme.node.app.StrongCommands.add;
 import static io.gramme.node.app.StrongCommands.put;
 import static io.gramme.node.replication.feed.FeedStart.Initial.COPY;
 import static io.gramme.node.replication.feed.FeedStart.Initial.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.app.FeedConsumer;
 import io.gramme.node.app.RequestInterceptor.Rule;
+import io.gramme.node.app.RingChangeFixture;
+import io.gramme.node.app.StrongFixture;
+import io.gramme.node.app.StrongNode;
 import io.gramme.node.cluster.transport.AdminMessage.ScanNames;
 import io.gramme.node.cluster.transport.FeedMessage.DurableRead;
 import io.gramme.node.cluster.transport.FeedMessage.NoticeRequest;
@@ -31,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The feed of the whole cluster, and strong keys in feeds. */

@@ -1,14 +1,14 @@
 package io.gramme.node.replication.feed;
 
-import io.gramme.node.app.RequestInterceptor;
-import io.gramme.node.app.FeedConsumer;
-import io.gramme.node.app.StrongFixture;
-import io.gramme.node.app.RingChangeFixture;
-import io.gramme.node.app.StrongNode;
 import static io.gramme.node.replication.feed.FeedStart.Initial.COPY;
 import static io.gramme.node.replication.feed.FeedStart.Initial.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.app.FeedConsumer;
+import io.gramme.node.app.RequestInterceptor;
+import io.gramme.node.app.RingChangeFixture;
+import io.gramme.node.app.StrongFixture;
+import io.gramme.node.app.StrongNode;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.cluster.transport.AdminMessage.ScanNames;
 import io.gramme.node.cluster.transport.FeedMessage.DurableRead;

@@ -1,10 +1,10 @@
 package io.gramme.node.replication.feed;
 
-import io.gramme.node.app.FeedConsumer;
-import io.gramme.node.app.PurgeFixture;
 import static io.gramme.node.replication.feed.FeedStart.Initial.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.app.FeedConsumer;
+import io.gramme.node.app.PurgeFixture;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;

@@ -1,11 +1,11 @@
 package io.gramme.node.replication.feed;
 
-import io.gramme.node.app.FeedConsumer;
-import io.gramme.node.app.PurgeFixture;
 import static io.gramme.node.replication.feed.FeedStart.Initial.COPY;
 import static io.gramme.node.replication.feed.FeedStart.Initial.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.app.FeedConsumer;
+import io.gramme.node.app.PurgeFixture;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.ring.Key;

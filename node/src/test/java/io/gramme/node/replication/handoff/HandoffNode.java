@@ -1,6 +1,5 @@
 package io.gramme.node.replication.handoff;
 
-import io.gramme.node.store.storage.TrustedRecords;
 import io.gramme.node.base.background.Background;
 import io.gramme.node.base.metrics.HandoffMetrics;
 import io.gramme.node.base.runtime.sim.SimClock;
@@ -33,6 +32,7 @@ import io.gramme.node.store.causality.SipHash;
 import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.TrustedRecords;
 import io.gramme.node.store.storage.memory.MemoryStorage;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;

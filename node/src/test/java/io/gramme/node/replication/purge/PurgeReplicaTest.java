@@ -1,6 +1,5 @@
 package io.gramme.node.replication.purge;
 
-import io.gramme.node.store.storage.TrustedRecords;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.runtime.sim.SimClock;
@@ -34,6 +33,7 @@ import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.LedgerRead;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Storage;
+import io.gramme.node.store.storage.TrustedRecords;
 import io.gramme.node.store.storage.memory.MemoryStorage;
 import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;

@@ -1,6 +1,5 @@
 package io.gramme.node.replication.purge;
 
-import io.gramme.node.store.storage.TrustedRecords;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.background.Background;
@@ -15,6 +14,7 @@ import io.gramme.node.store.storage.Header;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Storage;
+import io.gramme.node.store.storage.TrustedRecords;
 import io.gramme.node.store.storage.memory.ScanCounter;
 import io.gramme.ring.Key;
 import java.time.Duration;

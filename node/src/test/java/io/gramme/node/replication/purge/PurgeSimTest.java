@@ -1,15 +1,15 @@
 package io.gramme.node.replication.purge;
 
-import org.junit.jupiter.api.Tag;
-import io.gramme.node.app.PurgeResidue;
-import io.gramme.node.app.PurgeFixture;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.app.PurgeFixture;
+import io.gramme.node.app.PurgeResidue;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.ring.Key;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Every owner purges a dead record once the conditions for a purge hold, and not before. */

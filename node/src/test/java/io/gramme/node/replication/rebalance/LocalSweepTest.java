@@ -1,6 +1,5 @@
 package io.gramme.node.replication.rebalance;
 
-import io.gramme.node.store.storage.TrustedRecords;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.runtime.sim.SimClock;
@@ -25,6 +24,7 @@ import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Cursor;
 import io.gramme.node.store.storage.Storage.Unreadable;
+import io.gramme.node.store.storage.TrustedRecords;
 import io.gramme.node.store.storage.memory.MemoryStorage;
 import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;

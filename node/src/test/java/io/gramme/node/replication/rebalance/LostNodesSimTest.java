@@ -1,12 +1,11 @@
 package io.gramme.node.replication.rebalance;
 
-import org.junit.jupiter.api.Tag;
-import io.gramme.node.app.LostNodesFixture;
-import io.gramme.node.app.RingChangeFixture;
 import static io.gramme.node.app.LostNodesFixture.KEYS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.api.http.admin.SimHealth;
+import io.gramme.node.app.LostNodesFixture;
+import io.gramme.node.app.RingChangeFixture;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.cluster.topology.PlanEdit;
 import io.gramme.node.cluster.topology.PlanResult;
@@ -16,6 +15,7 @@ import io.gramme.ring.Key;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -1,11 +1,10 @@
 package io.gramme.node.replication.rebalance;
 
-import org.junit.jupiter.api.Tag;
-import io.gramme.node.app.RingChangeFixture;
-import io.gramme.node.app.SimCluster;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.app.RingChangeFixture;
+import io.gramme.node.app.SimCluster;
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.cluster.transport.PeerAddress;
 import io.gramme.node.replication.coordinator.ReadResult;
@@ -25,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One scenario for each rule of a move, which fails without that rule. */

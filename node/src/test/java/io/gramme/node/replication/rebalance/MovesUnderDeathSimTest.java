@@ -1,12 +1,11 @@
 package io.gramme.node.replication.rebalance;
 
-import org.junit.jupiter.api.Tag;
-import io.gramme.node.app.SimLoad;
-import io.gramme.node.app.RingChangeFixture;
-import io.gramme.node.app.SimCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.app.RingChangeFixture;
+import io.gramme.node.app.SimCluster;
 import io.gramme.node.app.SimCluster.Process;
+import io.gramme.node.app.SimLoad;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.SeededRandomness;
 import io.gramme.ring.MemberState;
@@ -20,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**

@@ -1,21 +1,20 @@
 package io.gramme.node.replication.rebalance;
 
-import org.junit.jupiter.api.Tag;
-import io.gramme.node.app.RingChangeFixture;
-import io.gramme.node.app.StrongFixture;
-import io.gramme.node.app.FeedConsumer;
-import io.gramme.node.app.SimLoad;
-import io.gramme.node.app.PlanCalls;
-import io.gramme.node.app.Node;
-import io.gramme.node.app.StrongNode;
-import io.gramme.node.app.RegionFixture;
 import static io.gramme.node.app.StrongCommands.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.node.api.http.Response;
 import io.gramme.node.api.http.SimHttpCluster.Port;
+import io.gramme.node.app.FeedConsumer;
+import io.gramme.node.app.Node;
+import io.gramme.node.app.PlanCalls;
+import io.gramme.node.app.RegionFixture;
 import io.gramme.node.app.RequestInterceptor.Rule;
+import io.gramme.node.app.RingChangeFixture;
+import io.gramme.node.app.SimLoad;
+import io.gramme.node.app.StrongFixture;
+import io.gramme.node.app.StrongNode;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
 import io.gramme.node.cluster.transport.StrongMessage;
 import io.gramme.node.cluster.transport.TransferMessage.SealRequest;
@@ -41,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Changes of N in a running cluster of one region. */

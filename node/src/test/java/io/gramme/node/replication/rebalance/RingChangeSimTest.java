@@ -1,18 +1,18 @@
 package io.gramme.node.replication.rebalance;
 
-import org.junit.jupiter.api.Tag;
-import io.gramme.node.app.SimLoad;
-import io.gramme.node.app.RingChangeFixture;
-import io.gramme.node.app.SimCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.app.RingChangeFixture;
+import io.gramme.node.app.SimCluster;
 import io.gramme.node.app.SimCluster.Process;
+import io.gramme.node.app.SimLoad;
 import io.gramme.ring.Ring;
 import io.gramme.ring.plan.Edit;
 import io.gramme.ring.plan.PlanRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -1,11 +1,11 @@
 package io.gramme.node.replication.rebalance;
 
-import org.junit.jupiter.api.Tag;
-import io.gramme.node.app.SlowMemberFixture;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.app.SlowMemberFixture;
 import java.io.IOException;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code ./chaos/run large-moves} runs the same steps on 100 nodes. */

@@ -1,9 +1,9 @@
 package io.gramme.node.replication.rebalance;
 
-import io.gramme.node.app.RingChangeFixture;
-import io.gramme.node.app.SimCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.app.RingChangeFixture;
+import io.gramme.node.app.SimCluster;
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.base.runtime.sim.Crash;
 import io.gramme.node.base.runtime.sim.SimFiles;

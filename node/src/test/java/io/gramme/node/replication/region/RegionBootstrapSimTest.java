@@ -1,8 +1,8 @@
 package io.gramme.node.replication.region;
 
-import io.gramme.node.app.RegionFixture;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.app.RegionFixture;
 import io.gramme.node.cluster.membership.JoinCandidates;
 import io.gramme.node.cluster.membership.OtherClusterEvidence;
 import io.gramme.node.cluster.transport.ClockMessage;

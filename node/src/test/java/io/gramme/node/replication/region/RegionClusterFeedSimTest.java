@@ -1,16 +1,16 @@
 package io.gramme.node.replication.region;
 
-import org.junit.jupiter.api.Tag;
-import io.gramme.node.app.FeedConsumer;
-import io.gramme.node.app.StrongRegionFixture;
-import io.gramme.node.app.RegionFixture;
 import static io.gramme.node.replication.feed.FeedStart.Initial.COPY;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.app.FeedConsumer;
+import io.gramme.node.app.RegionFixture;
+import io.gramme.node.app.StrongRegionFixture;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.feed.FeedSelection;
 import io.gramme.ring.plan.Edit;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Feeds with strong keys in a cluster of two regions, of which {@code eu} is the home region at first. */

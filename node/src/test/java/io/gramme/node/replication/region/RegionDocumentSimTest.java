@@ -1,10 +1,10 @@
 package io.gramme.node.replication.region;
 
-import io.gramme.node.app.RegionFixture;
-import io.gramme.node.app.RegionPurgeFixture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.api.http.Response;
+import io.gramme.node.app.RegionFixture;
+import io.gramme.node.app.RegionPurgeFixture;
 import io.gramme.node.store.causality.DocumentEntry;
 import io.gramme.node.store.document.EntryCounts;
 import io.gramme.node.store.document.PatchReceipts;

@@ -1,12 +1,11 @@
 package io.gramme.node.replication.region;
 
-import org.junit.jupiter.api.Tag;
-import io.gramme.node.app.StrongRegionFixture;
-import io.gramme.node.app.Node;
-import io.gramme.node.app.StrongCommands;
-import io.gramme.node.app.RegionFixture;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.app.Node;
+import io.gramme.node.app.RegionFixture;
+import io.gramme.node.app.StrongCommands;
+import io.gramme.node.app.StrongRegionFixture;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.replication.coordinator.StrongRequest;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 

@@ -1,17 +1,17 @@
 package io.gramme.node.replication.region;
 
-import org.junit.jupiter.api.Tag;
-import io.gramme.node.app.StrongRegionFixture;
-import io.gramme.node.app.RegionFixture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.api.http.Response;
+import io.gramme.node.app.RegionFixture;
+import io.gramme.node.app.StrongRegionFixture;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.ring.plan.Edit;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**

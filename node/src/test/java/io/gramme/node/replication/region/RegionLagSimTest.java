@@ -1,14 +1,13 @@
 package io.gramme.node.replication.region;
 
-import org.junit.jupiter.api.Tag;
-import io.gramme.node.app.PlanCalls;
-import io.gramme.node.app.SlowDisk;
-import io.gramme.node.app.RegionReplicas;
-import io.gramme.node.app.RegionFixture;
 import static io.gramme.node.app.RegionReplicas.ROUND_TRIP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.node.app.PlanCalls;
+import io.gramme.node.app.RegionFixture;
+import io.gramme.node.app.RegionReplicas;
+import io.gramme.node.app.SlowDisk;
 import io.gramme.node.base.runtime.sim.DiskLatency;
 import io.gramme.node.cluster.transport.RelayMessage.Relay;
 import io.gramme.node.cluster.transport.RoundMessage;
@@ -20,6 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What makes a partition due, and what the lag reports. The last three nodes are in us. */

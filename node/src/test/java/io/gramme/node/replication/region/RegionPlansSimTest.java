@@ -1,14 +1,13 @@
 package io.gramme.node.replication.region;
 
-import org.junit.jupiter.api.Tag;
-import io.gramme.node.app.SimNodes;
-import io.gramme.node.app.PlanCalls;
-import io.gramme.node.app.RegionFixture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.node.api.http.Response;
 import io.gramme.node.api.http.SimHttpCluster;
+import io.gramme.node.app.PlanCalls;
+import io.gramme.node.app.RegionFixture;
+import io.gramme.node.app.SimNodes;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Member;
 import io.gramme.ring.Region;
@@ -16,6 +15,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An operator adds, changes, removes and loses regions through the admin routes. */

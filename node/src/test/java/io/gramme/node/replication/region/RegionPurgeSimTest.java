@@ -1,11 +1,10 @@
 package io.gramme.node.replication.region;
 
-import org.junit.jupiter.api.Tag;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.gramme.node.app.CrossRegionTraffic;
 import io.gramme.node.app.RegionFixture;
 import io.gramme.node.app.RegionPurgeFixture;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeApply;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeItem;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgePrepare;
@@ -20,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Purges and expiry in two regions. Nodes 0 to 2 are in eu, the home region, and 3 to 5 in us. */

@@ -1,10 +1,10 @@
 package io.gramme.node.replication.region;
 
-import io.gramme.node.app.RegionPurgeFixture;
-import io.gramme.node.app.RegionFixture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.api.http.Response;
+import io.gramme.node.app.RegionFixture;
+import io.gramme.node.app.RegionPurgeFixture;
 import io.gramme.node.cluster.transport.RingMessage;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.plan.Edit;

@@ -1,12 +1,11 @@
 package io.gramme.node.replication.region;
 
-import org.junit.jupiter.api.Tag;
-import io.gramme.node.app.StrongRegionFixture;
-import io.gramme.node.app.RegionFixture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.node.api.http.Response;
+import io.gramme.node.app.RegionFixture;
+import io.gramme.node.app.StrongRegionFixture;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.cluster.transport.StrongMessage;
 import io.gramme.node.store.causality.KeyRecord;
@@ -18,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Strong keys and locks with the home region eu (nodes 0 to 2) and the region us (nodes 3 to 5). */

@@ -1,13 +1,12 @@
 package io.gramme.node.replication.region;
 
-import org.junit.jupiter.api.Tag;
-import io.gramme.node.app.FeedConsumer;
-import io.gramme.node.app.RegionFixture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.node.api.http.Response;
 import io.gramme.node.api.http.SimHttpCluster;
+import io.gramme.node.app.FeedConsumer;
+import io.gramme.node.app.RegionFixture;
 import io.gramme.node.cluster.transport.FeedMessage;
 import io.gramme.node.cluster.transport.Request;
 import io.gramme.node.cluster.transport.RoundMessage;
@@ -22,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Feeds, clears, explanations and tokens with the regions eu (nodes 0 to 2) and us (nodes 3 to 5). */

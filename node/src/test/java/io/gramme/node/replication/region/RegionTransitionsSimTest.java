@@ -1,12 +1,11 @@
 package io.gramme.node.replication.region;
 
-import org.junit.jupiter.api.Tag;
-import io.gramme.node.app.RegionReplicas;
-import io.gramme.node.app.RegionFixture;
 import static io.gramme.node.app.RegionReplicas.ROUND_TRIP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.node.app.RegionFixture;
+import io.gramme.node.app.RegionReplicas;
 import io.gramme.node.cluster.transport.Message;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
@@ -23,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Filling a new region and draining a leaving one. Nodes 0 to 2 are in eu. */

@@ -1,6 +1,5 @@
 package io.gramme.node.replication.repair;
 
-import io.gramme.node.store.storage.TrustedRecords;
 import io.gramme.node.base.background.Background;
 import io.gramme.node.base.background.BackgroundBudget;
 import io.gramme.node.base.metrics.AntiEntropyMetrics;
@@ -19,6 +18,7 @@ import io.gramme.node.store.storage.ChangeCause;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.RecordStore.LedgerLookup;
 import io.gramme.node.store.storage.Storage;
+import io.gramme.node.store.storage.TrustedRecords;
 import io.gramme.node.store.storage.memory.MemoryStorage;
 import io.gramme.node.store.tree.TreeKey;
 import io.gramme.ring.Partitions;

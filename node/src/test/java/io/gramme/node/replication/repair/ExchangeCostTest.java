@@ -1,9 +1,9 @@
 package io.gramme.node.replication.repair;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.replication.repair.ExchangeCost.Cost;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The bounds on the cost of an exchange; docs/reference/measurements.md has the figures. */

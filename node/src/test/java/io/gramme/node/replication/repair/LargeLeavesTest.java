@@ -1,6 +1,5 @@
 package io.gramme.node.replication.repair;
 
-import io.gramme.node.store.storage.TrustedRecords;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.cluster.transport.AntiEntropyMessage.KeyList;
@@ -10,6 +9,7 @@ import io.gramme.node.store.storage.ChangeCause;
 import io.gramme.node.store.storage.MerkleTrees;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Storage;
+import io.gramme.node.store.storage.TrustedRecords;
 import io.gramme.node.store.storage.memory.MemoryStorage;
 import io.gramme.node.store.storage.memory.MerkleTreeStorage;
 import io.gramme.node.store.storage.memory.ScanCounter;

@@ -1,9 +1,9 @@
 package io.gramme.node.replication.restore;
 
-import io.gramme.node.app.PurgeFixture;
-import io.gramme.node.app.Node;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.app.Node;
+import io.gramme.node.app.PurgeFixture;
 import io.gramme.node.base.runtime.sim.Crash;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.replication.coordinator.ReadRequest;

@@ -1,9 +1,9 @@
 package io.gramme.node.replication.restore;
 
-import io.gramme.node.app.LostNodesFixture;
-import io.gramme.node.app.NodeInspector;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.app.LostNodesFixture;
+import io.gramme.node.app.NodeInspector;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.cluster.topology.PlanEdit;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.gramme.node.replication.restore;
 
-import io.gramme.node.app.FeedConsumer;
-import io.gramme.node.app.RingChangeFixture;
-import io.gramme.node.app.SimCluster;
-import io.gramme.node.app.PurgeFixture;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.app.FeedConsumer;
+import io.gramme.node.app.PurgeFixture;
+import io.gramme.node.app.RingChangeFixture;
+import io.gramme.node.app.SimCluster;
 import io.gramme.node.app.SimCluster.Spec;
 import io.gramme.node.base.runtime.sim.Crash;
 import io.gramme.node.base.runtime.sim.SimFiles;
@@ -60,8 +60,7 @@ class VolumeRollbackSimTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
     void refusesACursorOnlyIfMostOwnersOfAPartitionWereRestored(int replicas) throws Exception {
-        PurgeFixture fixture =
-                PurgeFixture.threeNodes(1, "replication.n", Integer.toString(replicas));
+        PurgeFixture fixture = PurgeFixture.threeNodes(1, "replication.n", Integer.toString(replicas));
         int owner = fixture.nodes.stream()
                 .map(RingChangeFixture::index)
                 .toList()

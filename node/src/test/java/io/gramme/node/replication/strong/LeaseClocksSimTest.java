@@ -1,11 +1,11 @@
 package io.gramme.node.replication.strong;
 
-import io.gramme.node.app.StrongNode;
-import io.gramme.node.app.StrongFixture;
 import static io.gramme.node.replication.coordinator.StrongCommand.acquire;
 import static io.gramme.node.replication.coordinator.StrongCommand.renew;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.app.StrongFixture;
+import io.gramme.node.app.StrongNode;
 import io.gramme.node.replication.coordinator.StrongResult.Refusal;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

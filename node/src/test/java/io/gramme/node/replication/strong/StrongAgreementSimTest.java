@@ -1,7 +1,5 @@
 package io.gramme.node.replication.strong;
 
-import io.gramme.node.app.StrongFixture;
-import io.gramme.node.app.StrongNode;
 import static io.gramme.node.app.StrongCommands.add;
 import static io.gramme.node.app.StrongCommands.compareAndSet;
 import static io.gramme.node.app.StrongCommands.create;
@@ -12,6 +10,8 @@ import static io.gramme.node.replication.coordinator.StrongCommand.SETTLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.RequestInterceptor.Rule;
+import io.gramme.node.app.StrongFixture;
+import io.gramme.node.app.StrongNode;
 import io.gramme.node.app.StrongNode.Call;
 import io.gramme.node.cluster.transport.StrongMessage;
 import io.gramme.node.cluster.transport.StrongMessage.Accept;

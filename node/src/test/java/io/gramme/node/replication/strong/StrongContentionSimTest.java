@@ -1,11 +1,11 @@
 package io.gramme.node.replication.strong;
 
-import io.gramme.node.app.StrongFixture;
-import io.gramme.node.app.StrongNode;
 import static io.gramme.node.app.StrongCommands.add;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.RequestInterceptor.Rule;
+import io.gramme.node.app.StrongFixture;
+import io.gramme.node.app.StrongNode;
 import io.gramme.node.app.StrongNode.Call;
 import io.gramme.node.cluster.transport.StrongMessage.Accept;
 import io.gramme.node.replication.coordinator.Outcome;

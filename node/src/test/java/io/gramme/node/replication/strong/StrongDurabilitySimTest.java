@@ -1,8 +1,5 @@
 package io.gramme.node.replication.strong;
 
-import org.junit.jupiter.api.Tag;
-import io.gramme.node.app.StrongFixture;
-import io.gramme.node.app.StrongNode;
 import static io.gramme.node.app.StrongCommands.add;
 import static io.gramme.node.app.StrongCommands.create;
 import static io.gramme.node.app.StrongCommands.put;
@@ -11,6 +8,8 @@ import static io.gramme.node.replication.coordinator.StrongCommand.GET;
 import static io.gramme.node.replication.coordinator.StrongCommand.SETTLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.app.StrongFixture;
+import io.gramme.node.app.StrongNode;
 import io.gramme.node.app.StrongNode.Call;
 import io.gramme.node.cluster.transport.StrongMessage;
 import io.gramme.node.cluster.transport.StrongMessage.Accept;
@@ -23,6 +22,7 @@ import io.gramme.node.replication.coordinator.StrongRequest.Attempt;
 import io.gramme.node.replication.coordinator.StrongResult.Applied;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

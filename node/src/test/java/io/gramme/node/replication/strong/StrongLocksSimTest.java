@@ -1,7 +1,5 @@
 package io.gramme.node.replication.strong;
 
-import io.gramme.node.app.StrongNode;
-import io.gramme.node.app.StrongFixture;
 import static io.gramme.node.replication.coordinator.StrongCommand.DELETE;
 import static io.gramme.node.replication.coordinator.StrongCommand.SETTLE;
 import static io.gramme.node.replication.coordinator.StrongCommand.acquire;
@@ -9,6 +7,8 @@ import static io.gramme.node.replication.coordinator.StrongCommand.release;
 import static io.gramme.node.replication.coordinator.StrongCommand.renew;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.app.StrongFixture;
+import io.gramme.node.app.StrongNode;
 import io.gramme.node.app.StrongNode.Call;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.StrongRequest.Attempt;

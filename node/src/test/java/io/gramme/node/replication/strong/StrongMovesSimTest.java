@@ -1,14 +1,13 @@
 package io.gramme.node.replication.strong;
 
-import org.junit.jupiter.api.Tag;
-import io.gramme.node.app.StrongFixture;
-import io.gramme.node.app.StrongNode;
 import static io.gramme.node.app.StrongCommands.add;
 import static io.gramme.node.app.StrongCommands.compareAndSet;
 import static io.gramme.node.app.StrongCommands.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.RequestInterceptor.Rule;
+import io.gramme.node.app.StrongFixture;
+import io.gramme.node.app.StrongNode;
 import io.gramme.node.app.StrongNode.Call;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.cluster.transport.RegisterMessage;
@@ -31,6 +30,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Strong keys whose partition moves. Unless a test states otherwise, {@code d} replaces {@code a}. */

@@ -1,9 +1,5 @@
 package io.gramme.node.replication.strong;
 
-import org.junit.jupiter.api.Tag;
-import io.gramme.node.app.StrongFixture;
-import io.gramme.node.app.PurgeFixture;
-import io.gramme.node.app.StrongNode;
 import static io.gramme.node.app.StrongCommands.add;
 import static io.gramme.node.app.StrongCommands.create;
 import static io.gramme.node.app.StrongCommands.put;
@@ -13,13 +9,17 @@ import static io.gramme.node.replication.coordinator.StrongCommand.acquire;
 import static io.gramme.node.replication.coordinator.StrongCommand.release;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.app.PurgeFixture;
 import io.gramme.node.app.RequestInterceptor.Rule;
+import io.gramme.node.app.StrongFixture;
+import io.gramme.node.app.StrongNode;
 import io.gramme.node.cluster.transport.StrongMessage.Accept;
 import io.gramme.node.cluster.transport.StrongMessage.Prepare;
 import io.gramme.node.replication.coordinator.StrongRequest.Attempt;
 import io.gramme.node.replication.coordinator.StrongResult.Applied;
 import io.gramme.node.replication.coordinator.StrongResult.OutsideReceiptWindow;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Purges and repairs of strong keys. */

@@ -1,9 +1,5 @@
 package io.gramme.node.replication.strong;
 
-import org.junit.jupiter.api.Tag;
-import io.gramme.node.app.StrongFixture;
-import io.gramme.node.app.RingChangeFixture;
-import io.gramme.node.app.StrongNode;
 import static io.gramme.node.app.StrongCommands.compareAndSet;
 import static io.gramme.node.app.StrongCommands.create;
 import static io.gramme.node.app.StrongCommands.put;
@@ -14,6 +10,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.RequestInterceptor.Rule;
+import io.gramme.node.app.RingChangeFixture;
+import io.gramme.node.app.StrongFixture;
+import io.gramme.node.app.StrongNode;
 import io.gramme.node.app.StrongNode.Call;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.sim.SimFiles;
@@ -33,6 +32,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -1,6 +1,5 @@
 package io.gramme.node.store.causality;
 
-import io.gramme.node.store.storage.TrustedRecords;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.runtime.sim.SimExecutor;
@@ -8,6 +7,7 @@ import io.gramme.node.base.runtime.sim.SimLoop;
 import io.gramme.node.store.storage.ChangeCause;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Storage;
+import io.gramme.node.store.storage.TrustedRecords;
 import io.gramme.node.store.storage.memory.MemoryStorage;
 import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;

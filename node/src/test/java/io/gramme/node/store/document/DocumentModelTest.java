@@ -1,6 +1,5 @@
 package io.gramme.node.store.document;
 
-import org.junit.jupiter.api.Tag;
 import static io.gramme.node.store.causality.KeyRecord.merge;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,6 +14,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;

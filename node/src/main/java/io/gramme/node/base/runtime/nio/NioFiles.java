@@ -1,9 +1,9 @@
 package io.gramme.node.base.runtime.nio;
 
-import java.nio.ByteBuffer;
 import io.gramme.node.base.runtime.Files;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;

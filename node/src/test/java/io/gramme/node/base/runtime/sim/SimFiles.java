@@ -1,12 +1,12 @@
 package io.gramme.node.base.runtime.sim;
 
-import java.nio.ByteBuffer;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.sim.DiskLatency.Access;
 import io.gramme.node.base.runtime.sim.FileSystemEntry.Directory;
 import io.gramme.node.base.runtime.sim.FileSystemEntry.Inode;
 import io.gramme.node.base.runtime.sim.FileSystemEntry.Unsynced;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.NotDirectoryException;
 import java.util.ArrayList;
 import java.util.Arrays;

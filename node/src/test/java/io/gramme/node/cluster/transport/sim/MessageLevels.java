@@ -44,7 +44,8 @@ public final class MessageLevels {
         if (senderLevel.number() > highest.number()) {
             highest = senderLevel;
         }
-        FeatureLevel level = message instanceof Request && !(message instanceof MapMessage.Push) ? senderLevel : highest;
+        FeatureLevel level =
+                message instanceof Request && !(message instanceof MapMessage.Push) ? senderLevel : highest;
         if (!MessageRegistry.maySend(message.getClass(), level)) {
             throw new AssertionError(message.getClass().getSimpleName() + " was sent at feature level " + level
                     + ", below its level in MessageRegistry");

@@ -1,11 +1,11 @@
 package io.gramme.node.replication.coordinator.read;
 
-import io.gramme.node.app.PurgeFixture;
-import io.gramme.node.app.SimCluster;
-import io.gramme.node.app.Node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.api.http.exchange.Problem;
+import io.gramme.node.app.Node;
+import io.gramme.node.app.PurgeFixture;
+import io.gramme.node.app.SimCluster;
 import io.gramme.node.base.runtime.sim.Crash;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.replication.coordinator.ReadRequest;

@@ -1,8 +1,5 @@
 package io.gramme.node.replication.coordinator.write;
 
-import org.junit.jupiter.api.Tag;
-import io.gramme.node.app.DocumentFixture;
-import io.gramme.node.app.PurgeFixture;
 import static io.gramme.node.app.DocumentFixture.A;
 import static io.gramme.node.app.DocumentFixture.ABSENT;
 import static io.gramme.node.app.DocumentFixture.B;
@@ -10,7 +7,9 @@ import static io.gramme.node.app.DocumentFixture.C;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.app.DocumentFixture;
 import io.gramme.node.app.DocumentFixture.Write;
+import io.gramme.node.app.PurgeFixture;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
@@ -21,6 +20,7 @@ import io.gramme.node.store.causality.KeyRecord;
 import java.time.Duration;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Removals of fields, elements and counters under partitions, on complete nodes. */

@@ -1,6 +1,5 @@
 package io.gramme.node.replication.coordinator.write;
 
-import io.gramme.node.app.DocumentFixture;
 import static io.gramme.node.app.DocumentFixture.A;
 import static io.gramme.node.app.DocumentFixture.B;
 import static io.gramme.node.app.DocumentFixture.C;
@@ -8,6 +7,7 @@ import static io.gramme.node.app.DocumentFixture.FALLBACK;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.app.DocumentFixture;
 import io.gramme.node.app.DocumentFixture.Write;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;

@@ -1,12 +1,12 @@
 package io.gramme.node.replication.coordinator.write;
 
-import io.gramme.node.app.DocumentFixture;
 import static io.gramme.node.app.DocumentFixture.A;
 import static io.gramme.node.app.DocumentFixture.B;
 import static io.gramme.node.app.DocumentFixture.C;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.app.DocumentFixture;
 import io.gramme.node.store.causality.Actor;
 import io.gramme.node.store.causality.DocumentEntry.Share;
 import io.gramme.node.store.causality.HybridClock;

@@ -1,11 +1,11 @@
 package io.gramme.node.replication.coordinator.write;
 
-import io.gramme.node.app.DocumentFixture;
 import static io.gramme.node.app.DocumentFixture.A;
 import static io.gramme.node.app.DocumentFixture.B;
 import static io.gramme.node.app.DocumentFixture.C;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.app.DocumentFixture;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;

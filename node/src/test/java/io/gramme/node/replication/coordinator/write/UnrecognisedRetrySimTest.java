@@ -1,13 +1,12 @@
 package io.gramme.node.replication.coordinator.write;
 
-import org.junit.jupiter.api.Tag;
-import io.gramme.node.app.DocumentFixture;
 import static io.gramme.node.app.DocumentFixture.A;
 import static io.gramme.node.app.DocumentFixture.B;
 import static io.gramme.node.app.DocumentFixture.C;
 import static io.gramme.node.app.DocumentFixture.FALLBACK;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.app.DocumentFixture;
 import io.gramme.node.app.DocumentFixture.Write;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
@@ -18,6 +17,7 @@ import io.gramme.node.store.causality.LiveView;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -1,6 +1,5 @@
 package io.gramme.node.store.storage.engine;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.runtime.SeededRandomness;
@@ -16,6 +15,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Specific crash scenarios that lost or resurrected data in similar stores. */

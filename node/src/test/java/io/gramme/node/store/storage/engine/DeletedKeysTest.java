@@ -1,11 +1,11 @@
 package io.gramme.node.store.storage.engine;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.runtime.sim.Crash;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Removed keys leave nothing on the disk, regardless of the keys that remain. */

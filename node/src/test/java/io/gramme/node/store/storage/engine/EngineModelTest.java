@@ -1,6 +1,5 @@
 package io.gramme.node.store.storage.engine;
 
-import org.junit.jupiter.api.Tag;
 import static io.gramme.node.store.tree.TreeComparison.differingLeaves;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,6 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**

@@ -1,6 +1,5 @@
 package io.gramme.node.store.storage.engine;
 
-import org.junit.jupiter.api.Tag;
 import static io.gramme.node.store.storage.engine.TermFixture.BY_A;
 import static io.gramme.node.store.storage.engine.TermFixture.BY_A_AND_B;
 import static io.gramme.node.store.storage.engine.TermFixture.BY_B;
@@ -18,6 +17,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
