@@ -385,6 +385,10 @@
           <configuration>
             <argLine>-Xmx1g -XX:+UseParallelGC -XX:-OmitStackTraceInFastThrow ${gramme.test.compiler}</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <environmentVariables>
+              <!-- Java encodes file names according to the locale, and some tests use non-ASCII ones. -->
+              <LC_ALL>C.UTF-8</LC_ALL>
+            </environmentVariables>
           </configuration>
         </plugin>
         <plugin>
