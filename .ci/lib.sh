@@ -9,6 +9,16 @@ install_if_missing() { # PROGRAM PACKAGE
   fi
 }
 
+# Parents go first, so that they start nothing new.
+stop_descendants() { # PID
+  local level=$1 descendants=()
+  while level=$(pgrep -d , -P "$level"); do descendants+=("$level"); done
+  for level in "${descendants[@]}"; do
+    # shellcheck disable=SC2086 # a list of process ids
+    kill ${level//,/ } 2>/dev/null || true
+  done
+}
+
 check_no_node_is_left() {
   local left
   left=$(pgrep -f 'io\.gramme\.(node\.app\.Main|testkit\.WatchedNode)' || true)
