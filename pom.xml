@@ -819,15 +819,11 @@
       <!-- The selection of ./test: the unit and simulator tests that are not tagged as full or slow, and the integration
            tests that are tagged as smoke. Those run in the same phase, so that nothing is packaged. -->
       <id>smoke</id>
+      <properties>
+        <excludedGroups>full | slow</excludedGroups>
+      </properties>
       <build>
         <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <excludedGroups>full | slow</excludedGroups>
-            </configuration>
-          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-failsafe-plugin</artifactId>
@@ -863,7 +859,7 @@
       </build>
     </profile>
     <profile>
-      <!-- A test selected with -Dtest runs even if it is tagged as slow. -->
+      <!-- A test selected with -Dtest runs even if it is tagged as full or slow. -->
       <id>named-tests</id>
       <activation>
         <property>
