@@ -67,6 +67,7 @@
     <gramme.published>resolveCiFriendliesOnly</gramme.published>
     <!-- Where each module builds; see the profile quick. -->
     <gramme.target>target</gramme.target>
+    <gramme.classes>classes</gramme.classes>
     <gramme.root>${maven.multiModuleProjectDirectory}</gramme.root>
 
     <!-- This BOM also manages the versions of Netty and Jackson. -->
@@ -361,6 +362,7 @@
   </dependencies>
 
   <build>
+    <outputDirectory>${project.build.directory}/${gramme.classes}</outputDirectory>
     <pluginManagement>
       <plugins>
         <plugin>
@@ -733,7 +735,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Each JDK has other warnings, so only JDK 17 analyses the code. -->
+      <!-- Each JDK has other warnings, so only JDK 17 analyses the code. It must not reuse these classes. -->
       <id>newer-jdk</id>
       <activation>
         <jdk>[18,)</jdk>
@@ -743,6 +745,7 @@
       </activation>
       <properties>
         <gramme.failOnWarning>false</gramme.failOnWarning>
+        <gramme.classes>unanalysed-classes</gramme.classes>
       </properties>
       <build>
         <plugins>
