@@ -80,7 +80,6 @@ final class NodeProcess {
     private static final int MAX_READERS = 128;
     private static final int QUEUE_CAPACITY = 1 << 16;
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
-    private static final int EXIT_FATAL = 1;
     /** The minimum peer connections per event loop, so that a low file limit never shuts members out. */
     private static final int MIN_PEER_CONNECTIONS = 32;
 
@@ -112,7 +111,7 @@ final class NodeProcess {
         int shards = config.node().shards().orElseGet(NodeProcess::defaultShardCount);
         this.readers = new ReaderPool(
                 Math.min(MAX_READERS, READERS_PER_SHARD * shards),
-                failure -> onFatal("a disk read threw an exception", failure));
+                failure -> FatalStop.halt("a disk read threw an exception", failure));
         this.vertx = Vertx.vertx(new VertxOptions()
                 .setPreferNativeTransport(true)
                 .setEventLoopPoolSize(shards)
@@ -121,7 +120,8 @@ final class NodeProcess {
         for (int shard = 0; shard < shards; shard++) {
             Context context = ((VertxInternal) vertx).createEventLoopContext();
             contexts.add(context);
-            loops.add(new EventLoop(context, failure -> onFatal("an event loop task threw an exception", failure)));
+            loops.add(new EventLoop(
+                    context, failure -> FatalStop.halt("an event loop task threw an exception", failure)));
         }
         this.metrics = new DropwizardMetrics(new MetricRegistry(), Version.TEXT, Version.COMMIT);
         this.traces = config.traces().isOn() ? new SpanExporter(config, metrics.traces(), loops.get(0)) : null;
@@ -141,17 +141,9 @@ final class NodeProcess {
 
     private ThreadExecutor newThread(String name) {
         return new ThreadExecutor(
-                name, QUEUE_CAPACITY, failure -> onFatal("a task on thread " + name + " threw an exception", failure));
-    }
-
-    /** Ends the process, even if the error cannot be logged for lack of memory or descriptors. */
-    static void onFatal(String message, Throwable cause) {
-        try {
-            LOG.error("stopping immediately: {}", OpenFiles.current().explain(message), cause);
-            Logging.flush();
-        } finally {
-            Runtime.getRuntime().halt(EXIT_FATAL);
-        }
+                name,
+                QUEUE_CAPACITY,
+                failure -> FatalStop.halt("a task on thread " + name + " threw an exception", failure));
     }
 
     /**
@@ -163,7 +155,8 @@ final class NodeProcess {
     static void run(Loaded loaded, Optional<Path> file, Consumer<Running> onStarted)
             throws IOException, InterruptedException {
         // The event loops would keep a process alive whose start has failed.
-        Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> onFatal("the start failed", failure));
+        Thread.currentThread()
+                .setUncaughtExceptionHandler((thread, failure) -> FatalStop.halt("the start failed", failure));
         loaded.warnings().forEach(warning -> LOG.warn("{}", warning));
         Running running = start(loaded, file, UnaryOperator.identity());
         CountDownLatch stopped = new CountDownLatch(1);
@@ -428,7 +421,7 @@ final class NodeProcess {
                 directory -> new MapDbRuns(files, directory),
                 this::transport,
                 recorders,
-                NodeProcess::onFatal,
+                FatalStop::halt,
                 sizes -> sizes.scaledToMemory(memory.heapBytes(), memory.directBytes()),
                 new ReadMemory(memory.readMemoryBytes(), recorders.admission()),
                 FeatureLevel.SUPPORTED,

@@ -100,18 +100,18 @@ class FatalStopIT {
                 }
             };
             List<InputStream> open = scenario == Scenario.NO_DESCRIPTORS ? useUpDescriptors(cause) : List.of();
-            NodeProcess.onFatal("the disk failed", cause);
+            FatalStop.halt("the disk failed", cause);
             Reference.reachabilityFence(open);
         }
 
         /** A node loads its classes from open jars. Here each needs a descriptor, so they are loaded first. */
         private static List<InputStream> useUpDescriptors(IOException cause) {
-            LoggerFactory.getLogger(NodeProcess.class.getName())
+            LoggerFactory.getLogger(FatalStop.class.getName())
                     .warn("limit {}", OpenFiles.current().limit(), cause);
             Logging.flush();
             List<InputStream> open = new ArrayList<>();
             try {
-                MethodHandles.lookup().ensureInitialized(NodeProcess.class);
+                MethodHandles.lookup().ensureInitialized(FatalStop.class);
                 while (true) {
                     open.add(new FileInputStream("/dev/null"));
                 }
