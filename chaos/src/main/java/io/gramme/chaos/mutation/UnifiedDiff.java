@@ -95,6 +95,9 @@ final class UnifiedDiff {
     }
 
     private static int findPosition(String file, List<String> lines, List<String> before) throws PatchException {
+        if (before.isEmpty()) {
+            throw new PatchException("a hunk only adds lines to " + file + "; add context to the hunk");
+        }
         int index = Collections.indexOfSubList(lines, before);
         if (index < 0) {
             throw new PatchException(file + " no longer has the lines " + before + "; recreate the patch");
