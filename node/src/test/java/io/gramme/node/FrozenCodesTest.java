@@ -48,7 +48,7 @@ class FrozenCodesTest {
             value, deleted, expired, purged
             group, interval
             hints, repair, transfer, compaction, purge, scrub, feed, index
-            inflight, queue_delay, deadline, draining, cross_region
+            inflight, queue_delay, read_memory, deadline, draining, cross_region
             keep, lww
             keep, lww, merge
             live 0, hint 1, retired 2, ledger 3
