@@ -209,7 +209,7 @@ final class WriteScenarios {
                 "the node stops",
                 Duration.ofSeconds(30),
                 () -> !fixture.machine(coordinator).isRunning());
-        fixture.kill(coordinator);
+        fixture.machine(coordinator).reboot();
         fixture.check(fixture.values(fixture.owner(1)).contains("v1"), "the second owner did not receive v1");
         fixture.cutOff(fixture.owner(1), fixture.owner(2));
         fixture.start(coordinator);

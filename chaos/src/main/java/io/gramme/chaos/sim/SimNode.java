@@ -196,6 +196,11 @@ public final class SimNode<P> {
         kill(crash, true);
     }
 
+    /** Restarts a machine without a process. That drops the pages whose fsync failed. */
+    public void reboot() {
+        mount(disk.crash(Crash.syncedOnly()));
+    }
+
     /** Kills the process, if any. The machine stays up, so it flushes pending writes and closes the sockets. */
     public void endProcess() {
         kill(Crash.everything(), false);
