@@ -6,7 +6,6 @@ import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Storage;
@@ -28,7 +27,7 @@ class LiveWriterTest {
     @Test
     void onlyTheStoragePackageWritesLiveDataDirectly() {
         JavaClasses nodeClasses = new ClassFileImporter()
-                .withImportOption(new ImportOption.DoNotIncludeTests())
+                .withImportOption(location -> !location.contains("test-classes"))
                 .withImportOption(location -> !location.contains("/store/storage/"))
                 .importPackages("io.gramme.node");
         assertThat(directWriters(nodeClasses))
