@@ -29,7 +29,9 @@ public enum MemberFlag {
     /** Its zone text has the form {@code region/zone}. */
     ZONE_HAS_REGION(12),
     /** Has restored or damaged partitions that it has not completed from the other owners yet. */
-    UNTRUSTED(13);
+    UNTRUSTED(13),
+    /** Has keys whose work fails. */
+    FAILING_KEYS(14);
 
     private final int bit;
 

@@ -45,13 +45,14 @@ class ArchitectureTest {
             requests: metrics ring runtime traces
             admission: runtime metrics
             background: runtime metrics
+            isolation: ring runtime
             causality: ring
             document: causality
             tree:
             terms: causality document ring
-            storage: causality terms tree ring runtime metrics
+            storage: causality terms tree ring isolation runtime metrics
             register:
-            transport: causality ring gossip runtime metrics tls traces
+            transport: causality ring gossip isolation runtime metrics tls traces
             membership: causality gossip ring transport runtime metrics
             clocks: causality membership ring transport runtime metrics
             metadata: gossip ring transport membership runtime
@@ -60,18 +61,18 @@ class ArchitectureTest {
             backup: gossip ring metadata transport membership runtime
             indexes: gossip ring terms metadata transport membership runtime
             topology: ring register transport membership runtime metrics
-            coordinator: causality document terms ring storage transport membership buckets admission requests runtime metrics traces
-            find: causality terms ring storage transport membership buckets coordinator admission background runtime metrics
-            handoff: causality ring storage transport membership background coordinator runtime metrics
+            coordinator: causality document terms ring storage transport membership buckets admission requests isolation runtime metrics traces
+            find: causality terms ring storage transport membership buckets coordinator admission background isolation runtime metrics
+            handoff: causality ring storage transport membership background coordinator isolation runtime metrics
             names: ring storage membership background coordinator runtime metrics
-            expiry: causality ring storage membership background runtime metrics
-            purge: causality document tree ring storage transport membership background runtime metrics
-            restore: causality ring storage transport membership background coordinator handoff purge runtime metrics
-            repair: causality tree ring storage transport membership background restore runtime metrics
-            rebalance: causality tree ring storage transport membership topology background restore runtime metrics
-            strong: causality ring storage transport membership buckets coordinator admission requests runtime metrics
+            expiry: causality ring storage membership background isolation runtime metrics
+            purge: causality document tree ring storage transport membership background isolation runtime metrics
+            restore: causality ring storage transport membership background coordinator handoff purge isolation runtime metrics
+            repair: causality tree ring storage transport membership background restore isolation runtime metrics
+            rebalance: causality tree ring storage transport membership topology background restore isolation runtime metrics
+            strong: causality ring storage transport membership buckets coordinator admission requests isolation runtime metrics
             feed: causality gossip ring storage transport membership buckets coordinator admission background requests runtime metrics
-            region: causality tree ring storage transport membership topology coordinator handoff purge restore repair admission runtime metrics
+            region: causality tree ring storage transport membership topology coordinator handoff purge restore repair admission isolation runtime metrics
             snapshot: causality document ring storage membership buckets topology background handoff runtime
             audit: runtime
             """;

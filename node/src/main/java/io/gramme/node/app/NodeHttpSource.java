@@ -1,5 +1,6 @@
 package io.gramme.node.app;
 
+import io.gramme.node.base.isolation.FailingKey;
 import io.gramme.node.api.audit.AuditLog;
 import io.gramme.node.api.http.HttpAssembly;
 import io.gramme.node.api.http.admin.AdminRoutes;
@@ -149,9 +150,15 @@ final class NodeHttpSource implements HttpAssembly.ComponentSource {
         return node.metadataMaps.backup().status();
     }
 
+    @Override
+    public List<FailingKey> failingKeys() {
+        return node.shards.failingKeys();
+    }
+
     /** Returns the current values of the health metrics. Control loop only. */
     ClusterHealthSample healthSample() {
-        return ClusterHealthGauges.sample(views().current(), unjoinedWithKeys(), hints(), lag(), backup());
+        return ClusterHealthGauges.sample(views().current(), unjoinedWithKeys(), hints(), lag(), backup())
+.with(failingKeys().stream().map(ClusterHealthGauges::sampleOf).toList());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.gramme.node.app;
 
+import io.gramme.node.base.isolation.ShardGuard;
 import io.gramme.node.base.admission.ReadMemory;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.FatalHandler;
@@ -53,7 +54,8 @@ public record NodePorts(
         UnaryOperator<EngineSettings> engineSizes,
         ReadMemory readMemory,
         FeatureLevel supportedLevel,
-        SpanSink spans) {
+        SpanSink spans,
+        ShardGuard.Probe probe) {
     public NodePorts {
         clock = clock instanceof AgreedClock ? clock : new AgreedClock(clock);
         shards = List.copyOf(shards);

@@ -1,5 +1,6 @@
 package io.gramme.node.app;
 
+import io.gramme.node.base.isolation.ShardGuard;
 import com.codahale.metrics.MetricRegistry;
 import io.gramme.common.pem.PemException;
 import io.gramme.node.api.http.CertificateReloader;
@@ -265,7 +266,7 @@ final class NodeProcess {
                 new RecoveryReporter(clock, parts::setProgress, LOG::info));
         WireTransport transport = (WireTransport) node.transport();
         transport.start();
-        PeerAddress peer = awaitListening(
+        PeerAddress peer = Listening.await(
                 "peer",
                 config.listen().peer(),
                 sockets.listen(
@@ -275,14 +276,14 @@ final class NodeProcess {
                         config.listen().peer().port() == 0));
         HttpAssembly assembly = new HttpAssembly(source(node), staticServices);
         watchCertificate(tls, node);
-        awaitListening(
+        Listening.await(
                 "admin",
                 config.listen().admin(),
                 CompletableFuture.runAsync(() -> parts.attach(assembly), loops.get(0)::execute));
-        Address data = listen("data", config.listen().data(), servers::listenData);
+        Address data = Listening.open("data", config.listen().data(), servers::listenData);
         Address admin = earlyAdmin != null
                 ? earlyAdmin
-                : listen("admin", config.listen().admin(), servers::listenAdmin);
+                : Listening.open("admin", config.listen().admin(), servers::listenAdmin);
         FormerMembership former = memberFile.map(MemberFile::read).orElse(null);
         loops.get(0).execute(() -> memberFile.ifPresent(file -> file.follow(node, background::execute)));
         node.start(
@@ -314,7 +315,7 @@ final class NodeProcess {
                 tls.install(TlsFiles.read(config.tls(), Main::readText, new ArrayList<>())
                         .orElseThrow(IOException::new));
             }
-            return listen("admin", config.listen().admin(), servers::listenAdmin);
+            return Listening.open("admin", config.listen().admin(), servers::listenAdmin);
         } catch (IOException | PemException | IllegalArgumentException e) {
             return null;
         }
@@ -370,35 +371,12 @@ final class NodeProcess {
         return new PeerAddress(address.host(), Math.max(1, address.port()));
     }
 
-    private static Address listen(
-            String description, Address address, BiFunction<String, Integer, CompletionStage<Integer>> server)
-            throws IOException, InterruptedException {
-        return new Address(
-                address.host(), awaitListening(description, address, server.apply(address.host(), address.port())));
-    }
-
     private String advertised(Address bound) {
         return config.listen()
                 .advertise()
                 .map(host -> new Address(host, bound.port()))
                 .orElse(bound)
                 .toString();
-    }
-
-    private static <T> T awaitListening(String description, Address address, CompletionStage<T> listening)
-            throws IOException, InterruptedException {
-        try {
-            return listening.toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-        } catch (ExecutionException fault) {
-            throw new IOException(
-                    "listen." + description + " " + address + " cannot be used: " + reason(fault.getCause()), fault);
-        } catch (TimeoutException e) {
-            throw new IOException("listen." + description + " " + address + " did not open in time", e);
-        }
-    }
-
-    private static String reason(@Nullable Throwable cause) {
-        return cause == null ? "unknown" : String.valueOf(cause.getMessage());
     }
 
     private NodePorts ports(Files files) {
@@ -425,7 +403,8 @@ final class NodeProcess {
                 sizes -> sizes.scaledToMemory(memory.heapBytes(), memory.directBytes()),
                 new ReadMemory(memory.readMemoryBytes(), recorders.admission()),
                 FeatureLevel.SUPPORTED,
-                traces == null ? SpanSink.NONE : traces.spans());
+                traces == null ? SpanSink.NONE : traces.spans(),
+ ShardGuard.Probe.NONE);
     }
 
     private NodeTransport transport(ClusterSecret secret, Hello hello, HandshakePolicy policy) {

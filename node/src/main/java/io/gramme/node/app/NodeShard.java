@@ -1,5 +1,7 @@
 package io.gramme.node.app;
 
+import io.gramme.node.cluster.transport.GuardedTransport;
+import io.gramme.node.base.isolation.ShardGuard;
 import io.gramme.node.app.ShardService.OpenStore;
 import io.gramme.node.base.admission.AdmissionGate;
 import io.gramme.node.base.background.Background;
@@ -70,16 +72,17 @@ final class NodeShard {
     private static final long REFILL_INTERVAL_MILLIS = 100;
     /** The limit on concurrent replica requests, as a multiple of the limit on client requests. */
     private static final int REPLICA_LIMIT_FACTOR = 4;
-    /** The number of concurrent anti-entropy exchanges that a node initiates; at least one per shard. */
-    private static final int MAX_EXCHANGES = 2;
-
     private static final ClusterViews.Listener NO_VIEW_LISTENER = (before, after) -> {};
 
     private final GrammeConfig config;
     private final Shared node;
     private final int shardIndex;
     private final NodePorts ports;
+    private final ShardGuard guard;
+
+    /** The loop and the transport, as the services use them: an exception fails only its task. */
     private final LoopPorts loop;
+
     private final Transport transport;
     private final ClusterViews views;
     private final Partitions partitions;
@@ -128,8 +131,9 @@ final class NodeShard {
         this.node = node;
         this.shardIndex = shardIndex;
         this.ports = node.ports();
-        this.loop = ports.shards().get(shardIndex);
-        this.transport = node.transport().shard(shardIndex);
+        this.guard = new ShardGuard(ports.clock(), loop().timers(), ports.probe(), this::raiseAlarm);
+        this.loop = new LoopPorts(guard.around(loop().loop()), guard.around(loop().timers()));
+        this.transport = new GuardedTransport(node.transport().shard(shardIndex), guard);
         this.views = node.publisher().views(shardIndex);
         this.partitions = new Partitions(config.replication().partitions());
         Shards shards = new Shards(ports.shards().size());
@@ -162,7 +166,8 @@ final class NodeShard {
                         ports.metrics().coordinator(),
                         clocks::wallMillis,
                         recentRequests,
-                        tracer),
+                        tracer,
+ guard),
                 ShardAdapters.coordinatorSettings(config));
         views.onChange(new ReconnectTrigger(transport));
         this.horizon = node.stores().horizons().port(loop.loop());
@@ -177,7 +182,7 @@ final class NodeShard {
                         ports.metrics().purge(),
                         ports.metrics().antiEntropy()),
                 shardPartitions);
-        this.repair = newRepair(randomness.fork("repair"), Math.max(1, MAX_EXCHANGES / shards.count()));
+        this.repair = newRepair(randomness.fork("repair"));
         this.handoff = newHandoff();
         coordinator.setLastRepairSource(repair::lastExchangeMillis);
     }
@@ -187,7 +192,6 @@ final class NodeShard {
     }
 
     private ShardPurge newPurge() {
-        GrammeConfig.Repair settings = config.repair();
         return new ShardPurge(
                 new ShardPurge.Ports(
                         ports.clock(),
@@ -197,13 +201,10 @@ final class NodeShard {
                         budget(),
                         horizon,
                         ports.metrics().purge()),
-                new ShardPurge.Settings(
-                        PurgeSettings.withDelay(settings.purgeAfter().toMillis()),
-                        partitions,
-                        settings.ledgerRetention().toMillis()));
+                ShardAdapters.purgeSettings(config));
     }
 
-    private ShardRepair newRepair(Randomness randomness, int exchanges) {
+    private ShardRepair newRepair(Randomness randomness) {
         ExchangePorts exchangePorts = new ExchangePorts(
                 ports.clock(),
                 loop.timers(),
@@ -212,10 +213,7 @@ final class NodeShard {
                 budget(),
                 randomness,
                 ports.metrics().antiEntropy());
-        ShardRepair.Settings settings = new ShardRepair.Settings(
-                new AntiEntropy.Settings(config.repair().interval(), exchanges),
-                config.repair().scrubInterval());
-        return new ShardRepair(exchangePorts, settings, trust, this::raiseAlarm);
+        return new ShardRepair(exchangePorts, ShardAdapters.repairSettings(config, ports.shards().size()), trust, this::raiseAlarm);
     }
 
     private void raiseAlarm(String text) {
@@ -223,7 +221,19 @@ final class NodeShard {
     }
 
     LoopPorts loop() {
+        return ports.shards().get(shardIndex);
+    }
+
+    LoopPorts guardedLoop() {
         return loop;
+    }
+
+    Transport transport() {
+        return transport;
+    }
+
+    ShardGuard guard() {
+        return guard;
     }
 
     /** Returns the coordinator for this shard's keys. */
@@ -303,14 +313,15 @@ final class NodeShard {
         repair.onVoteLost(strong::onVoteLost);
         ShardServices parts = new ShardServices(
                 coordinator, repair.antiEntropy(), trust, horizon, this::hints, rebalancer::hasUnpushedData);
-        ShardRegions shardRegions = RegionWiring.createShardRegions(config, node, shardIndex, parts, shardPartitions);
+        ShardRegions shardRegions = RegionWiring.createShardRegions(config, node, shardIndex, this, parts, shardPartitions);
         regions = shardRegions;
+        ExpiryService.Ports expiry = ExpiryWiring.ports(ports, loop.timers(), views, budget());
         services = List.of(
                 new ShardService(
                         store -> handoff.open(store.records(), shardPartitions), handoff::onView, handoff::stop),
                 new ShardService(store -> openPurge(store, rebalancer), NO_VIEW_LISTENER, purge::stop),
-                expiry(),
-                expiryEvents(),
+                ExpiryWiring.emptying(expiry, partitions, shardPartitions),
+                ExpiryWiring.events(expiry, node.buckets().editor(shardIndex), shardPartitions),
                 IndexWiring.nameBackfill(views, budget(), loop),
                 IndexWiring.builder(node.indexes().shard(shardIndex), budget(), loop),
                 new ShardService(store -> openRebalancer(store, rebalancer), rebalancer::onView, rebalancer::stop),
@@ -340,28 +351,6 @@ final class NodeShard {
                 new ShardPurge.Store(store.records(), store.trees(), store.reclaimSpace(), strong()::mayPurge),
                 rebalancer::hasUnpushedData,
                 shardPartitions);
-    }
-
-    private ExpiryService.Ports expiryPorts() {
-        return new ExpiryService.Ports(
-                ports.clock(),
-                ports.agreedClock()::earliestWallMillis,
-                loop.timers(),
-                views,
-                budget(),
-                ports.metrics().purge());
-    }
-
-    private ShardService expiry() {
-        ExpiryService expiry = new ExpiryService(expiryPorts(), partitions, shardPartitions);
-        return new ShardService(
-                store -> expiry.open(store.records(), store.reclaimSpace()), NO_VIEW_LISTENER, expiry::stop);
-    }
-
-    private ShardService expiryEvents() {
-        ExpiryEvents events = new ExpiryEvents(
-                expiryPorts(), node.buckets().editor(shardIndex)::bucketsWithExpiryEvents, shardPartitions);
-        return new ShardService(store -> events.open(store.records()), NO_VIEW_LISTENER, events::stop);
     }
 
     private void openRebalancer(OpenStore store, ShardRebalancer rebalancer) {
@@ -429,6 +418,7 @@ final class NodeShard {
         identity = newIdentity;
         actorNumbers = new ShardActorNumbers();
         refilling = false;
+        store.storage().setGuard(guard);
         RecordStore recordStore =
                 new RecordStore(store.storage(), newIdentity, store.versionKey(), purge.ledger(store.storage()));
         recordStore.onMarkerInvalidated(ports.metrics().coordinator()::markerInvalidated);
@@ -450,15 +440,10 @@ final class NodeShard {
     }
 
     private ShardHandoff newHandoff() {
-        boolean durable = config.storage().sync() == GrammeConfig.Sync.GROUP;
-        HandoffSettings settings = new HandoffSettings(
-                config.hints().maxBytes() / ports.shards().size(),
-                config.hints().maxAge().toMillis(),
-                durable);
         return new ShardHandoff(
                 new Hints.Ports(ports.clock(), loop.timers(), ports.metrics().handoff(), repair.antiEntropy()::markDue),
                 new HintDelivery.Ports(ports.clock(), loop.timers(), transport, views, budget(), trust),
-                settings);
+                ShardAdapters.handoffSettings(config, ports.shards().size()));
     }
 
     private void refillPeriodically() {

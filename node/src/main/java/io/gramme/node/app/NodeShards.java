@@ -1,5 +1,7 @@
 package io.gramme.node.app;
 
+import java.util.Comparator;
+import io.gramme.node.base.isolation.FailingKey;
 import io.gramme.gossip.MemberView;
 import io.gramme.node.base.background.BackgroundBudget;
 import io.gramme.node.base.background.Tasks;
@@ -46,6 +48,8 @@ import java.util.stream.IntStream;
  * loop.
  */
 final class NodeShards {
+    private static final int MAX_REPORTED_KEYS = 16;
+
     private final GrammeConfig config;
     private final NodePorts ports;
     private final List<NodeShard> all;
@@ -119,6 +123,21 @@ final class NodeShards {
         this.termStart = new TermStart(
                 ports.clock(), NodeDisk.Cell.TERM_START.writer(ports), membership::announce, disk.termStart());
         this.feeds = connectFeeds(shardCoordinators, membership, node.budget());
+        announceFailingKeys(membership);
+    }
+
+    private void announceFailingKeys(Membership membership) {
+        Runnable announce = () -> membership.onCondition(Condition.FAILING_KEYS, !failingKeys().isEmpty());
+        all.forEach(shard -> shard.guard().onEmptinessChanged(() -> ports.control().loop().execute(announce)));
+    }
+
+    /** Returns the oldest of the keys whose work fails. Thread-safe. */
+    List<FailingKey> failingKeys() {
+        return all.stream()
+                .flatMap(shard -> shard.guard().failingKeys().stream())
+                .sorted(Comparator.comparingLong(FailingKey::sinceMillis))
+                .limit(MAX_REPORTED_KEYS)
+                .toList();
     }
 
     /**

@@ -60,13 +60,13 @@ final class RebalancerWiring {
         dependencies.publisher().onRingOffered(dependencies.rings()::onDeltaOffered);
         for (int i = 0; i < shards.size(); i++) {
             NodeShard shard = shards.get(i);
-            LoopPorts loop = shard.loop();
+            LoopPorts loop = shard.guardedLoop();
             Background budget = dependencies.budget().forLoop(loop.loop());
             ShardRebalancePorts shardPorts = new ShardRebalancePorts(
                     ports.clock(),
                     loop.loop(),
                     loop.timers(),
-                    dependencies.transport().shard(i),
+                    shard.transport(),
                     dependencies.publisher().views(i),
                     Pacing.of(budget),
                     dependencies.identity().current().bootCounter(),

@@ -1,5 +1,6 @@
 package io.gramme.node.app;
 
+import io.gramme.node.cluster.transport.Transport;
 import io.gramme.node.base.config.GrammeConfig;
 import io.gramme.node.cluster.topology.RingProposer;
 import io.gramme.node.replication.region.NodeRegions;
@@ -14,20 +15,21 @@ final class RegionWiring {
 
     /** Creates one shard's part, and registers its handlers. */
     static ShardRegions createShardRegions(
-            GrammeConfig config, NodeShard.Shared node, int shardIndex, ShardServices parts, int[] shardPartitions) {
+            GrammeConfig config, NodeShard.Shared node, int shardIndex, NodeShard shard, ShardServices parts, int[] shardPartitions) {
         ShardRegions.Settings settings = ShardRegions.Settings.of(
                 config.regions().throttleBytesPerSecond(),
                 config.repair().interval(),
                 node.ports().shards().size(),
                 writeQuorum(config));
-        return new ShardRegions(ports(node, shardIndex, "rounds " + shardIndex), parts, settings, shardPartitions);
+        RegionPorts ports = ports(node, shardIndex, shard.guardedLoop(), shard.transport(), "rounds " + shardIndex);
+        return new ShardRegions(ports, parts, settings, shardPartitions);
     }
 
     /** Creates the node-wide part. The shards must be assembled. */
     static NodeRegions node(GrammeConfig config, Node node, NodeShard.Shared shared, byte[] savedReports) {
         return new NodeRegions(
                 new NodeRegions.Ports(
-                        ports(shared, 0, "regions"),
+                        ports(shared, 0, node.ports.control(), node.transport(0), "regions"),
                         node.ports.loops(),
                         node.events(),
                         new RingProposer(node.ringStore(), node.ringRegister(), node.membership(), node.publisher())),
@@ -40,12 +42,12 @@ final class RegionWiring {
         return config.replication().w().orElse(Integer.MAX_VALUE);
     }
 
-    private static RegionPorts ports(NodeShard.Shared node, int shard, String name) {
+    private static RegionPorts ports(NodeShard.Shared node, int shard, LoopPorts loop, Transport transport, String name) {
         NodePorts ports = node.ports();
         return new RegionPorts(
                 ports.clock(),
-                ports.shards().get(shard).timers(),
-                node.transport().shard(shard),
+                loop.timers(),
+                transport,
                 node.publisher().views(shard),
                 ports.randomness().fork(name),
                 ports.metrics().antiEntropy().regions());

@@ -1,5 +1,11 @@
 package io.gramme.node.app;
 
+import io.gramme.ring.Partitions;
+import io.gramme.node.replication.handoff.HandoffSettings;
+import io.gramme.node.replication.repair.AntiEntropy;
+import io.gramme.node.replication.repair.ShardRepair;
+import io.gramme.node.replication.purge.PurgeSettings;
+import io.gramme.node.replication.purge.ShardPurge;
 import io.gramme.node.base.config.GrammeConfig;
 import io.gramme.node.replication.coordinator.CoordinatorSettings;
 import io.gramme.node.replication.coordinator.shard.TargetMisses;
@@ -13,7 +19,28 @@ import java.util.function.Consumer;
 final class ShardAdapters {
     private static final int SLOW_REPLICA_MILLIS = 250;
 
+    /** The number of concurrent anti-entropy exchanges that a node initiates; at least one per shard. */
+    private static final int MAX_EXCHANGES = 2;
+
     private ShardAdapters() {}
+
+    static ShardPurge.Settings purgeSettings(GrammeConfig config) {
+        return new ShardPurge.Settings(
+                PurgeSettings.withDelay(config.repair().purgeAfter().toMillis()),
+                new Partitions(config.replication().partitions()),
+                config.repair().ledgerRetention().toMillis());
+    }
+
+    static ShardRepair.Settings repairSettings(GrammeConfig config, int shards) {
+        return new ShardRepair.Settings(
+                new AntiEntropy.Settings(config.repair().interval(), Math.max(1, MAX_EXCHANGES / shards)),
+                config.repair().scrubInterval());
+    }
+
+    static HandoffSettings handoffSettings(GrammeConfig config, int shards) {
+        boolean durable = config.storage().sync() == GrammeConfig.Sync.GROUP;
+        return new HandoffSettings(config.hints().maxBytes() / shards, config.hints().maxAge().toMillis(), durable);
+    }
 
     static CoordinatorSettings coordinatorSettings(GrammeConfig config) {
         GrammeConfig.Replication replication = config.replication();

@@ -1,5 +1,6 @@
 package io.gramme.node.api.http;
 
+import io.gramme.node.base.isolation.FailingKey;
 import io.gramme.node.api.audit.AuditLog;
 import io.gramme.node.api.http.admin.AdminApi;
 import io.gramme.node.api.http.admin.AdminForwarder;
@@ -113,6 +114,9 @@ public final class HttpAssembly {
 
         /** Returns the state of the backup. Control loop only. */
         BackupStatus backup();
+
+        /** Returns the oldest of the keys whose work fails. Thread-safe. */
+        List<FailingKey> failingKeys();
 
         /** Returns the tasks that operators have started. Control loop only. */
         Tasks tasks();
@@ -269,6 +273,7 @@ public final class HttpAssembly {
                 source::unjoinedWithKeys,
                 source::lag,
                 source::backup,
+                source::failingKeys,
                 staticServices.quorum(),
                 staticServices.settings(),
                 staticServices.clock(),

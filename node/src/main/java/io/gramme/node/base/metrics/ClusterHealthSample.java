@@ -19,9 +19,29 @@ public record ClusterHealthSample(
         int withoutQuorum,
         List<MemberProblem> problems,
         long oldestHintSeconds,
-        @Nullable Backup backup) {
+        @Nullable Backup backup,
+        List<KeyFailures> failingKeys) {
     /** The value before anything is known. */
     public static final ClusterHealthSample NONE = new ClusterHealthSample(0, 0, 0, List.of(), 0, null);
+
+    /** Creates a sample without failing keys. */
+    public ClusterHealthSample(
+            int fullyAvailable,
+            int degraded,
+            int withoutQuorum,
+            List<MemberProblem> problems,
+            long oldestHintSeconds,
+            @Nullable Backup backup) {
+        this(fullyAvailable, degraded, withoutQuorum, problems, oldestHintSeconds, backup, List.of());
+    }
+
+    public ClusterHealthSample with(List<KeyFailures> keys) {
+        return new ClusterHealthSample(
+                fullyAvailable, degraded, withoutQuorum, problems, oldestHintSeconds, backup, keys);
+    }
+
+    /** How often one kind of work has failed for a key on this node. */
+    public record KeyFailures(String bucket, String key, String work, long count) {}
 
     /** The state of continuous backups. */
     public record Backup(long lagSeconds, int damagedObjects) {}

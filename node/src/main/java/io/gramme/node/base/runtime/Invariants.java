@@ -2,7 +2,7 @@ package io.gramme.node.base.runtime;
 
 import org.jspecify.annotations.Nullable;
 
-/** Assertions that are always enabled. A broken invariant is a bug and stops the node. */
+/** Assertions that are always enabled. A broken invariant stops the node, so stored data must never break one. */
 public final class Invariants {
     private Invariants() {}
 
@@ -29,6 +29,11 @@ public final class Invariants {
     public static final class BrokenInvariant extends IllegalStateException {
         public BrokenInvariant(String message) {
             super(message);
+        }
+
+        /** For an exception in the middle of a change to shared state. */
+        public BrokenInvariant(String message, Throwable cause) {
+            super(message, cause);
         }
     }
 }

@@ -2,7 +2,7 @@ package io.gramme.node.base.runtime;
 
 /**
  * Runs tasks one at a time in submission order, like a shard's event loop or the log writer. Tasks on an event loop
- * must not block. A task that throws is a broken invariant and stops the node.
+ * must not block. An exception that no guard contains stops the node.
  */
 public interface SerialExecutor {
     /** Queues a task; callable from any thread. The task never runs inside this call. */

@@ -31,7 +31,9 @@ public enum Condition {
     /** Too few owners vote for the node to rejoin some partitions, so it waits for {@code cluster recover}. */
     STRONG_NEEDS_RECOVERY("strong-needs-recovery", MemberFlag.STRONG_NEEDS_RECOVERY),
     /** The node has restored or damaged partitions, which do not fully count in quorums yet. */
-    UNTRUSTED("untrusted", MemberFlag.UNTRUSTED);
+    UNTRUSTED("untrusted", MemberFlag.UNTRUSTED),
+    /** The node has keys whose work fails. */
+    FAILING_KEYS("failing-keys", MemberFlag.FAILING_KEYS);
 
     private final String text;
     private final MemberFlag flag;

@@ -126,5 +126,10 @@ public sealed interface FeedMessage extends Message {
         public int partition() {
             return read.partition();
         }
+
+        @Override
+        public Key key() {
+            return read.key();
+        }
     }
 }

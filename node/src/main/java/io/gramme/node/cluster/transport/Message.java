@@ -1,5 +1,8 @@
 package io.gramme.node.cluster.transport;
 
+import org.jspecify.annotations.Nullable;
+import io.gramme.ring.Key;
+
 /**
  * A message between nodes. Each family of messages is a sealed interface with nested records. Each record is also a
  * {@link Request} or a {@link Reply}, and validates itself. To add a message, add a record to its family, a permanent
@@ -32,4 +35,9 @@ public sealed interface Message
                 FindMessage,
                 WatchMessage,
                 RoundMessage,
-                AntiEntropyMessage {}
+                AntiEntropyMessage {
+    /** The key that this message concerns, or that of its largest record, to be named if it fails. */
+    default @Nullable Key key() {
+        return null;
+    }
+}

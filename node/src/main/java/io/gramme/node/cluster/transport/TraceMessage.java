@@ -1,5 +1,7 @@
 package io.gramme.node.cluster.transport;
 
+import org.jspecify.annotations.Nullable;
+import io.gramme.ring.Key;
 import io.gramme.node.base.traces.TraceContext;
 import io.gramme.node.cluster.transport.ForwardMessage.Forward;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaRead;
@@ -26,6 +28,11 @@ public sealed interface TraceMessage extends Message {
         @Override
         public int partition() {
             return request.partition();
+        }
+
+        @Override
+        public @Nullable Key key() {
+            return request.key();
         }
     }
 }

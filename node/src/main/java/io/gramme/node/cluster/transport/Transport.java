@@ -50,7 +50,7 @@ public interface Transport {
     /** Serves one type of request on the shard's event loop. */
     @FunctionalInterface
     interface RequestHandler<M extends Request> {
-        /** Replies through the responder, now or later on this loop. An exception counts as a broken invariant. */
+        /** Replies through the responder, now or later on this loop. */
         void onRequest(M message, Responder responder);
     }
 

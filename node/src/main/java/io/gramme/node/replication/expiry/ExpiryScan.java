@@ -1,5 +1,6 @@
 package io.gramme.node.replication.expiry;
 
+import io.gramme.node.base.isolation.Work;
 import io.gramme.node.store.causality.HybridClock;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.Sibling;
@@ -91,6 +92,14 @@ final class ExpiryScan {
 
     /** Empties the due values of a record, and returns the bytes that this frees. */
     int empty(RecordStore records, Key key) {
+        int freedBytes = records.storage().guard().attempt(Work.EXPIRY, key, () -> emptyValues(records, key), -1);
+        if (freedBytes < 0 && records.storage().header(KeySpace.LIVE, key) instanceof Storage.HeaderFound found) {
+            forecast.add(time.nowMillis(), found.payloadBytes());
+        }
+        return Math.max(0, freedBytes);
+    }
+
+    private int emptyValues(RecordStore records, Key key) {
         // A record with a foreign hash is left to the check of its restored disk.
         if (!(records.lookup(KeySpace.LIVE, key) instanceof RecordStore.Present present)
                 || !records.hasCurrentHash(present)) {

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.expiry;
 
+import io.gramme.node.base.isolation.Work;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.storage.ChangeCause;
 import io.gramme.node.store.storage.KeyNames;
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * Scans the plain keys and items of one bucket in one shard, and stores the records that are due again, unchanged.
  * Confined to the shard's event loop.
  *
- * <p>It skips unreadable records and index pages, because the other owners report the same expiries. It does not check
+ * <p>It skips unreadable records and index pages, because the other owners report the same expiries, and records
+ * that fail, whose purge is reported instead. It does not check
  * which node owns a partition, because a move between the sweeps of two nodes would then leave an expiry to neither.
  */
 final class ExpirySweep {
@@ -133,7 +135,7 @@ final class ExpirySweep {
     /** Reads the next part of the first key. Returns {@code false} if the store has no free space. */
     private boolean visit(RecordStore records, Key key) {
         prefetched = false;
-        if (nextPart == Part.RECORD && !storeIfDue(records, key)) {
+        if (nextPart == Part.RECORD && !records.storage().guard().attempt(Work.EXPIRY, key, () -> storeIfDue(records, key), true)) {
             return false;
         }
         boolean mustRead = nextPart == Part.HEADER

@@ -1,5 +1,7 @@
 package io.gramme.node.replication.find;
 
+import io.gramme.node.replication.coordinator.shard.Failures;
+import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.admission.ReadMemory;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.buckets.RegionQuorum;
@@ -247,10 +249,17 @@ final class FindOperation implements RequestTimer.Timed, TermRound.Listener {
         int remainingMillis = (int) Math.max(1, (deadlineNanos - shard.nowNanos()) / 1_000_000);
         // Only owners count: a stale owner and an old hint could otherwise undo a delete.
         ReadRequest read = new ReadRequest(key, owners, owners, remainingMillis, false, null, request.requestId());
-        coordinator.execute(read.withRegions(RegionQuorum.LOCAL), result -> onRead(candidate, result));
+        coordinator.execute(read.withRegions(RegionQuorum.LOCAL), result -> {
+            if (!shard.ports.guard().tryRun(Work.REQUEST, key, () -> decide(candidate, result)) && !finished) {
+                complete(Failures.internal(Outcome.NONE));
+            }
+            if (!finished) {
+                advance();
+            }
+        });
     }
 
-    private void onRead(Candidate candidate, ReadResult result) {
+    private void decide(Candidate candidate, ReadResult result) {
         if (finished) {
             return;
         } else if (result instanceof RequestFailure failure) {
@@ -269,7 +278,6 @@ final class FindOperation implements RequestTimer.Timed, TermRound.Listener {
             misses++;
         }
         candidate.decided = true;
-        advance();
     }
 
     private void complete(FindResult result) {

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.handoff;
 
+import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.background.Background;
 import io.gramme.node.base.metrics.HandoffMetrics.DropReason;
 import io.gramme.node.base.runtime.Clock;
@@ -233,7 +234,7 @@ public final class HintDelivery {
             return MAX_EXAMINED;
         }
         target.keys.remove();
-        processHint(ring, target, key);
+        hints.storage().guard().tryRun(Work.HANDOFF, key, () -> processHint(ring, target, key));
         return (int) (bytes / BYTES_PER_EXAMINED);
     }
 
@@ -391,6 +392,7 @@ public final class HintDelivery {
                 target.backOff(nowNanos() + BACKOFF_NANOS);
             }
         } catch (MalformedRecordException e) {
+            window.complete(transfer);
             throw new IllegalStateException("cannot decode a record that was just encoded", e);
         }
     }
@@ -420,7 +422,7 @@ public final class HintDelivery {
     private void onAck(DeliveryTarget target, HintTransfer transfer, WriteAck ack) {
         if (ack.status().isStored()) {
             if (ack.durable() || !settings.needsDurable()) {
-                recordAck(target, transfer);
+                hints.storage().guard().tryRun(Work.HANDOFF, transfer.key(), () -> recordAck(target, transfer));
             } else {
                 target.backOff(nowNanos() + LONG_BACKOFF_NANOS);
             }

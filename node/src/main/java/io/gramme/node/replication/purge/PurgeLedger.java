@@ -1,5 +1,6 @@
 package io.gramme.node.replication.purge;
 
+import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgedKey;
 import io.gramme.node.store.causality.KeyRecord;
@@ -193,6 +194,10 @@ public final class PurgeLedger implements LedgerLookup {
     }
 
     private boolean mergeIntoLive(RecordStore records, Key key, LedgerEntry entry) {
+        return storage.guard().attempt(Work.PURGE, key, () -> removePurgedVersions(records, key, entry), false);
+    }
+
+    private static boolean removePurgedVersions(RecordStore records, Key key, LedgerEntry entry) {
         if (!(records.lookup(KeySpace.LIVE, key) instanceof RecordStore.Present present)) {
             return true;
         }

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.purge;
 
+import io.gramme.node.base.isolation.Work;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.cluster.membership.EpochGuard;
@@ -184,17 +185,17 @@ public final class PurgePeers {
 
     private void execute(PurgeReplica local, Request request, Consumer<@Nullable Reply> onReply) {
         if (request instanceof PurgePrepare prepare) {
-            new Items<PurgeItem, PurgeItemState>(local, prepare.partition(), PurgeItem::key, PurgeItemStates::new)
+            new Items<PurgeItem, PurgeItemState>(local, prepare.partition(), PurgeItem::key, PurgeItemStates::new, PurgeItemState.NOT_NOW)
                     .serve(prepare.items(), (item, done) -> done.accept(local.evaluate(item)), onReply);
         } else if (request instanceof PurgeApply apply) {
-            new Items<PurgeItem, PurgeItemState>(local, apply.partition(), PurgeItem::key, PurgeItemStates::new)
+            new Items<PurgeItem, PurgeItemState>(local, apply.partition(), PurgeItem::key, PurgeItemStates::new, PurgeItemState.NOT_NOW)
                     .serve(apply.items(), local::apply, onReply);
         } else if (request instanceof PurgeNotice notice) {
-            new Items<PurgedKey, PurgeItemState>(local, notice.partition(), PurgedKey::key, PurgeItemStates::new)
+            new Items<PurgedKey, PurgeItemState>(local, notice.partition(), PurgedKey::key, PurgeItemStates::new, PurgeItemState.NOT_NOW)
                     .serve(notice.keys(), (key, done) -> done.accept(local.onNotice(key)), onReply);
         } else if (request instanceof PurgeCheckRequest check) {
             new Items<PurgeCheckItem, PurgeCheckResult>(
-                            local, check.partition(), PurgeCheckItem::key, PurgeCheckReply::new)
+                            local, check.partition(), PurgeCheckItem::key, PurgeCheckReply::new, PurgeCheckResult.NOT_NOW)
                     .serve(
                             check.items(),
                             (item, done) -> done.accept(local.checkPurged(check.partition(), item)),
@@ -220,12 +221,14 @@ public final class PurgePeers {
         private final int partition;
         private final Function<T, Key> keyOf;
         private final Function<List<R>, Reply> toReply;
+        private final R ifFailed;
         private final long admittedAt;
         private final Map<Integer, R> results = new TreeMap<>();
         private int started;
         private boolean allStarted;
 
-        Items(PurgeReplica local, int partition, Function<T, Key> keyOf, Function<List<R>, Reply> toReply) {
+        Items(PurgeReplica local, int partition, Function<T, Key> keyOf, Function<List<R>, Reply> toReply, R ifFailed) {
+            this.ifFailed = ifFailed;
             this.local = local;
             this.partition = partition;
             this.keyOf = keyOf;
@@ -242,10 +245,14 @@ public final class PurgePeers {
             Consumer<T> start = item -> {
                 if (ownersChangedAt(partition) == admittedAt) {
                     int position = started++;
-                    action.accept(item, result -> {
-                        results.put(position, result);
-                        replyIfDone.run();
-                    });
+                    Consumer<R> onResult = result -> {
+                        if (results.putIfAbsent(position, result) == null) {
+                            replyIfDone.run();
+                        }
+                    };
+                    if (!local.guard().tryRun(Work.PURGE, keyOf.apply(item), () -> action.accept(item, onResult))) {
+                        onResult.accept(ifFailed);
+                    }
                 }
             };
             local.prefetcher().forEach(items, keyOf, Part.RECORD, start, () -> {

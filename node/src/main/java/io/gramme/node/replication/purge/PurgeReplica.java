@@ -1,5 +1,6 @@
 package io.gramme.node.replication.purge;
 
+import io.gramme.node.base.isolation.KeyGuard;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.cluster.transport.PurgeMessage.LeftoversReport;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckItem;
@@ -89,6 +90,10 @@ final class PurgeReplica {
     /** Sets the rule for the records of strong keys. */
     void setStrongPurgeRule(BiPredicate<Key, StoredRecord> rule) {
         mayPurgeStrong = rule;
+    }
+
+    KeyGuard guard() {
+        return records.storage().guard();
     }
 
     Prefetcher prefetcher() {

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.purge;
 
+import io.gramme.node.base.isolation.Work;
 import io.gramme.node.cluster.transport.PurgeMessage;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeItem;
 import io.gramme.node.store.causality.HybridClock;
@@ -75,7 +76,7 @@ final class PurgeScan {
                 if (PurgeRules.dueAtMillis(cursor.header(), ageMillis) > nowMillis) {
                     nextDueMillis = Math.min(nextDueMillis, PurgeRules.dueAtMillis(cursor.header(), ageMillis));
                 } else {
-                    reads += evaluate(cursor) * (1 + cursor.payloadBytes() / BYTES_PER_READ);
+                    reads += tryEvaluate(cursor) * (1 + cursor.payloadBytes() / BYTES_PER_READ);
                 }
                 examined++;
                 scanned++;
@@ -83,6 +84,12 @@ final class PurgeScan {
             }
         }
         return finished || isFull();
+    }
+
+    private int tryEvaluate(Cursor cursor) {
+        int reads = records.storage().guard().attempt(Work.PURGE, cursor.key(), () -> evaluate(cursor), -1);
+        deferred += reads < 0 ? 1 : 0;
+        return Math.abs(reads);
     }
 
     /** Evaluates a record, and reads it only if its header is inconclusive. Returns the number of reads. */
@@ -140,7 +147,7 @@ final class PurgeScan {
         return items;
     }
 
-    /** Returns the number of due records that were skipped, because they must wait for a member that is down. */
+    /** Returns the number of due records that were skipped, because they have failed or must wait for a member that is down. */
     int deferred() {
         return deferred;
     }

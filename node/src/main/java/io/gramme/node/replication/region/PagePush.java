@@ -1,5 +1,6 @@
 package io.gramme.node.replication.region;
 
+import io.gramme.node.base.isolation.Work;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.KeyedRecord;
 import io.gramme.node.cluster.transport.RoundMessage;
 import io.gramme.node.cluster.transport.RoundMessage.RoundAck;
@@ -139,7 +140,8 @@ final class PagePush {
         List<Candidate> offered = new ArrayList<>();
         List<KeyedRecord> outlines = new ArrayList<>();
         Consumer<Candidate> addOutline = candidate -> {
-            byte[] bytes = outlineOf(candidate.key());
+            byte[] bytes = contents.guard()
+                    .<byte @Nullable []>attempt(Work.REPAIR, candidate.key(), () -> outlineOf(candidate.key()), null);
             if (bytes == null || bytes.length > candidate.payloadBytes()) {
                 toSend.add(candidate);
             } else {

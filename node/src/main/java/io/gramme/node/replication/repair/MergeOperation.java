@@ -1,5 +1,6 @@
 package io.gramme.node.replication.repair;
 
+import io.gramme.node.base.isolation.Work;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.KeyedRecord;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.MalformedRecordException;
@@ -36,7 +37,13 @@ final class MergeOperation {
     }
 
     void start() {
-        records.storage().prefetcher().forEach(incoming, KeyedRecord::key, Part.RECORD, this::merge, this::countDown);
+        records.storage().prefetcher().forEach(incoming, KeyedRecord::key, Part.RECORD, this::tryMerge, this::countDown);
+    }
+
+    private void tryMerge(KeyedRecord item) {
+        if (!records.storage().guard().tryRun(Work.REPAIR, item.key(), () -> merge(item))) {
+            notMerged++;
+        }
     }
 
     private void merge(KeyedRecord item) {

@@ -1,5 +1,7 @@
 package io.gramme.node.replication.repair;
 
+import io.gramme.node.base.isolation.Work;
+import io.gramme.node.base.isolation.KeyGuard;
 import io.gramme.node.cluster.transport.AntiEntropyMessage;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.KeyList;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.KeyedRecord;
@@ -160,7 +162,7 @@ public final class PartitionContents {
                     return new RecordList(dropPartial(records, keyHash), i, unreadable);
                 }
                 Storage.ReadOutcome outcome = storage.read(KeySpace.LIVE, candidate.key);
-                byte[] encoded = readEncoded(outcome);
+                byte[] encoded = encode(candidate.key, outcome);
                 // Records of one hash that do not fit in one message are reported as unreadable.
                 boolean fits = bytes + candidate.payloadBytes <= WireLimits.MAX_BODY_BYTES;
                 if (encoded != null && fits && records.size() < AntiEntropyMessage.MAX_KEYS) {
@@ -228,7 +230,15 @@ public final class PartitionContents {
 
     /** Returns a key's latest record in wire format, or {@code null} if it is missing or unreadable. */
     public byte @Nullable [] readEncoded(Key key) {
-        return readEncoded(storage.read(KeySpace.LIVE, key));
+        return encode(key, storage.read(KeySpace.LIVE, key));
+    }
+
+    private byte @Nullable [] encode(Key key, Storage.ReadOutcome outcome) {
+        return guard().<byte @Nullable []>attempt(Work.REPAIR, key, () -> readEncoded(outcome), null);
+    }
+
+    public KeyGuard guard() {
+        return storage.guard();
     }
 
     private static byte @Nullable [] readEncoded(Storage.ReadOutcome outcome) {

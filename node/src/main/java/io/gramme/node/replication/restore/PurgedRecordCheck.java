@@ -1,5 +1,6 @@
 package io.gramme.node.replication.restore;
 
+import io.gramme.node.base.isolation.Work;
 import io.gramme.common.bytes.ByteSink;
 import io.gramme.node.base.background.Background;
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
@@ -114,8 +115,14 @@ public final class PurgedRecordCheck {
                         items,
                         keyOf,
                         Part.RECORD,
-                        item -> unlessStopped(() -> action.accept(item)),
+                        item -> unlessStopped(() -> tryRun(keyOf.apply(item), () -> action.accept(item))),
                         () -> unlessStopped(next));
+    }
+
+    private void tryRun(Key key, Runnable step) {
+        if (!subject.storage().guard().tryRun(Work.RESTORE, key, step)) {
+            skippedRecord = true;
+        }
     }
 
     private void check(KeyPage page) {

@@ -1,5 +1,7 @@
 package io.gramme.node.replication.restore;
 
+import java.util.function.Supplier;
+import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.background.Background;
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
 import io.gramme.node.store.storage.ChangeCause;
@@ -58,15 +60,16 @@ final class Rehash implements RestoredDiskCheck.Check {
                     .key();
             Prefetcher prefetcher = records.storage().prefetcher();
             prefetcher.whenCached(oldest, Part.RECORD, 0, () -> {
-                boolean hashIsValid = !(records.lookup(KeySpace.LIVE, oldest) instanceof Present present)
-                        || records.hasCurrentHash(present);
-                List<Key> keys = hashIsValid ? List.of() : page.keys();
-                prefetcher.forEach(
-                        keys,
-                        key -> key,
-                        Part.RECORD,
-                        this::rewrite,
-                        () -> continueAfter(partition, page.lastKey(), onEnd));
+                List<Key> keys = attempt(oldest, () -> hasValidHash(oldest)) ? List.of() : page.keys();
+                boolean[] complete = {true};
+                Consumer<Key> rewrite = key -> complete[0] &= attempt(key, () -> rewrite(key));
+                prefetcher.forEach(keys, key -> key, Part.RECORD, rewrite, () -> {
+                    if (complete[0]) {
+                        continueAfter(partition, page.lastKey(), onEnd);
+                    } else {
+                        onEnd.accept(false);
+                    }
+                });
             });
         });
     }
@@ -77,9 +80,19 @@ final class Rehash implements RestoredDiskCheck.Check {
         }
     }
 
-    private void rewrite(Key key) {
+    private boolean attempt(Key key, Supplier<Boolean> step) {
+        return records.storage().guard().attempt(Work.RESTORE, key, step, false);
+    }
+
+    private boolean hasValidHash(Key key) {
+        return !(records.lookup(KeySpace.LIVE, key) instanceof Present present) || records.hasCurrentHash(present);
+    }
+
+    /** Returns {@code false} if the record keeps a wrong hash. */
+    private boolean rewrite(Key key) {
         if (records.lookup(KeySpace.LIVE, key) instanceof Present present) {
             records.reinstate(ChangeCause.RESTORE, key, present.stored().record());
         }
+        return hasValidHash(key);
     }
 }

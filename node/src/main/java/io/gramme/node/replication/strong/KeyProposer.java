@@ -1,5 +1,7 @@
 package io.gramme.node.replication.strong;
 
+import java.util.function.Supplier;
+import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.transport.StrongMessage.Accept;
 import io.gramme.node.cluster.transport.StrongMessage.Prepare;
@@ -210,8 +212,6 @@ final class KeyProposer {
             fail(Cause.NOT_READY);
             return;
         }
-        ProposalBatch batch =
-                new ProposalBatch(baseRecord, ballot, dependencies.versionClock(), nowMillis, remainingMillis);
         long nowNanos = dependencies.shard().nowNanos();
         List<Queued> deferred = new ArrayList<>();
         batched = new ArrayList<>(Math.min(MAX_BATCH, queue.size()));
@@ -222,10 +222,17 @@ final class KeyProposer {
                 deferred.add(entry);
             } else {
                 batched.add(entry);
-                entry.result = apply(batch, entry, baseRecord, nowMillis);
             }
         }
-        if (batch.addsData() && OwnerClient.isBlockedByFullDisks(route)) {
+        ProposalBatch batch = attempt(() -> {
+            ProposalBatch applied =
+                    new ProposalBatch(baseRecord, ballot, dependencies.versionClock(), nowMillis, remainingMillis);
+            batched.forEach(entry -> entry.result = apply(applied, entry, baseRecord, nowMillis));
+            return applied;
+        });
+        if (batch == null) {
+            fail(Cause.NOT_READY);
+        } else if (batch.addsData() && OwnerClient.isBlockedByFullDisks(route)) {
             // A vote of this node alone would be completed by a rewrite, which full disks accept.
             fail(Cause.DISK_FULL);
         } else if (batch.isChanged()) {
@@ -234,6 +241,11 @@ final class KeyProposer {
             confirm(route, baseRecord, batch);
         }
         deferred.forEach(entry -> entry.onOutcome.accept(new Undecided(Cause.NOT_READY, false)));
+    }
+
+    /** Returns {@code null} if a step throws, so that the key's queue can be failed instead of waiting for ever. */
+    private <T> @Nullable T attempt(Supplier<T> step) {
+        return dependencies.shard().ports.guard().<@Nullable T>attempt(Work.REQUEST, key, step::get, null);
     }
 
     private StrongResult apply(ProposalBatch batch, Queued entry, KeyRecord baseRecord, long nowMillis) {
@@ -274,11 +286,16 @@ final class KeyProposer {
     }
 
     private void accept(Route route, KeyRecord baseRecord, ProposalBatch batch) {
-        KeyRecord record = batch.buildRecord();
+        KeyRecord record = attempt(batch::buildRecord);
+        byte[] encoded = record == null ? null : attempt(() -> RecordCodec.encode(record));
+        if (record == null || encoded == null) {
+            fail(Cause.NOT_READY);
+            return;
+        }
         base = record;
         dependencies.metrics().proposed(batched.size());
         Accept accept = new Accept(
-                route.partition(), route.replicaSetVersion(), key, RecordCodec.encode(record), !batch.addsData());
+                route.partition(), route.replicaSetVersion(), key, encoded, !batch.addsData());
         PaxosRound round = new PaxosRound(dependencies, route, accept, failure -> {
             if (failure == null) {
                 long nowMillis = dependencies.shard().ports.clock().wallMillis();

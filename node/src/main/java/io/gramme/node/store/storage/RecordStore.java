@@ -1,5 +1,6 @@
 package io.gramme.node.store.storage;
 
+import io.gramme.node.base.isolation.Work;
 import io.gramme.common.bytes.ByteSink;
 import io.gramme.node.store.causality.ActorIdentity;
 import io.gramme.node.store.causality.ActorMarker;
@@ -49,12 +50,9 @@ public final class RecordStore {
     /** The maximum number of bytes that a stored record adds to its wire format. */
     public static final int MARKER_BYTES = 20;
 
-    /** Records up to this size are encoded in a reused buffer, and then copied to an array of their exact size. */
-    private static final int MAX_REUSED_BUFFER_BYTES = 128 << 10;
-
     private static final int MERGE_BUFFER_BYTES = 16 << 10;
 
-    private final ByteSink encoder = new ByteSink(0);
+    private final EntryEncoder encoder;
     /** Holds the local record during a merge, after which nothing refers to its bytes. */
     private final byte[] mergeBuffer = new byte[MERGE_BUFFER_BYTES];
 
@@ -105,6 +103,7 @@ public final class RecordStore {
         this.identity = identity;
         this.treeKey = treeKey;
         this.ledger = ledger;
+        this.encoder = new EntryEncoder(treeKey);
     }
 
     /** Sets the listener for actor markers that an incoming record invalidates. Call it once, before use. */
@@ -213,7 +212,9 @@ public final class RecordStore {
     public record Rejected(RefusalReason reason) implements MergeResult {}
 
     /** The local record is unreadable or unchecked, or this node does not hold the partition. Nothing was changed. */
-    public record NotReadable(String reason) implements MergeResult {}
+    public record NotReadable(String reason) implements MergeResult {
+        public static final NotReadable FAILED = new NotReadable("the merge threw an exception");
+    }
 
     /** The underlying byte store, for scans, headers, reservations and the other key spaces. */
     public Storage storage() {
@@ -290,13 +291,14 @@ public final class RecordStore {
     /** Overwrites a live record with an entry from {@link #entryOf}, and consumes the reservation. */
     public void store(Reservation reservation, ChangeCause cause, Key key, Entry entry, OnDurable onDurable) {
         beforeStore.accept(key, entry);
+        storage.guard().onChanged(key);
         storage.write(
                 reservation, KeySpace.LIVE, key, entry, withChangeListener(key, entry.header(), cause, onDurable));
         if (entry.header().expiryMillis() != 0) {
-            onRecordWithTtl.accept(key, entry);
+            storage.guard().tryRun(Work.EXPIRY, key, () -> onRecordWithTtl.accept(key, entry));
         }
         if (cause == ChangeCause.HANDOFF || cause == ChangeCause.TRANSFER) {
-            onHintOrTransfer.accept(key);
+            storage.guard().contain(Work.TASK, key, () -> onHintOrTransfer.accept(key));
         }
     }
 
@@ -307,6 +309,7 @@ public final class RecordStore {
 
     /** Removes a key from a space, and consumes the reservation. */
     public void remove(Reservation reservation, ChangeCause cause, KeySpace space, Key key, OnDurable onDurable) {
+        storage.guard().onChanged(key);
         storage.remove(
                 reservation,
                 space,
@@ -336,29 +339,7 @@ public final class RecordStore {
 
     /** Encodes a stored record and its header for the byte store. */
     public Entry entryOf(StoredRecord stored) {
-        HeaderValues values = stored.record().headerValues(treeKey);
-        int flags = (values.onlyTombstones() ? Header.TOMBSTONE : 0) | (values.lww() ? Header.LWW : 0);
-        if (stored.record().context().vector().size() > Header.MAX_UNTRIMMED_ENTRIES
-                || stored.record().mayNeedFolding()) {
-            flags |= Header.LARGE_METADATA;
-        }
-        if (!values.onlyTombstones() && stored.record().hasTombstone()) {
-            flags |= Header.PARTLY_DELETED;
-        }
-        if (stored.record().hasEmptiedValue() || stored.record().isDocument()) {
-            flags |= Header.PARTLY_DELETED | (stored.record().canBeEmptied() ? 0 : Header.EMPTIED);
-        }
-        flags |= stored.isVote() ? Header.VOTE : 0;
-        Header header = new Header(values.versionHash(), flags, values.hlc(), values.expiryMillis());
-        return new Entry(header, encode(stored));
-    }
-
-    private byte[] encode(StoredRecord stored) {
-        if (RecordCodec.sizeBound(stored.record()) > MAX_REUSED_BUFFER_BYTES) {
-            return RecordCodec.encodeStored(stored);
-        }
-        RecordCodec.writeStored(stored, encoder.clear());
-        return encoder.copy();
+        return encoder.entryOf(stored);
     }
 
     /**
@@ -399,8 +380,13 @@ public final class RecordStore {
                 : null;
     }
 
-    @SuppressWarnings("ReferenceEquality") // receive returns the same instance if nothing changed
     private MergeResult merge(WriteKind kind, ChangeCause cause, Key key, KeyRecord incoming, OnDurable onDurable) {
+        return storage.guard()
+                .attempt(Work.MERGE, key, () -> join(kind, cause, key, incoming, onDurable), NotReadable.FAILED);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // receive returns the same instance if nothing changed
+    private MergeResult join(WriteKind kind, ChangeCause cause, Key key, KeyRecord incoming, OnDurable onDurable) {
         ReadOutcome outcome = storage.read(KeySpace.LIVE, key, mergeBuffer);
         if (outcome instanceof Unreadable unreadable) {
             return new NotReadable(unreadable.reason());

@@ -1,5 +1,6 @@
 package io.gramme.node.store.storage;
 
+import io.gramme.node.base.isolation.KeyGuard;
 import io.gramme.ring.Key;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,14 @@ public interface Storage {
     default Prefetcher prefetcher() {
         return Prefetcher.NONE;
     }
+
+    /** The guard for work on this shard's keys. */
+    default KeyGuard guard() {
+        return KeyGuard.NONE;
+    }
+
+    /** Sets the guard, which also contains the store's callbacks. Call it before use. */
+    default void setGuard(KeyGuard guard) {}
 
     /** The live keys in name order. */
     default ShardNameIndex names() {

@@ -1,5 +1,7 @@
 package io.gramme.node.store.storage;
 
+import io.gramme.node.base.isolation.Work;
+import io.gramme.node.base.isolation.KeyGuard;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
@@ -116,11 +118,11 @@ public final class TermIndexes {
      *
      * @param before the record that the write replaces, including an uncommitted one
      */
-    public Runnable prepare(Key key, Storage.ReadOutcome before, Storage.ReadOutcome after) {
+    public Runnable prepare(Key key, Storage.ReadOutcome before, Storage.ReadOutcome after, KeyGuard guard) {
         List<Runnable> updates = new ArrayList<>(1);
         int partition = partitions.of(key.hash());
-        Function<IndexSpec, Terms> ofBefore = termsOf(before, UNKNOWN_EXPIRY);
-        Function<IndexSpec, Terms> ofAfter = termsOf(after, 0);
+        Function<IndexSpec, Terms> ofBefore = termsOf(key, before, UNKNOWN_EXPIRY, guard);
+        Function<IndexSpec, Terms> ofAfter = termsOf(key, after, 0, guard);
         for (TermIndex index : maintainedByBucket.getOrDefault(ByteBuffer.wrap(key.bucket()), List.of())) {
             Terms termsBefore = ofBefore.apply(index.spec());
             Terms termsAfter = ofAfter.apply(index.spec());
@@ -130,18 +132,28 @@ public final class TermIndexes {
     }
 
     /** Adds the entries of a committed record to an index that is being filled, and returns their number. */
-    public int fill(TermIndex index, Key key, Storage.ReadOutcome committed) {
-        Terms terms = termsOf(committed, 0).apply(index.spec());
+    public int fill(TermIndex index, Key key, Storage.ReadOutcome committed, KeyGuard guard) {
+        Terms terms = termsOf(key, committed, 0, guard).apply(index.spec());
         index.replace(key, partitions.of(key.hash()), Terms.NONE, terms);
         return terms.encoded().size();
     }
 
-    private static Function<IndexSpec, Terms> termsOf(Storage.ReadOutcome stored, long expiryIfUnreadable) {
-        KeyRecord record = decode(stored);
-        if (record == null) {
-            return index -> stored instanceof Storage.Absent ? Terms.NONE : Terms.overflow(expiryIfUnreadable);
+    /** A record whose terms are unknown counts as an overflow, so that every find reads it. */
+    private static Function<IndexSpec, Terms> termsOf(
+            Key key, Storage.ReadOutcome stored, long expiryIfUnknown, KeyGuard guard) {
+        if (stored instanceof Storage.Absent) {
+            return index -> Terms.NONE;
         }
-        return Terms.extractor(record);
+        Terms unknown = Terms.overflow(expiryIfUnknown);
+        Function<IndexSpec, Terms> extractor = guard.attempt(
+                Work.INDEX,
+                key,
+                () -> {
+                    KeyRecord record = decode(stored);
+                    return record == null ? index -> unknown : Terms.extractor(record);
+                },
+                index -> unknown);
+        return index -> guard.attempt(Work.INDEX, key, () -> extractor.apply(index), unknown);
     }
 
     private static @Nullable KeyRecord decode(Storage.ReadOutcome stored) {

@@ -134,7 +134,8 @@ public record NodeLauncher(
                 adjustEngineSettings,
                 new ReadMemory(READ_MEMORY_BYTES, metrics.admission()),
                 maxLevel,
-                spans);
+                spans,
+                process.keyFaults());
         Node node = Node.open(config, ports);
         opened.set(node);
         if (maxLevel.number() == 1) {

@@ -73,6 +73,10 @@ public final class SimProcess {
         return fatalHandler;
     }
 
+    KeyFaults keyFaults() {
+        return network.keyFaults();
+    }
+
     MessageLevels messageLevels() {
         return network.messageLevels();
     }

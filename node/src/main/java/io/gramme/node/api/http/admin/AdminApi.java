@@ -1,5 +1,6 @@
 package io.gramme.node.api.http.admin;
 
+import io.gramme.node.base.isolation.FailingKey;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.node.api.http.audit.AuditTrail;
@@ -200,12 +201,13 @@ public final class AdminApi {
         withRing(exchange, (view, ring) -> {
             ClusterHealth health = healthTracker.evaluate(view, ring);
             ObjectNode json = Json.object().put("status", health.isHealthy() ? "healthy" : "degraded");
-            putHealth(json, health);
+            putHealth(json, health, access.allowsAnonymous());
             exchange.json(health.withoutQuorum() == 0 ? 200 : 503, json);
         });
     }
 
-    private void putHealth(ObjectNode json, ClusterHealth health) {
+    /** @param namesKeys whether the caller may read all buckets */
+    private void putHealth(ObjectNode json, ClusterHealth health, boolean namesKeys) {
         json.putObject("partitions")
                 .put("ok", health.healthy())
                 .put("degraded", health.degraded())
@@ -222,6 +224,10 @@ public final class AdminApi {
                     .put("next", reason.remedy());
         };
         health.reasons().forEach(reason -> add.accept(reason, healthTracker.sinceMillis(reason)));
+        String self = services.nodeName();
+        for (FailingKey key : namesKeys ? services.failingKeys().get() : List.<FailingKey>of()) {
+            add.accept(new HealthReason(self, "failing-key", self + ' ' + key.text(), key.remedy()), key.sinceMillis());
+        }
         // These leave the cluster healthy, because restarts and recoveries wait for that and need no backup.
         for (Alarm alarm : services.backup().get().alarms()) {
             add.accept(new HealthReason("", alarm.reason(), alarm.text(), alarm.remedy()), alarm.sinceMillis());
@@ -299,7 +305,7 @@ public final class AdminApi {
             json.put("w", services.quorum().writeQuorum(replicas));
             ClusterHealth health = healthTracker.evaluate(view, ring);
             json.put("healthy", health.isHealthy());
-            putHealth(json, health);
+            putHealth(json, health, true);
             MemberDocuments.putAll(json, view, ring, services.unjoinedNodes().get());
             exchange.json(200, json);
         });

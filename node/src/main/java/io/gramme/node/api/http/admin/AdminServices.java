@@ -1,5 +1,6 @@
 package io.gramme.node.api.http.admin;
 
+import io.gramme.node.base.isolation.FailingKey;
 import io.gramme.node.api.http.exchange.HttpSettings;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Randomness;
@@ -24,6 +25,7 @@ import java.util.function.Supplier;
  * @param unjoinedNodes the live nodes that have not joined the ring
  * @param unjoinedWithKeys the names of those that hold keys
  * @param lag the replication lag between the regions
+ * @param failingKeys the oldest of this node's failing keys
  * @param quorum the default R and W, for display
  */
 public record AdminServices(
@@ -37,6 +39,7 @@ public record AdminServices(
         Supplier<List<String>> unjoinedWithKeys,
         Supplier<ReplicationLag> lag,
         Supplier<BackupStatus> backup,
+        Supplier<List<FailingKey>> failingKeys,
         Quorum quorum,
         HttpSettings settings,
         Clock clock,

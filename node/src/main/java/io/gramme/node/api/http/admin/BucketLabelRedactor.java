@@ -10,16 +10,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Hides bucket names in metrics from callers that may not see them, such as a metrics-only access token. All buckets
+ * Hides the names of buckets and keys in metrics from callers that may not see them, such as a metrics-only access token. All buckets
  * are merged into the label {@code other}, so alerts still fire for them.
  */
 final class BucketLabelRedactor {
-    private static final Pattern BUCKET_LABEL = Pattern.compile("\\{bucket=\"(?:[^\"\\\\]|\\\\.)*+\"");
+    private static final String QUOTED = "\"(?:[^\"\\\\]|\\\\.)*+\"";
+    private static final Pattern BUCKET_LABEL = Pattern.compile("\\{bucket=" + QUOTED + "(?:,key=" + QUOTED + ")?");
     private static final String MERGED_LABEL = Matcher.quoteReplacement("{bucket=\"other\"");
 
     private BucketLabelRedactor() {}
 
-    /** @param metrics metrics in Prometheus text format, with the bucket as the first label */
+    /** @param metrics metrics in Prometheus text format, with the bucket as the first label and any key as the second */
     static String redact(String metrics) {
         Map<String, List<String>> values = new LinkedHashMap<>();
         // Not lines(): it also splits at a carriage return, which a bucket name may contain.

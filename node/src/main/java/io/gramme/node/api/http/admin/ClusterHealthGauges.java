@@ -1,5 +1,8 @@
 package io.gramme.node.api.http.admin;
 
+import java.nio.charset.StandardCharsets;
+import io.gramme.ring.Key;
+import io.gramme.node.base.isolation.FailingKey;
 import io.gramme.node.base.metrics.ClusterHealthSample;
 import io.gramme.node.base.metrics.ClusterHealthSample.MemberProblem;
 import io.gramme.node.cluster.backup.BackupStatus;
@@ -42,6 +45,13 @@ public final class ClusterHealthGauges {
                 problems,
                 oldestHintSeconds,
                 backupSample(backup));
+    }
+
+    public static ClusterHealthSample.KeyFailures sampleOf(FailingKey failing) {
+        Key key = failing.key();
+        String bucket = key == null ? "" : new String(key.bucket(), StandardCharsets.UTF_8);
+        String name = key == null ? "" : key.toString().substring(bucket.length() + 1);
+        return new ClusterHealthSample.KeyFailures(bucket, name, failing.work().text(), failing.failures());
     }
 
     private static ClusterHealthSample.@Nullable Backup backupSample(BackupStatus backup) {

@@ -125,6 +125,7 @@ final class HealthReasons {
             case CERTIFICATE_ENDS ->
                 "uses a certificate that has expired or expires soon, or is not yet valid: see its log, and renew the"
                         + " file in tls.cert or tls.clientCa";
+            case FAILING_KEYS -> "has keys that it cannot process or store; all other keys are served";
             case CLOCK_AHEAD -> "does not timestamp new versions: its clock is ahead of its peers' clocks";
         };
     }
@@ -137,7 +138,7 @@ final class HealthReasons {
             case RESTORED -> "gramme cluster events --node " + name + "; it needs a majority of the nodes";
             case UNTRUSTED ->
                 "gramme repair status shows them; start or replace any owners that are down, in all regions";
-            case CERTIFICATE_FILES -> "gramme cluster events --node " + name + " --alarms";
+            case CERTIFICATE_FILES, FAILING_KEYS -> "gramme cluster events --node " + name + " --alarms";
             case CERTIFICATE_ENDS -> "gramme cert renew on the machine that has the CA";
             case CLOCK_AHEAD -> "timedatectl on its machine; gramme doctor shows the difference";
             case READ_ONLY, DRAINING, SEATLESS_DATA, STRONG_REJOINING, STRONG_NEEDS_RECOVERY -> "";

@@ -95,6 +95,11 @@ public final class AccessControl {
         }
     }
 
+    /** Whether requests need no access token. */
+    public boolean allowsAnonymous() {
+        return tables.get().allowsAnonymous();
+    }
+
     /** Admits a request that needs no access token. Returns {@code false} after responding with 403. */
     public boolean admitPublic(HttpExchange exchange) {
         return !tables.get().allowsAnonymous() || webPages.admits(exchange);

@@ -1,5 +1,7 @@
 package io.gramme.node.base.metrics.dropwizard;
 
+import io.gramme.node.base.metrics.ClusterHealthSample.KeyFailures;
+import java.util.List;
 import io.gramme.node.base.metrics.ClusterHealthSample;
 import io.gramme.node.base.metrics.ClusterHealthSample.MemberProblem;
 import java.util.HashSet;
@@ -13,6 +15,7 @@ final class ClusterRecorder {
     private final Instruments.SettableGauge withoutQuorum;
     private final Instruments.SettableGauge oldestHint;
     private Set<MemberProblem> published = Set.of();
+    private List<KeyFailures> publishedKeys = List.of();
 
     ClusterRecorder(Instruments instruments) {
         this.instruments = instruments;
@@ -37,6 +40,11 @@ final class ClusterRecorder {
                 .settableGauge(Families.MEMBER_PROBLEMS, problem.member(), problem.reason())
                 .set(1));
         published = problems;
+        publishedKeys.forEach(key -> instruments.remove(Families.FAILING_KEYS, key.bucket(), key.key(), key.work()));
+        publishedKeys = sample.failingKeys();
+        publishedKeys.forEach(key -> instruments
+                .settableGauge(Families.FAILING_KEYS, key.bucket(), key.key(), key.work())
+                .set(key.count()));
         ClusterHealthSample.Backup backup = sample.backup();
         if (backup == null) {
             instruments.remove(Families.BACKUP_LAG);

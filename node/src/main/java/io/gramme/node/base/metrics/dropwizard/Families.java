@@ -239,6 +239,12 @@ final class Families {
             "1 for each current problem that this node sees on a member or region; absent if the cluster is healthy.",
             "member",
             "reason");
+    static final Family FAILING_KEYS = Family.gauge(
+            "gramme_failing_key",
+            "The failures of one kind of work on a key, for up to 16 keys; absent while no key fails on this node.",
+            "bucket",
+            "key",
+            "work");
     static final Family BACKUP_LAG = Family.gauge(
             "gramme_backup_lag_seconds",
             "How far the backup is behind; during the first copy, the time since it advanced. Absent unless backups are on.");

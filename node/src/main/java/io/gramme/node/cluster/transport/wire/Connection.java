@@ -53,6 +53,7 @@ final class Connection implements Pipe.Events {
     private boolean pinged;
     private long lastReceivedMillis;
     private int inFlight;
+    private long lastAdmittedMillis;
     private boolean receivedAny;
     private boolean encryptionMismatch;
     private boolean otherCluster;
@@ -267,9 +268,10 @@ final class Connection implements Pipe.Events {
             int budgetMillis = FrameBatch.readInt(bytes, offset + 9);
             inFlight++;
             if (inFlight > 2 * shard.config().maxInFlightPerLink()) {
-                sendReply(id, shard.overloadedRefusal(), shard.overloadedRefusal().length);
+                refuseAsOverloaded(id);
                 return;
             }
+            lastAdmittedMillis = lastReceivedMillis;
             Body message = body(bytes, offset, length, FrameKind.REQUEST_PREFIX_BYTES);
             owner.onRequest(this, id, Math.max(0, budgetMillis), message);
         } else if (kind == FrameKind.REPLY && dialed && length > FrameKind.REPLY_PREFIX_BYTES) {
@@ -277,6 +279,14 @@ final class Connection implements Pipe.Events {
             owner.onReply(this, id, body(bytes, offset, length, FrameKind.REPLY_PREFIX_BYTES));
         } else {
             throw new PeerProtocolException("unexpected frame of kind " + kind + " and " + length + " bytes");
+        }
+    }
+
+    /** A request whose handler has failed never gets a reply, so only a new connection resets the count. */
+    private void refuseAsOverloaded(long id) {
+        sendReply(id, shard.overloadedRefusal(), shard.overloadedRefusal().length);
+        if (lastReceivedMillis - lastAdmittedMillis > shard.config().timeouts().idleMillis()) {
+            fail(Problem.IDLE, inFlight + " of its requests have no reply");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator.range;
 
+import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.replication.coordinator.range.NamePage.Entry;
 import io.gramme.node.store.causality.KeyRecord;
@@ -110,7 +111,8 @@ final class PageScan {
         byte[] payload = readsRecord && storage.read(KeySpace.LIVE, key) instanceof Storage.Found read
                 ? read.entry().payload()
                 : null;
-        long expiredSinceMillis = visible || payload == null ? -1 : expiredSince(payload);
+        long expiredSinceMillis = visible || payload == null
+ ? -1 : storage.guard().attempt(Work.REQUEST, key, () -> expiredSince(payload), -1L);
         if (expiredSinceMillis >= 0) {
             cursor.markExpired(expiredSinceMillis);
         } else {

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator.range;
 
+import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.buckets.RegionQuorum;
@@ -280,7 +281,9 @@ public final class RangeOperation implements RequestTimer.Timed {
         slots.addLast(slot);
         Key key = decoder.key(candidate.name());
         NamePage.Entry agreed = candidate.agreed();
-        LiveView view = agreed == null ? null : viewOf(agreed.record());
+        LiveView view = agreed == null
+                ? null
+                : shard.ports.guard().<@Nullable LiveView>attempt(Work.REQUEST, key, () -> viewOf(agreed.record()), null);
         if (agreed != null && view != null) {
             slot.listed = view.isNotFound() ? null : new ListedKey(key, view, agreed.bytes());
         } else if (agreed != null && agreed.visible() && request.detail() != Detail.VALUES) {

@@ -211,7 +211,7 @@ public final class ReadOperation implements RequestTimer.Timed {
         } else if (effect instanceof Repair repair) {
             repair(repair);
         } else if (effect instanceof Respond respond) {
-            respond(respond);
+            shard.contain(key, () -> respond(respond));
         }
     }
 
@@ -441,7 +441,7 @@ public final class ReadOperation implements RequestTimer.Timed {
         if (memory != null && core.hasResponded() && !repairAdmitted && memory.isUnderPressure()) {
             skipRepair();
         }
-        boolean continues = checkDeadlines(nowNanos);
+        boolean continues = checkDeadlines(nowNanos) && nowNanos - deadlineNanos < RequestTimer.MAX_OVERTIME_NANOS;
         if (!continues && memory != null) {
             // The timer keeps this operation and its records until now.
             memory.release();

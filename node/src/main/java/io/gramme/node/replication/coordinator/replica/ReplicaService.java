@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator.replica;
 
+import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.metrics.AdmissionMetrics.RequestOrigin;
 import io.gramme.node.base.requests.RequestTimeline.ReplicaAction;
 import io.gramme.node.base.traces.OpenSpan;
@@ -108,7 +109,7 @@ public final class ReplicaService {
         List<ParkedRequest> waiting = parked;
         parked = new ArrayList<>();
         for (ParkedRequest entry : waiting) {
-            entry.retryTask.run();
+            shard.contain(null, entry.retryTask);
         }
     }
 
@@ -148,11 +149,12 @@ public final class ReplicaService {
                 replicaSetVersion,
                 responder,
                 () -> servePartition(partition, replicaSetVersion, responder, serve))) {
+            shard.ports.gate().leave(RequestOrigin.REPLICA);
             Reply reply = serve.get();
             if (reply == null) {
-                refuse(responder, new NotServed(Refusal.Reason.NOT_READY));
+                responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
             } else {
-                reply(responder, reply);
+                responder.reply(reply);
             }
         }
     }
@@ -210,10 +212,9 @@ public final class ReplicaService {
         if (!admit(write.partition(), replicaSetVersion, responder, () -> onWrite(write, responder)) || store == null) {
             return;
         }
-        KeyRecord record;
-        try {
-            record = RecordCodec.decode(write.record());
-        } catch (MalformedRecordException e) {
+        KeyRecord record =
+                shard.ports.guard().<@Nullable KeyRecord>attempt(Work.MERGE, write.key(), () -> decode(write), null);
+        if (record == null) {
             refuse(responder, new NotServed(Refusal.Reason.MALFORMED));
             return;
         }
@@ -240,6 +241,14 @@ public final class ReplicaService {
             });
         } else {
             receive(copy, write, record, responder);
+        }
+    }
+
+    private static @Nullable KeyRecord decode(ReplicaWrite write) {
+        try {
+            return RecordCodec.decode(write.record());
+        } catch (MalformedRecordException e) {
+            return null;
         }
     }
 
@@ -329,7 +338,8 @@ public final class ReplicaService {
                 || store == null) {
             return;
         }
-        Reply reply = readCopy(store, read);
+        Reply unreadable = new ReadUnreadable(!ownsPartition(read.partition(), false));
+        Reply reply = shard.ports.guard().attempt(Work.REQUEST, read.key(), () -> readCopy(store, read), unreadable);
         if (durable) {
             store.records().whenDurable(read.key(), () -> reply(responder, reply));
         } else {

@@ -1,5 +1,8 @@
 package io.gramme.node.replication.coordinator.service;
 
+import io.gramme.node.replication.coordinator.shard.Failures;
+import io.gramme.node.replication.coordinator.StrongRequest;
+import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.base.metrics.AdmissionMetrics.RequestOrigin;
 import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
 import io.gramme.node.base.metrics.CoordinatorMetrics.Result;
@@ -32,7 +35,7 @@ public final class Admission {
         }
         long startNanos = shard.nowNanos();
         request.timeline().started(startNanos);
-        return result -> {
+        Consumer<R> onDone = result -> {
             long nowNanos = shard.nowNanos();
             request.timeline().decided(nowNanos);
             if (request.timeline().crossesRegions()) {
@@ -46,6 +49,13 @@ public final class Admission {
             shard.ports.metrics().finished(request.operation(), kindOf(result), nowNanos - startNanos);
             onResult.accept(result);
         };
+        return shard.inFlight.track(request.key(), request.budgetMillis(), onDone, () -> internalFailure(request));
+    }
+
+    private static <R> R internalFailure(KeyRequest<R> request) {
+        boolean isChange = request instanceof WriteRequest
+                || (request instanceof StrongRequest strong && strong.command().isChange());
+        return request.failed(Failures.internal(isChange ? Outcome.UNKNOWN : Outcome.NONE));
     }
 
     /** The label under which a result is counted. */

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator.service;
 
+import java.util.function.Consumer;
 import io.gramme.node.base.metrics.AdmissionMetrics.RequestOrigin;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.runtime.Invariants;
@@ -141,11 +142,17 @@ final class RelayService {
                     new ReadCore.Options(read.consistent(), readAfter, true).withFailFast(),
                     budgetMillis(responder),
                     new RequestTimeline());
-            new ReadOperation(shard, route, query, outcome -> {
+            Consumer<RegionCopy> respond = shard.inFlight.track(
+                    read.key(),
+                    query.budgetMillis(),
+                    copy -> {
                         shard.ports.gate().leave(RequestOrigin.REPLICA);
-                        responder.reply(copyOf(outcome, read));
-                    })
-                    .start();
+                        responder.reply(copy);
+                    },
+                    () -> new RegionCopy(CopyStatus.QUORUM_MISSED, NO_BYTES));
+            shard.contain(
+                    read.key(),
+                    new ReadOperation(shard, route, query, outcome -> respond.accept(copyOf(outcome, read)))::start);
         }
     }
 

@@ -259,7 +259,7 @@ public final class ShardCoordinator {
         } else if (request.key().isStrong() && !route.ring().hasStrongKeys()) {
             onDone.accept(request.failed(UnavailableFeature.strongKeys(route.ring())));
         } else {
-            handlerOf(request).start(request, route, onDone);
+            shard.contain(request.key(), () -> handlerOf(request).start(request, route, onDone));
         }
     }
 

@@ -169,7 +169,7 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
         if (refusal != null) {
             onDone.accept(refusal);
         } else {
-            localWrites.start(store, route, request, onDone);
+            shard.contain(request.key(), () -> localWrites.start(store, route, request, onDone));
         }
     }
 

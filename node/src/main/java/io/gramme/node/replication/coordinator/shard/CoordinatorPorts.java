@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator.shard;
 
+import io.gramme.node.base.isolation.KeyGuard;
 import io.gramme.node.base.admission.AdmissionGate;
 import io.gramme.node.base.admission.ReadMemory;
 import io.gramme.node.base.metrics.CoordinatorMetrics;
@@ -34,8 +35,9 @@ public record CoordinatorPorts(
         CoordinatorMetrics metrics,
         LongSupplier peerClockMillis,
         RecentRequests recentRequests,
-        Tracer tracer) {
-    /** Creates ports without tracing and without a limit on memory. */
+        Tracer tracer,
+        KeyGuard guard) {
+    /** Creates ports without tracing, a guard or a limit on memory. */
     public CoordinatorPorts(
             Clock clock,
             Timers timers,
@@ -59,6 +61,7 @@ public record CoordinatorPorts(
                 metrics,
                 peerClockMillis,
                 recentRequests,
-                Tracer.OFF);
+                Tracer.OFF,
+ KeyGuard.NONE);
     }
 }

@@ -118,6 +118,12 @@ public final class Failures {
         return new RequestFailure(reason, 0, 0, List.of(), Outcome.NONE, detail, context, etag, 0, route.epoch());
     }
 
+    /** An exception has interrupted the request. */
+    public static RequestFailure internal(Outcome outcome) {
+        String detail = "an internal error interrupted the request; gramme cluster status names the key and the node";
+        return RequestFailure.of(Reason.QUORUM_FAILED, outcome, detail);
+    }
+
     /** A rejection before anything was sent or applied. */
     public static RequestFailure refused(Reason reason, String detail, int retryAfterMillis, Route route) {
         return new RequestFailure(

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator.shard;
 
+import io.gramme.node.base.isolation.Work;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.SiblingsMode;
@@ -14,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A fallback's copy of a key: a hint for the unreachable owners. */
 final class HintCopy implements LocalCopy {
+    private static final HintStore.Outcome MERGE_FAILED = new HintStore.MergeFailed("the merge threw an exception");
+
     private final Shard shard;
     private final HintStore hints;
     private final Key key;
@@ -80,7 +83,9 @@ final class HintCopy implements LocalCopy {
 
     @Override
     public MergeResult receive(Storage.WriteKind kind, ChangeCause cause, KeyRecord record, OnDurable onDurable) {
-        HintStore.Outcome outcome = hints.merge(key, record, recipients, onDurable);
+        HintStore.Outcome outcome = shard.ports
+                .guard()
+                .attempt(Work.MERGE, key, () -> hints.merge(key, record, recipients, onDurable), MERGE_FAILED);
         if (outcome instanceof HintStore.Stored stored) {
             return MergeResult.stored(stored.durability());
         } else if (outcome instanceof HintStore.WriteRejected rejected) {

@@ -110,7 +110,7 @@ final class OwnedCopy implements LocalCopy {
         try {
             return RecordCodec.wireFormOf(entry.payload()).toByteArray();
         } catch (MalformedRecordException e) {
-            throw new Invariants.BrokenInvariant("cannot decode a record that was just encoded: " + e.getMessage());
+            throw new IllegalStateException("cannot decode a record that was just encoded", e);
         }
     }
 

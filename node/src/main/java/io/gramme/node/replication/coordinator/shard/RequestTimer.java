@@ -1,5 +1,7 @@
 package io.gramme.node.replication.coordinator.shard;
 
+import io.gramme.node.base.isolation.Work;
+import io.gramme.node.base.isolation.KeyGuard;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Timers;
 import java.util.ArrayList;
@@ -14,7 +16,11 @@ public final class RequestTimer {
     /** The resolution of deadlines. */
     public static final int TICK_MILLIS = 10;
 
+    /** The time after its deadline at which an operation stops waiting for replies that an exception has lost. */
+    public static final long MAX_OVERTIME_NANOS = 60_000_000_000L;
+
     private final Clock clock;
+    private final KeyGuard guard;
     private final Timers timers;
     private final List<Timed> operations = new ArrayList<>();
     private boolean armed;
@@ -25,7 +31,8 @@ public final class RequestTimer {
         boolean onTick(long nowNanos);
     }
 
-    RequestTimer(Clock clock, Timers timers) {
+    RequestTimer(Clock clock, Timers timers, KeyGuard guard) {
+        this.guard = guard;
         this.clock = clock;
         this.timers = timers;
     }
@@ -48,7 +55,9 @@ public final class RequestTimer {
         int retained = 0;
         for (int i = 0; i < size; i++) {
             Timed timed = operations.get(i);
-            if (timed.onTick(nowNanos)) {
+            boolean[] continues = {false};
+            guard.contain(Work.REQUEST, null, () -> continues[0] = timed.onTick(nowNanos));
+            if (continues[0]) {
                 operations.set(retained++, timed);
             }
         }

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator.shard;
 
+import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.traces.OpenSpan;
 import io.gramme.node.cluster.buckets.BucketSettings;
@@ -53,6 +54,7 @@ public final class Shard {
     public final CoordinatorPorts ports;
     public final CoordinatorSettings settings;
     public final RequestTimer timer;
+    public final InFlightRequests inFlight;
     public final PauseDetector pauses;
     public final HybridClock hybridClock = new HybridClock(0);
 
@@ -70,7 +72,8 @@ public final class Shard {
     public Shard(CoordinatorPorts ports, CoordinatorSettings settings) {
         this.ports = ports;
         this.settings = settings;
-        this.timer = new RequestTimer(ports.clock(), ports.timers());
+        this.timer = new RequestTimer(ports.clock(), ports.timers(), ports.guard());
+        this.inFlight = new InFlightRequests(ports.timers(), ports.guard());
         this.pauses = new PauseDetector(ports.clock(), ports.timers());
         ports.views().onChange((before, after) -> onRingChanged(before.ring(), after.ring()));
     }
@@ -80,7 +83,7 @@ public final class Shard {
         if (before != after) {
             List<Runnable> waiting = awaitingRing;
             awaitingRing = new ArrayList<>();
-            waiting.forEach(Runnable::run);
+            waiting.forEach(task -> contain(null, task));
         }
     }
 
@@ -152,6 +155,11 @@ public final class Shard {
 
     public long nowNanos() {
         return ports.clock().monotonicNanos();
+    }
+
+    /** Runs a step of a request. If it throws, the key's requests fail; see {@link InFlightRequests}. */
+    public void contain(@Nullable Key key, Runnable step) {
+        ports.guard().contain(Work.REQUEST, key, step);
     }
 
     /** Returns the versions that a reader sees now, according to the bucket's settings. */
@@ -297,14 +305,16 @@ public final class Shard {
         }
         requestsInFlight[node]++;
         int clampedMillis = (int) Math.max(1, Math.min(budgetMillis, WireLimits.MAX_BUDGET_MILLIS));
-        ports.transport().request(member.id(), request, clampedMillis, new OutcomeAdapter(member, callback));
+        ports.transport().request(member.id(), request, clampedMillis, new OutcomeAdapter(member, request.key(), callback));
     }
 
     private final class OutcomeAdapter implements Transport.OnOutcome {
         private final Member member;
+        private final @Nullable Key key;
         private final ReplyCallback callback;
 
-        OutcomeAdapter(Member member, ReplyCallback callback) {
+        OutcomeAdapter(Member member, @Nullable Key key, ReplyCallback callback) {
+            this.key = key;
             this.member = member;
             this.callback = callback;
         }
@@ -314,9 +324,9 @@ public final class Shard {
             requestsInFlight[member.index()]--;
             observe(outcome);
             if (outcome instanceof Reply reply) {
-                callback.onReply(reply);
+                contain(key, () -> callback.onReply(reply));
             } else {
-                callback.onFailure(PeerFailure.of((Failure) outcome));
+                contain(key, () -> callback.onFailure(PeerFailure.of((Failure) outcome)));
             }
         }
 

@@ -73,19 +73,17 @@ public final class Gateway {
             return;
         }
         long deadlineNanos = shard.nowNanos() + budgetMillis * 1_000_000L;
-        Consumer<Result> onDone = result -> {
+        Consumer<Result> leave = result -> {
             shard.ports.gate().leave(RequestOrigin.REPLICA);
             onResult.accept(result);
         };
-        if (shard.prefetcher().mustWait(incoming.key(), Part.RECORD)) {
-            shard.prefetcher()
-                    .whenCached(
-                            incoming.key(),
-                            Part.RECORD,
-                            incoming.record().length,
-                            () -> start(incoming, deadlineNanos, onDone));
+        Key key = incoming.key();
+        Consumer<Result> onDone = shard.inFlight.track(key, budgetMillis, leave, () -> Result.QUORUM_MISSED);
+        Runnable task = () -> shard.contain(key, () -> start(incoming, deadlineNanos, onDone));
+        if (shard.prefetcher().mustWait(key, Part.RECORD)) {
+            shard.prefetcher().whenCached(key, Part.RECORD, incoming.record().length, task);
         } else {
-            start(incoming, deadlineNanos, onDone);
+            task.run();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator.write;
 
+import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
@@ -28,11 +29,17 @@ final class PatchQueues {
     private final Shard shard;
     private final FullReads fullReads;
     /** The waiting patches of each key that has a commit in flight. */
-    private final Map<Key, List<PendingPatch>> queues = new HashMap<>();
+    private final Map<Key, KeyQueue> queues = new HashMap<>();
 
     PatchQueues(Shard shard) {
         this.shard = shard;
         this.fullReads = new FullReads(shard);
+        shard.ports.guard().onFailure((work, key) -> {
+            // The commit in flight may never end. The waiting patches fail with all other requests of the key.
+            if (key != null && (work == Work.REQUEST || work == Work.TASK)) {
+                queues.remove(key);
+            }
+        });
     }
 
     void submit(ClientWrite write, Route route, ConsistencyLevel level) {
@@ -69,42 +76,53 @@ final class PatchQueues {
 
     private void enqueue(PendingPatch patch, Route route) {
         Key key = patch.write.key();
-        List<PendingPatch> waiting = queues.putIfAbsent(key, new ArrayList<>(0));
-        if (waiting == null) {
-            commit(key, List.of(patch), route);
+        KeyQueue queue = queues.get(key);
+        if (queue == null) {
+            queue = new KeyQueue(key);
+            queues.put(key, queue);
+            queue.commit(List.of(patch), route);
         } else {
-            waiting.add(patch);
+            queue.waiting.add(patch);
             shard.timer.add(patch);
         }
     }
 
-    private void commit(Key key, List<PendingPatch> patches, Route route) {
-        new PatchCommit(patches, route, fullReads, () -> onCommitEnded(key)).start();
-    }
+    private final class KeyQueue {
+        private final Key key;
+        private List<PendingPatch> waiting = new ArrayList<>(0);
 
-    private void onCommitEnded(Key key) {
-        if (Invariants.checkNotNull(queues.get(key), "a commit is in flight").isEmpty()) {
-            queues.remove(key);
-        } else {
-            shard.ports.timers().schedule(0, () -> commitNext(key));
+        KeyQueue(Key key) {
+            this.key = key;
         }
-    }
 
-    private void commitNext(Key key) {
-        List<PendingPatch> batch = new ArrayList<>();
-        List<PendingPatch> remaining = new ArrayList<>();
-        for (PendingPatch patch : Invariants.checkNotNull(queues.get(key), "patches are waiting")) {
-            if (!patch.hasResponded()) {
-                boolean joinsBatch =
-                        batch.isEmpty() || (batch.size() < MAX_PER_COMMIT && patch.canShareCommit(batch.get(0)));
-                (joinsBatch ? batch : remaining).add(patch);
+        void commit(List<PendingPatch> patches, Route route) {
+            new PatchCommit(patches, route, fullReads, this::onCommitEnded).start();
+        }
+
+        private void onCommitEnded() {
+            if (waiting.isEmpty()) {
+                queues.remove(key, this);
+            } else {
+                shard.ports.timers().schedule(0, () -> shard.contain(key, this::commitNext));
             }
         }
-        queues.put(key, remaining);
-        if (batch.isEmpty()) {
-            queues.remove(key);
-        } else {
-            commit(key, batch, Invariants.checkNotNull(shard.route(key), "a ring is known"));
+
+        private void commitNext() {
+            List<PendingPatch> batch = new ArrayList<>();
+            List<PendingPatch> remaining = new ArrayList<>();
+            for (PendingPatch patch : waiting) {
+                if (!patch.hasResponded()) {
+                    boolean joinsBatch =
+                            batch.isEmpty() || (batch.size() < MAX_PER_COMMIT && patch.canShareCommit(batch.get(0)));
+                    (joinsBatch ? batch : remaining).add(patch);
+                }
+            }
+            waiting = remaining;
+            if (batch.isEmpty() || !equals(queues.get(key))) {
+                queues.remove(key, this);
+            } else {
+                commit(batch, Invariants.checkNotNull(shard.route(key), "a ring is known"));
+            }
         }
     }
 }

@@ -199,7 +199,7 @@ final class Replication implements RequestTimer.Timed {
             } else if (effect instanceof SendMissMark send) {
                 sendMarked(send.node());
             } else if (effect instanceof Respond respond) {
-                subject.onQuorum(respond.result(), round);
+                shard.contain(subject.key(), () -> subject.onQuorum(respond.result(), round));
             }
         }
     }
@@ -350,7 +350,8 @@ final class Replication implements RequestTimer.Timed {
         if (!round.core.hasResponded() && nowNanos - subject.deadlineNanos() >= 0) {
             apply(round.core.onDeadline());
         }
-        finished = round.core.hasResponded() && (round.core.hasAllResponses() || awaitsRing);
+        finished = (round.core.hasResponded() && (round.core.hasAllResponses() || awaitsRing))
+ || nowNanos - subject.deadlineNanos() > RequestTimer.MAX_OVERTIME_NANOS;
         if (finished && !staleRingReplicas.isEmpty()) {
             storeHintForStaleRing();
         }

@@ -164,7 +164,7 @@ final class GroupedTermIndexes implements ShardTermIndexes {
                 return bytes;
             }
             Storage.ReadOutcome committed = shard.readCommitted(key);
-            long entryBytes = (long) ENTRY_BYTES * group.terms().fill(index, key, committed);
+            long entryBytes = (long) ENTRY_BYTES * group.terms().fill(index, key, committed, shard.guard());
             index.onFilledUpTo(range.after(KeyNames.of(key)));
             bytes += Math.max(
                     Math.max(MIN_KEY_BYTES, entryBytes),

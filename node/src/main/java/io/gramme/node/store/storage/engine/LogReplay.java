@@ -1,5 +1,10 @@
 package io.gramme.node.store.storage.engine;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import java.util.function.Supplier;
+import io.gramme.node.base.isolation.Work;
+import io.gramme.node.base.isolation.KeyGuard;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.store.storage.IndexEntry;
 import io.gramme.node.store.storage.IndexKey;
@@ -29,6 +34,21 @@ import org.jspecify.annotations.Nullable;
  * No manifest lists these runs until the group's first flush, so a crash before that only repeats the replay.
  */
 final class LogReplay {
+    private static final Logger LOG = LoggerFactory.getLogger("io.gramme.storage");
+
+    /** The shards' guards belong to their loops, and no record may keep the node from starting. */
+    static final KeyGuard GUARD = new KeyGuard() {
+        @Override
+        public <T extends @Nullable Object> T attempt(Work work, Key key, Supplier<T> step, T ifFailed) {
+            try {
+                return step.get();
+            } catch (RuntimeException | StackOverflowError e) {
+                LOG.error("recovery cannot index key {}, so every find of its bucket will read it", key, e);
+                return ifFailed;
+            }
+        }
+    };
+
     private final EngineSettings settings;
     private final Partitions partitions;
     private final Manifest manifest;
@@ -129,7 +149,7 @@ final class LogReplay {
                     ? Storage.Absent.ABSENT
                     : new Storage.Found(new Storage.Entry(frame.recordHeader(), frame.recordBytes()));
             group.terms()
-                    .prepare(frame.key(), readPrevious(group, indexKey, frame.key()), after)
+                    .prepare(frame.key(), readPrevious(group, indexKey, frame.key()), after, GUARD)
                     .run();
         }
         group.apply(indexKey, entry(frame));

@@ -1,5 +1,6 @@
 package io.gramme.node.store.storage.engine;
 
+import io.gramme.node.base.isolation.KeyGuard;
 import io.gramme.node.base.runtime.FileRange;
 import io.gramme.node.store.storage.IndexCursor;
 import io.gramme.node.store.storage.IndexEntry;
@@ -41,7 +42,7 @@ final class PendingRead {
     private boolean hasYielded;
 
     /** Ends an attempt. Only {@link ShardPrefetcher} catches it. */
-    static final class Abandoned extends RuntimeException {
+    static final class Abandoned extends RuntimeException implements KeyGuard.Signal {
         private static final long serialVersionUID = 1;
 
         private Abandoned() {

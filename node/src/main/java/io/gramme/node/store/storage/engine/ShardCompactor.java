@@ -1,5 +1,6 @@
 package io.gramme.node.store.storage.engine;
 
+import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.store.storage.IndexEntry;
 import io.gramme.node.store.storage.IndexKey;
 import io.gramme.node.store.storage.IndexLookup;
@@ -115,8 +116,12 @@ final class ShardCompactor {
             List<Frame> owned =
                     frames.stream().filter(frame -> groupOf(frame) != null).toList();
             Consumer<Frame> move = frame -> {
-                if (!tryMove(log, frame)) {
-                    deferred.add(frame);
+                try {
+                    if (!tryMove(log, frame)) {
+                        deferred.add(frame);
+                    }
+                } catch (RuntimeException e) {
+                    throw new Invariants.BrokenInvariant("compaction failed in the middle of a frame", e);
                 }
             };
             storage.prefetcher().forEach(owned, Frame::key, Part.HEADER, move, () -> onAttempted(log, deferred));

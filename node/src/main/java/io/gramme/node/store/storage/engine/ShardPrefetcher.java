@@ -1,5 +1,7 @@
 package io.gramme.node.store.storage.engine;
 
+import io.gramme.node.base.isolation.Work;
+import io.gramme.node.base.isolation.KeyGuard;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.FileRange;
 import io.gramme.node.base.runtime.Files;
@@ -68,6 +70,8 @@ final class ShardPrefetcher implements Prefetcher, LoadedRanges {
     private @Nullable PendingRead current;
 
     private Predicate<Key> isIndexed = key -> false;
+    private KeyGuard guard = KeyGuard.NONE;
+    private SerialExecutor loop;
     private boolean attempting;
 
     /** The waiting tasks, weighted by the bytes that they hold. */
@@ -90,7 +94,14 @@ final class ShardPrefetcher implements Prefetcher, LoadedRanges {
     ShardPrefetcher(KeyReader keyReader, Ports ports) {
         this.keyReader = keyReader;
         this.ports = ports;
+        this.loop = ports.loop();
         recentKeys.setEnabled(ports.alwaysProbes());
+    }
+
+    /** Sets the guard of the tasks that have waited. */
+    void setGuard(KeyGuard shardGuard) {
+        guard = shardGuard;
+        loop = guard.around(ports.loop());
     }
 
     /** Sets the keys with a secondary index. A write needs their previous record even if the writer does not. */
@@ -278,7 +289,7 @@ final class ShardPrefetcher implements Prefetcher, LoadedRanges {
             if (ranges.hasNext()) {
                 loadMore();
             } else {
-                ports.loop().executeAfterIo(this::end);
+                loop.executeAfterIo(this::end);
             }
         }
 
@@ -287,7 +298,7 @@ final class ShardPrefetcher implements Prefetcher, LoadedRanges {
                 FileRange range = ranges.next();
                 ports.readers().execute(() -> {
                     PendingRead.Loaded loaded = PendingRead.Loaded.from(range);
-                    ports.loop().execute(() -> onLoaded(range, loaded));
+                    loop.execute(() -> onLoaded(range, loaded));
                 });
             }
         }
@@ -349,7 +360,7 @@ final class ShardPrefetcher implements Prefetcher, LoadedRanges {
                 if (next == null) {
                     waiting.remove(key);
                 }
-                first.task.run();
+                guard.contain(Work.TASK, key, first.task);
                 if (next == null) {
                     return;
                 }
@@ -383,7 +394,7 @@ final class ShardPrefetcher implements Prefetcher, LoadedRanges {
             for (int done = 0; next < items.size() && !closed; done++) {
                 if (done == ITEMS_PER_TASK
                         || (done > 0 && ports.clock().monotonicNanos() - startNanos > MAX_TASK_NANOS)) {
-                    ports.loop().executeAfterIo(this::proceed);
+                    loop.executeAfterIo(this::proceed);
                     return;
                 }
                 Key key = keyOf.apply(items.get(next));

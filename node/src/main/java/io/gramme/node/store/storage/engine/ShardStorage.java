@@ -1,5 +1,7 @@
 package io.gramme.node.store.storage.engine;
 
+import io.gramme.node.base.isolation.Work;
+import io.gramme.node.base.isolation.KeyGuard;
 import io.gramme.node.base.metrics.StorageMetrics;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Invariants;
@@ -43,6 +45,7 @@ final class ShardStorage implements Storage, MerkleTrees {
     private final WriteAllowance allowance;
     private ShardNameIndex names = ShardNameIndex.NONE;
     private @Nullable GroupedTermIndexes terms;
+    private KeyGuard guard = KeyGuard.NONE;
     private boolean closed;
 
     /** Notified of unreadable index pages. */
@@ -169,6 +172,20 @@ final class ShardStorage implements Storage, MerkleTrees {
     @Override
     public Prefetcher prefetcher() {
         return prefetcher;
+    }
+
+    @Override
+    public KeyGuard guard() {
+        return guard;
+    }
+
+    @Override
+    public void setGuard(KeyGuard shardGuard) {
+        if (!shardGuard.equals(guard)) {
+            guard = shardGuard;
+            guard.onFailure((work, key) -> log.releaseUnusedLater());
+            prefetcher.setGuard(guard);
+        }
     }
 
     @Override
@@ -353,11 +370,9 @@ final class ShardStorage implements Storage, MerkleTrees {
     private static int consume(Reservation reservation, int payloadBytes) {
         ShardReservation grant = (ShardReservation) reservation;
         Invariants.check(!grant.used, "a reservation was used twice");
-        Invariants.check(
-                payloadBytes <= grant.payloadBytes,
-                "%s bytes exceed the reservation of %s",
-                payloadBytes,
-                grant.payloadBytes);
+        if (payloadBytes > grant.payloadBytes) {
+            throw new IllegalArgumentException(payloadBytes + " bytes exceed the reservation of " + grant.payloadBytes);
+        }
         grant.used = true;
         return grant.payloadBytes;
     }
@@ -370,17 +385,31 @@ final class ShardStorage implements Storage, MerkleTrees {
         Invariants.check((header.flags() & ~Byte.MAX_VALUE) == 0, "header flags %s", header.flags());
         GroupStore group = group(key);
         int frameBytes = ShardLog.putFrameBytes(key, payloadBytes);
-        PendingWrite write = new PendingWrite(group, IndexKey.of(partitions, space, key), entry, frameBytes, onDurable);
-        addPending(group, write, space, key);
-        log.put(group.nextSequence(), space, key, entry, new ShardLog.AppendReservation(reservedBytes, write));
+        byte[] indexKey = IndexKey.of(partitions, space, key);
+        append(new PendingWrite(group, indexKey, entry, frameBytes, guarded(key, onDurable)), space, key, reservedBytes);
     }
 
-    private void addPending(GroupStore group, PendingWrite write, KeySpace space, Key key) {
+    private OnDurable guarded(Key key, OnDurable onDurable) {
+        return durability -> guard.contain(Work.TASK, key, () -> onDurable.onDurable(durability));
+    }
+
+    private void append(PendingWrite write, KeySpace space, Key key, int reservedBytes) {
+        GroupStore group = group(key);
         if (space == KeySpace.LIVE && group.terms().covers(key)) {
             ReadOutcome after = write.entry == null ? Absent.ABSENT : new Found(write.entry);
-            write.termUpdate = group.terms().prepare(key, read(group, write.indexKey, space, key), after);
+            write.termUpdate = group.terms().prepare(key, read(group, write.indexKey, space, key), after, guard);
         }
-        group.addPending(write);
+        ShardLog.AppendReservation reserved = new ShardLog.AppendReservation(reservedBytes, write);
+        try {
+            group.addPending(write);
+            if (write.entry == null) {
+                log.remove(group.nextSequence(), space, key, reserved);
+            } else {
+                log.put(group.nextSequence(), space, key, write.entry, reserved);
+            }
+        } catch (RuntimeException | StackOverflowError e) {
+            throw new Invariants.BrokenInvariant("a write is applied but not logged", e);
+        }
     }
 
     @Override
@@ -389,13 +418,13 @@ final class ShardStorage implements Storage, MerkleTrees {
         if (pending == null) {
             return log.ackDurability();
         }
-        pending.addCallback(onDurable);
+        pending.addCallback(guarded(key, onDurable));
         return null;
     }
 
     @Override
     public void force(Runnable onForced) {
-        log.force(onForced);
+        log.force(() -> guard.contain(Work.TASK, null, onForced));
     }
 
     @Override
@@ -406,11 +435,10 @@ final class ShardStorage implements Storage, MerkleTrees {
     @Override
     public void remove(Reservation reservation, KeySpace space, Key key, OnDurable onDurable) {
         int reservedBytes = consume(reservation, 0);
-        GroupStore group = group(key);
-        PendingWrite write = new PendingWrite(
-                group, IndexKey.of(partitions, space, key), null, ShardLog.removeFrameBytes(key), onDurable);
-        addPending(group, write, space, key);
-        log.remove(group.nextSequence(), space, key, new ShardLog.AppendReservation(reservedBytes, write));
+        byte[] indexKey = IndexKey.of(partitions, space, key);
+        PendingWrite write =
+                new PendingWrite(group(key), indexKey, null, ShardLog.removeFrameBytes(key), guarded(key, onDurable));
+        append(write, space, key, reservedBytes);
     }
 
     @Override

@@ -37,6 +37,10 @@ public final class ShardLog {
     private boolean submitQueued;
     private int inFlight;
     private long outstandingBytes;
+
+    /** The part of {@link #outstandingBytes} that is reserved and not appended yet. It is 0 between two tasks. */
+    private long unusedBytes;
+
     private long committedEnd;
     private DiskSpaceState diskSpace = DiskSpaceState.UNKNOWN;
     private boolean stopped;
@@ -79,10 +83,20 @@ public final class ShardLog {
     /** Reserves capacity for a payload. The caller must use it in an append or {@link #release} it. */
     public void reserve(int payloadBytes) {
         outstandingBytes += reservedBytes(payloadBytes);
+        unusedBytes += reservedBytes(payloadBytes);
     }
 
     public void release(int payloadBytes) {
         outstandingBytes -= reservedBytes(payloadBytes);
+        unusedBytes -= reservedBytes(payloadBytes);
+    }
+
+    /** Releases, after the current task, the reservations of work that has failed. */
+    public void releaseUnusedLater() {
+        loop.execute(() -> {
+            outstandingBytes -= unusedBytes;
+            unusedBytes = 0;
+        });
     }
 
     private static long reservedBytes(int payloadBytes) {
@@ -154,6 +168,7 @@ public final class ShardLog {
 
     private void finish(ByteBuffer buffer, int start, AppendReservation reservation) {
         FrameFormat.finish(buffer, start, crc);
+        unusedBytes -= reservedBytes(reservation.payloadBytes());
         currentBatch.add(start, reservedBytes(reservation.payloadBytes()), reservation.callback());
         if (isFull()) {
             submitBatch();

@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.transport.sim;
 
+import io.gramme.node.app.sim.KeyFaults;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.sim.SimExecutor;
@@ -28,6 +29,7 @@ public final class SimNetwork {
     private final Randomness randomness;
     private final EventListener listener;
     private final MessageLevels messageLevels = new MessageLevels();
+    private final KeyFaults keyFaults = new KeyFaults();
     private final Map<String, SimSockets> listening = new TreeMap<>();
     private final TreeSet<String> unpowered = new TreeSet<>();
     private final Map<Direction, Link> links = new TreeMap<>();
@@ -54,6 +56,11 @@ public final class SimNetwork {
         this.loop = loop;
         this.randomness = randomness;
         this.listener = listener;
+    }
+
+    /** The faults that all nodes on this network share, as they share their records. */
+    public KeyFaults keyFaults() {
+        return keyFaults;
     }
 
     public MessageLevels messageLevels() {

@@ -1,0 +1,72 @@
+package io.gramme.node.store.storage;
+
+import io.gramme.common.bytes.ByteSink;
+import io.gramme.node.store.causality.ActorIdentity;
+import io.gramme.node.store.causality.ActorMarker;
+import io.gramme.node.store.causality.HeaderValues;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.LedgerEntry;
+import io.gramme.node.store.causality.MalformedRecordException;
+import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.causality.SipHash;
+import io.gramme.node.store.causality.StoredRecord;
+import io.gramme.node.store.storage.Storage.Copied;
+import io.gramme.node.store.storage.Storage.Durability;
+import io.gramme.node.store.storage.Storage.Entry;
+import io.gramme.node.store.storage.Storage.Found;
+import io.gramme.node.store.storage.Storage.OnDurable;
+import io.gramme.node.store.storage.Storage.ReadOutcome;
+import io.gramme.node.store.storage.Storage.RefusalReason;
+import io.gramme.node.store.storage.Storage.Refused;
+import io.gramme.node.store.storage.Storage.Reservation;
+import io.gramme.node.store.storage.Storage.ReserveOutcome;
+import io.gramme.node.store.storage.Storage.Reserved;
+import io.gramme.node.store.storage.Storage.Unreadable;
+import io.gramme.node.store.storage.Storage.WriteKind;
+import io.gramme.ring.Key;
+import io.gramme.ring.Partitions;
+import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Encodes stored records and their headers for the byte store. Confined to the shard's event loop. */
+final class EntryEncoder {
+    /** Records up to this size are encoded in a reused buffer, and then copied to an array of their exact size. */
+    private static final int MAX_REUSED_BUFFER_BYTES = 128 << 10;
+
+    private final ByteSink encoder = new ByteSink(0);
+    private final SipHash treeKey;
+
+    EntryEncoder(SipHash treeKey) {
+        this.treeKey = treeKey;
+    }
+
+    Entry entryOf(StoredRecord stored) {
+        HeaderValues values = stored.record().headerValues(treeKey);
+        int flags = (values.onlyTombstones() ? Header.TOMBSTONE : 0) | (values.lww() ? Header.LWW : 0);
+        if (stored.record().context().vector().size() > Header.MAX_UNTRIMMED_ENTRIES
+                || stored.record().mayNeedFolding()) {
+            flags |= Header.LARGE_METADATA;
+        }
+        if (!values.onlyTombstones() && stored.record().hasTombstone()) {
+            flags |= Header.PARTLY_DELETED;
+        }
+        if (stored.record().hasEmptiedValue() || stored.record().isDocument()) {
+            flags |= Header.PARTLY_DELETED | (stored.record().canBeEmptied() ? 0 : Header.EMPTIED);
+        }
+        flags |= stored.isVote() ? Header.VOTE : 0;
+        Header header = new Header(values.versionHash(), flags, values.hlc(), values.expiryMillis());
+        return new Entry(header, encode(stored));
+    }
+
+    private byte[] encode(StoredRecord stored) {
+        if (RecordCodec.sizeBound(stored.record()) > MAX_REUSED_BUFFER_BYTES) {
+            return RecordCodec.encodeStored(stored);
+        }
+        RecordCodec.writeStored(stored, encoder.clear());
+        return encoder.copy();
+    }
+}
