@@ -89,9 +89,11 @@ public final class MoveProgress {
         long bytesPerSecond = 0;
         long etaSeconds = 0;
         boolean hasEstimate = true;
+        boolean paused = false;
         for (JsonNode report : current.values()) {
             for (JsonNode partition : report.path("incoming")) {
                 missingPercent += 100 - partition.path("copiedPercent").asLong();
+                paused |= partition.path("state").asText().equals("disk-full");
             }
             bytesPerSecond += report.path("bytesPerSecond").asLong();
             etaSeconds = Math.max(etaSeconds, report.path("etaSeconds").asLong());
@@ -102,7 +104,9 @@ public final class MoveProgress {
         }
         String copied =
                 (100 * totalPartitions - missingPercent) / totalPartitions + "% copied (" + formatSize(bytes) + ")";
-        if (missingPercent == 0) {
+        if (paused) {
+            return copied + ", paused because a receiving node's disk is full; see gramme cluster status";
+        } else if (missingPercent == 0) {
             return copied + ", verifying and switching";
         }
         return copied + " at " + formatSize(bytesPerSecond) + "/s"

@@ -38,6 +38,13 @@ class MoveProgressTest {
     }
 
     @Test
+    void reportsAPauseForAFullDisk() {
+        JsonNode paused = report(20, 90);
+        ((ObjectNode) paused.path("incoming").path(0)).put("state", "disk-full");
+        assertThat(progress.describe(Map.of(3, paused))).startsWith("60% copied (1GiB), paused because");
+    }
+
+    @Test
     void reportsTheLastPhaseOnceEverythingIsCopied() {
         assertThat(progress.describe(Map.of(3, report(100, 0))))
                 .isEqualTo("100% copied (1GiB), verifying and switching");

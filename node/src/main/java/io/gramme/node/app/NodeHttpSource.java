@@ -1,6 +1,5 @@
 package io.gramme.node.app;
 
-import io.gramme.node.base.isolation.FailingKey;
 import io.gramme.node.api.audit.AuditLog;
 import io.gramme.node.api.http.HttpAssembly;
 import io.gramme.node.api.http.admin.AdminRoutes;
@@ -29,6 +28,7 @@ import io.gramme.node.api.http.exchange.HttpSettings;
 import io.gramme.node.base.admission.ReadMemory;
 import io.gramme.node.base.background.Tasks;
 import io.gramme.node.base.config.GrammeConfig;
+import io.gramme.node.base.isolation.FailingKey;
 import io.gramme.node.base.metrics.ClusterHealthSample;
 import io.gramme.node.base.metrics.dropwizard.DropwizardMetrics;
 import io.gramme.node.base.runtime.Clock;
@@ -158,7 +158,7 @@ final class NodeHttpSource implements HttpAssembly.ComponentSource {
     /** Returns the current values of the health metrics. Control loop only. */
     ClusterHealthSample healthSample() {
         return ClusterHealthGauges.sample(views().current(), unjoinedWithKeys(), hints(), lag(), backup())
-.with(failingKeys().stream().map(ClusterHealthGauges::sampleOf).toList());
+                .with(failingKeys().stream().map(ClusterHealthGauges::sampleOf).toList());
     }
 
     @Override

@@ -1,14 +1,20 @@
 package io.gramme.node.app;
 
 import io.gramme.node.base.background.BackgroundBudget;
+import io.gramme.node.base.isolation.FailingKey;
 import io.gramme.node.cluster.buckets.BucketSetting;
 import io.gramme.node.cluster.transport.Shards;
 import io.gramme.node.replication.coordinator.shard.HintStore;
 import io.gramme.node.replication.handoff.Hints;
+import io.gramme.node.store.storage.KeySpace;
+import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.ReplicaUse;
+import io.gramme.node.store.storage.Storage;
+import io.gramme.node.store.storage.log.ShardLog;
 import io.gramme.node.store.tree.MerkleSums;
 import io.gramme.node.store.tree.PartitionTree;
 import io.gramme.ring.Key;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +55,25 @@ public final class NodeInspector {
     /** The timestamp of the last change of each of a bucket's settings. */
     public Map<BucketSetting, Long> bucketTimestamps(byte[] bucket) {
         return node.metadataMaps.buckets().timestamps(bucket);
+    }
+
+    public List<FailingKey> failingKeys() {
+        return node.shards.failingKeys();
+    }
+
+    /** The log bytes of a partition's records in one key space. */
+    public long logBytes(KeySpace space, int partition) {
+        RecordStore records = node.records(shards.of(partition));
+        if (records == null || records.storage().isClosed()) {
+            return 0;
+        }
+        long bytes = 0;
+        try (Storage.Cursor cursor = records.storage().scan(space, partition, null)) {
+            while (cursor.next()) {
+                bytes += ShardLog.putFrameBytes(cursor.key(), cursor.payloadBytes());
+            }
+        }
+        return bytes;
     }
 
     /** The budget of the node's background work. */

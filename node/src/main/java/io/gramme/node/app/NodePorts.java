@@ -1,7 +1,7 @@
 package io.gramme.node.app;
 
-import io.gramme.node.base.isolation.ShardGuard;
 import io.gramme.node.base.admission.ReadMemory;
+import io.gramme.node.base.isolation.ShardGuard;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.FatalHandler;
 import io.gramme.node.base.runtime.Files;
@@ -36,6 +36,7 @@ import java.util.function.UnaryOperator;
  * @param readMemory limits the values that all shards hold for clients' reads
  * @param spans receives the spans of traced requests; {@link SpanSink#NONE} if tracing is off
  * @param supportedLevel the highest supported feature level; the simulator lowers it to model an older release
+ * @param maxRecordBytes the largest record that can be stored and sent; the simulator lowers it
  */
 public record NodePorts(
         Clock clock,
@@ -55,7 +56,8 @@ public record NodePorts(
         ReadMemory readMemory,
         FeatureLevel supportedLevel,
         SpanSink spans,
-        ShardGuard.Probe probe) {
+        ShardGuard.Probe probe,
+        int maxRecordBytes) {
     public NodePorts {
         clock = clock instanceof AgreedClock ? clock : new AgreedClock(clock);
         shards = List.copyOf(shards);

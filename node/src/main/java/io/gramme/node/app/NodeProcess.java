@@ -1,6 +1,5 @@
 package io.gramme.node.app;
 
-import io.gramme.node.base.isolation.ShardGuard;
 import com.codahale.metrics.MetricRegistry;
 import io.gramme.common.pem.PemException;
 import io.gramme.node.api.http.CertificateReloader;
@@ -14,6 +13,7 @@ import io.gramme.node.base.config.Address;
 import io.gramme.node.base.config.ConfigResult.Loaded;
 import io.gramme.node.base.config.GrammeConfig;
 import io.gramme.node.base.config.TlsFiles;
+import io.gramme.node.base.isolation.ShardGuard;
 import io.gramme.node.base.logging.Logging;
 import io.gramme.node.base.metrics.dropwizard.DropwizardMetrics;
 import io.gramme.node.base.runtime.Files;
@@ -58,12 +58,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -404,7 +402,8 @@ final class NodeProcess {
                 new ReadMemory(memory.readMemoryBytes(), recorders.admission()),
                 FeatureLevel.SUPPORTED,
                 traces == null ? SpanSink.NONE : traces.spans(),
- ShardGuard.Probe.NONE);
+                ShardGuard.Probe.NONE,
+                TransportConfig.DEFAULTS.maxRecordBytes());
     }
 
     private NodeTransport transport(ClusterSecret secret, Hello hello, HandshakePolicy policy) {

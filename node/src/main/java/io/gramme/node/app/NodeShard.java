@@ -1,12 +1,11 @@
 package io.gramme.node.app;
 
-import io.gramme.node.cluster.transport.GuardedTransport;
-import io.gramme.node.base.isolation.ShardGuard;
 import io.gramme.node.app.ShardService.OpenStore;
 import io.gramme.node.base.admission.AdmissionGate;
 import io.gramme.node.base.background.Background;
 import io.gramme.node.base.background.BackgroundBudget;
 import io.gramme.node.base.config.GrammeConfig;
+import io.gramme.node.base.isolation.ShardGuard;
 import io.gramme.node.base.requests.RecentRequests;
 import io.gramme.node.base.requests.SlowSyncs;
 import io.gramme.node.base.runtime.Invariants;
@@ -21,28 +20,25 @@ import io.gramme.node.cluster.membership.ClusterViewPublisher;
 import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.cluster.membership.CounterRangeReserver;
 import io.gramme.node.cluster.membership.ReconnectTrigger;
+import io.gramme.node.cluster.transport.GuardedTransport;
 import io.gramme.node.cluster.transport.NodeTransport;
 import io.gramme.node.cluster.transport.Shards;
 import io.gramme.node.cluster.transport.Transport;
 import io.gramme.node.replication.coordinator.service.ShardCoordinator;
 import io.gramme.node.replication.coordinator.shard.CoordinatorPorts;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
-import io.gramme.node.replication.expiry.ExpiryEvents;
 import io.gramme.node.replication.expiry.ExpiryService;
-import io.gramme.node.replication.handoff.HandoffSettings;
 import io.gramme.node.replication.handoff.HintDelivery;
 import io.gramme.node.replication.handoff.Hints;
 import io.gramme.node.replication.handoff.ShardHandoff;
 import io.gramme.node.replication.purge.PurgeHorizon;
 import io.gramme.node.replication.purge.PurgeHorizonStore;
-import io.gramme.node.replication.purge.PurgeSettings;
 import io.gramme.node.replication.purge.ShardPurge;
 import io.gramme.node.replication.rebalance.LedgerImporter;
 import io.gramme.node.replication.rebalance.ShardRebalancer;
 import io.gramme.node.replication.rebalance.TransferStore;
 import io.gramme.node.replication.region.ShardRegions;
 import io.gramme.node.replication.region.ShardServices;
-import io.gramme.node.replication.repair.AntiEntropy;
 import io.gramme.node.replication.repair.ExchangePorts;
 import io.gramme.node.replication.repair.ShardRepair;
 import io.gramme.node.replication.restore.QuarantineFiles;
@@ -72,6 +68,7 @@ final class NodeShard {
     private static final long REFILL_INTERVAL_MILLIS = 100;
     /** The limit on concurrent replica requests, as a multiple of the limit on client requests. */
     private static final int REPLICA_LIMIT_FACTOR = 4;
+
     private static final ClusterViews.Listener NO_VIEW_LISTENER = (before, after) -> {};
 
     private final GrammeConfig config;
@@ -124,7 +121,8 @@ final class NodeShard {
     record SharedStores(QuarantineFiles quarantine, PurgeHorizonStore horizons, PromiseStore promises) {}
 
     /** The shard's storage and Merkle trees, the key for version hashes, and a task that reclaims freed space. */
-    record Store(Storage storage, MerkleTrees trees, SipHash versionKey, Runnable reclaimSpace) {}
+    record Store(
+            Storage storage, MerkleTrees trees, SipHash versionKey, Runnable reclaimSpace, Runnable reclaimAllSpace) {}
 
     NodeShard(GrammeConfig config, Shared node, int shardIndex) {
         this.config = config;
@@ -167,8 +165,8 @@ final class NodeShard {
                         clocks::wallMillis,
                         recentRequests,
                         tracer,
- guard),
-                ShardAdapters.coordinatorSettings(config));
+                        guard),
+                ShardAdapters.coordinatorSettings(config, ports.maxRecordBytes()));
         views.onChange(new ReconnectTrigger(transport));
         this.horizon = node.stores().horizons().port(loop.loop());
         this.purge = newPurge();
@@ -213,7 +211,11 @@ final class NodeShard {
                 budget(),
                 randomness,
                 ports.metrics().antiEntropy());
-        return new ShardRepair(exchangePorts, ShardAdapters.repairSettings(config, ports.shards().size()), trust, this::raiseAlarm);
+        return new ShardRepair(
+                exchangePorts,
+                ShardAdapters.repairSettings(config, ports.shards().size()),
+                trust,
+                this::raiseAlarm);
     }
 
     private void raiseAlarm(String text) {
@@ -313,7 +315,8 @@ final class NodeShard {
         repair.onVoteLost(strong::onVoteLost);
         ShardServices parts = new ShardServices(
                 coordinator, repair.antiEntropy(), trust, horizon, this::hints, rebalancer::hasUnpushedData);
-        ShardRegions shardRegions = RegionWiring.createShardRegions(config, node, shardIndex, this, parts, shardPartitions);
+        ShardRegions shardRegions =
+                RegionWiring.createShardRegions(config, node, shardIndex, this, parts, shardPartitions);
         regions = shardRegions;
         ExpiryService.Ports expiry = ExpiryWiring.ports(ports, loop.timers(), views, budget());
         services = List.of(
@@ -362,7 +365,8 @@ final class NodeShard {
                 ShardAdapters.horizons(horizon),
                 trust,
                 strong()::hasAllVotedRecords,
-                config.replication().w().orElse(Integer.MAX_VALUE)));
+                config.replication().w().orElse(Integer.MAX_VALUE),
+                store.reclaimAllSpace()));
     }
 
     private void openCoordinator(OpenStore store, ShardRebalancer rebalancer) {
@@ -430,7 +434,7 @@ final class NodeShard {
             }
         });
         records = recordStore;
-        OpenStore openStore = new OpenStore(recordStore, store.trees(), store.reclaimSpace());
+        OpenStore openStore = new OpenStore(recordStore, store.trees(), store.reclaimSpace(), store.reclaimAllSpace());
         services.forEach(service -> service.open().accept(openStore));
         if (first) {
             refillPeriodically();

@@ -1,11 +1,10 @@
 package io.gramme.node.app;
 
-import java.util.Comparator;
-import io.gramme.node.base.isolation.FailingKey;
 import io.gramme.gossip.MemberView;
 import io.gramme.node.base.background.BackgroundBudget;
 import io.gramme.node.base.background.Tasks;
 import io.gramme.node.base.config.GrammeConfig;
+import io.gramme.node.base.isolation.FailingKey;
 import io.gramme.node.base.requests.NodeRequests;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.clocks.ClockSkewMonitor;
@@ -36,6 +35,7 @@ import io.gramme.ring.NodeId;
 import io.gramme.ring.Partitions;
 import io.gramme.ring.Ring;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntPredicate;
@@ -127,8 +127,10 @@ final class NodeShards {
     }
 
     private void announceFailingKeys(Membership membership) {
-        Runnable announce = () -> membership.onCondition(Condition.FAILING_KEYS, !failingKeys().isEmpty());
-        all.forEach(shard -> shard.guard().onEmptinessChanged(() -> ports.control().loop().execute(announce)));
+        Runnable announce = () ->
+                membership.onCondition(Condition.FAILING_KEYS, !failingKeys().isEmpty());
+        all.forEach(shard ->
+                shard.guard().onEmptinessChanged(() -> ports.control().loop().execute(announce)));
     }
 
     /** Returns the oldest of the keys whose work fails. Thread-safe. */

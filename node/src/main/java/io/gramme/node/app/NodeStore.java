@@ -44,7 +44,7 @@ record NodeStore(Engine engine, ClusterKeys keys) {
         long volumeBytes = ports.files().space().totalBytes();
         Engine engine = Engine.open(
                 ports.engineSizes()
-                        .apply(settings(config, keys, ports.shards().size(), volumeBytes))
+                        .apply(settings(config, keys, ports, volumeBytes))
                         .scaledToVolume(volumeBytes),
                 enginePorts);
         return new NodeStore(engine, keys);
@@ -56,10 +56,11 @@ record NodeStore(Engine engine, ClusterKeys keys) {
                 engine.storage(shard),
                 engine.trees(shard),
                 keys.versionKey(),
-                () -> engine.compact((segments, bytes) -> {}));
+                () -> engine.compact((segments, bytes) -> {}),
+                () -> engine.compactThoroughly((segments, bytes) -> {}));
     }
 
-    private static EngineSettings settings(GrammeConfig config, ClusterKeys keys, int shards, long volumeBytes) {
+    private static EngineSettings settings(GrammeConfig config, ClusterKeys keys, NodePorts ports, long volumeBytes) {
         GrammeConfig.Storage storage = config.storage();
         SyncMode sync = storage.sync() == GrammeConfig.Sync.GROUP ? SyncMode.GROUP : SyncMode.INTERVAL;
         LogSettings base = LogSettings.DEFAULT;
@@ -68,12 +69,15 @@ record NodeStore(Engine engine, ClusterKeys keys) {
                 (int) Math.min(storage.segmentBytes(), 1 << 30),
                 base.batchBytes(),
                 base.outstandingBytes(),
-                base.maxPayloadBytes(),
+                ports.maxRecordBytes(),
                 storage.syncInterval().toMillis(),
                 base.preallocate(),
                 new LogSettings.DiskLimits(
                         storage.freeFraction(volumeBytes), base.disk().maxReserveBytes()));
-        return EngineSettings.of(new Partitions(config.replication().partitions()), keys.treeKey(), shards)
+        return EngineSettings.of(
+                        new Partitions(config.replication().partitions()),
+                        keys.treeKey(),
+                        ports.shards().size())
                 .withLog(log);
     }
 }

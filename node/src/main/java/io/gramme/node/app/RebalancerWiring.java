@@ -3,6 +3,7 @@ package io.gramme.node.app;
 import io.gramme.node.base.background.Background;
 import io.gramme.node.base.background.BackgroundBudget;
 import io.gramme.node.base.config.GrammeConfig;
+import io.gramme.node.base.runtime.Files;
 import io.gramme.node.cluster.membership.ClusterViewPublisher;
 import io.gramme.node.cluster.membership.LocalIdentity;
 import io.gramme.node.cluster.membership.Membership;
@@ -46,7 +47,7 @@ final class RebalancerWiring {
                 dependencies.membership(),
                 dependencies.publisher(),
                 ports.loops(),
-                onBytes -> queryFreeBytes(ports, onBytes));
+                onBytes -> queryFreeBytes(config, ports, onBytes));
         Rebalancer.Dependencies parts = new Rebalancer.Dependencies(
                 dependencies.rings(),
                 dependencies.identity(),
@@ -103,16 +104,18 @@ final class RebalancerWiring {
                 shard -> shards.get(shard).strong());
     }
 
-    private static void queryFreeBytes(NodePorts ports, LongConsumer onBytes) {
+    private static void queryFreeBytes(GrammeConfig config, NodePorts ports, LongConsumer onBytes) {
         ports.readers().execute(() -> {
-            long bytes = freeBytes(ports);
+            long bytes = freeBytes(config, ports);
             ports.control().loop().execute(() -> onBytes.accept(bytes));
         });
     }
 
-    private static long freeBytes(NodePorts ports) {
+    private static long freeBytes(GrammeConfig config, NodePorts ports) {
         try {
-            return ports.files().space().freeBytes();
+            Files.Space space = ports.files().space();
+            long requiredBytes = (long) (space.totalBytes() * config.storage().freeFraction(space.totalBytes()));
+            return Math.max(0, space.freeBytes() - requiredBytes);
         } catch (IOException e) {
             return -1;
         }

@@ -1,8 +1,8 @@
 package io.gramme.node.app;
 
-import io.gramme.node.cluster.transport.Transport;
 import io.gramme.node.base.config.GrammeConfig;
 import io.gramme.node.cluster.topology.RingProposer;
+import io.gramme.node.cluster.transport.Transport;
 import io.gramme.node.replication.region.NodeRegions;
 import io.gramme.node.replication.region.RegionPorts;
 import io.gramme.node.replication.region.SavedReports;
@@ -15,7 +15,12 @@ final class RegionWiring {
 
     /** Creates one shard's part, and registers its handlers. */
     static ShardRegions createShardRegions(
-            GrammeConfig config, NodeShard.Shared node, int shardIndex, NodeShard shard, ShardServices parts, int[] shardPartitions) {
+            GrammeConfig config,
+            NodeShard.Shared node,
+            int shardIndex,
+            NodeShard shard,
+            ShardServices parts,
+            int[] shardPartitions) {
         ShardRegions.Settings settings = ShardRegions.Settings.of(
                 config.regions().throttleBytesPerSecond(),
                 config.repair().interval(),
@@ -42,7 +47,8 @@ final class RegionWiring {
         return config.replication().w().orElse(Integer.MAX_VALUE);
     }
 
-    private static RegionPorts ports(NodeShard.Shared node, int shard, LoopPorts loop, Transport transport, String name) {
+    private static RegionPorts ports(
+            NodeShard.Shared node, int shard, LoopPorts loop, Transport transport, String name) {
         NodePorts ports = node.ports();
         return new RegionPorts(
                 ports.clock(),

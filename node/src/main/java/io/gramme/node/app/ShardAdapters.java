@@ -1,18 +1,18 @@
 package io.gramme.node.app;
 
-import io.gramme.ring.Partitions;
-import io.gramme.node.replication.handoff.HandoffSettings;
-import io.gramme.node.replication.repair.AntiEntropy;
-import io.gramme.node.replication.repair.ShardRepair;
-import io.gramme.node.replication.purge.PurgeSettings;
-import io.gramme.node.replication.purge.ShardPurge;
 import io.gramme.node.base.config.GrammeConfig;
 import io.gramme.node.replication.coordinator.CoordinatorSettings;
 import io.gramme.node.replication.coordinator.shard.TargetMisses;
+import io.gramme.node.replication.handoff.HandoffSettings;
 import io.gramme.node.replication.purge.PurgeHorizon;
+import io.gramme.node.replication.purge.PurgeSettings;
+import io.gramme.node.replication.purge.ShardPurge;
 import io.gramme.node.replication.rebalance.PurgeHorizons;
 import io.gramme.node.replication.rebalance.ShardRebalancer;
+import io.gramme.node.replication.repair.AntiEntropy;
+import io.gramme.node.replication.repair.ShardRepair;
 import io.gramme.node.replication.strong.ShardStrongKeys;
+import io.gramme.ring.Partitions;
 import java.util.function.Consumer;
 
 /** Adapts the configuration and a shard's rebalancer for services that must not depend on them. */
@@ -39,10 +39,11 @@ final class ShardAdapters {
 
     static HandoffSettings handoffSettings(GrammeConfig config, int shards) {
         boolean durable = config.storage().sync() == GrammeConfig.Sync.GROUP;
-        return new HandoffSettings(config.hints().maxBytes() / shards, config.hints().maxAge().toMillis(), durable);
+        return new HandoffSettings(
+                config.hints().maxBytes() / shards, config.hints().maxAge().toMillis(), durable);
     }
 
-    static CoordinatorSettings coordinatorSettings(GrammeConfig config) {
+    static CoordinatorSettings coordinatorSettings(GrammeConfig config, int maxRecordBytes) {
         GrammeConfig.Replication replication = config.replication();
         return new CoordinatorSettings(
                 replication.r().orElse(CoordinatorSettings.MAJORITY),
@@ -53,7 +54,8 @@ final class ShardAdapters {
                 (int) config.timeouts().replica().toMillis(),
                 SLOW_REPLICA_MILLIS,
                 replication.hedgeReadsFrom(),
-                (int) config.limits().maxValueBytes());
+                (int) config.limits().maxValueBytes(),
+                maxRecordBytes);
     }
 
     static TargetMisses targetMisses(ShardRebalancer rebalancer) {

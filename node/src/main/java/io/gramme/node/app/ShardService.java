@@ -19,6 +19,7 @@ record ShardService(Consumer<OpenStore> open, ClusterViews.Listener viewListener
      * The shard's store under the current actor identity.
      *
      * @param reclaimSpace makes the store reclaim the space of removed records
+     * @param reclaimAllSpace does so even where most of a segment must be rewritten
      */
-    record OpenStore(RecordStore records, MerkleTrees trees, Runnable reclaimSpace) {}
+    record OpenStore(RecordStore records, MerkleTrees trees, Runnable reclaimSpace, Runnable reclaimAllSpace) {}
 }

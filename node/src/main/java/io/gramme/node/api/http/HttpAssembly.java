@@ -1,6 +1,5 @@
 package io.gramme.node.api.http;
 
-import io.gramme.node.base.isolation.FailingKey;
 import io.gramme.node.api.audit.AuditLog;
 import io.gramme.node.api.http.admin.AdminApi;
 import io.gramme.node.api.http.admin.AdminForwarder;
@@ -29,6 +28,7 @@ import io.gramme.node.api.http.exchange.RequestIds;
 import io.gramme.node.api.http.stream.Streams;
 import io.gramme.node.base.admission.ReadMemory;
 import io.gramme.node.base.background.Tasks;
+import io.gramme.node.base.isolation.FailingKey;
 import io.gramme.node.base.metrics.HttpMetrics;
 import io.gramme.node.base.requests.RecentRequests;
 import io.gramme.node.base.runtime.Clock;

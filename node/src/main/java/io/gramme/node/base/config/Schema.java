@@ -263,7 +263,7 @@ final class Schema {
             "repair.cleanupAfter",
             ValueTypes.duration("1m", "365d"),
             "24h",
-            "How long a former owner keeps the data of a partition that has moved away.");
+            "How long a former owner keeps the data of a partition that has moved away, unless its disk is tight.");
     static final Setting<Long> REPAIR_THROTTLE = add(
             "repair.throttle",
             ValueTypes.rate("64KiB/s", "10GiB/s"),

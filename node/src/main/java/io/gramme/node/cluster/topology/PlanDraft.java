@@ -17,7 +17,6 @@ import io.gramme.ring.plan.PlanningResult;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 
@@ -65,7 +64,7 @@ sealed interface PlanDraft {
                         + " time does not include the limits of that link and of regions.throttle");
             }
             if (!cost.loads().isEmpty()) {
-                warnings.addAll(warnings(cost, sizes.freeBytes()));
+                warnings.addAll(warnings(cost, sizes));
             }
             return new PlanView(etag, plan.base().epoch(), regionName(), edits, cost, warnings, needsAllowFewer);
         }
@@ -78,7 +77,7 @@ sealed interface PlanDraft {
             return plan.regions().isMultiRegion() ? plan.region().name() : "";
         }
 
-        private List<String> warnings(PlanCost cost, Map<Integer, Long> freeBytes) {
+        private List<String> warnings(PlanCost cost, SizeEstimates sizes) {
             List<String> warnings = new ArrayList<>();
             int replicas = plan.region().replicas();
             int activeInRing = plan.activeMembers().size();
@@ -104,10 +103,12 @@ sealed interface PlanDraft {
                         .filter(pair -> pair.to() == load.node())
                         .mapToLong(PlanCost.PairMoves::bytes)
                         .sum();
-                long free = freeBytes.getOrDefault(load.node(), -1L);
-                if (free >= 0 && incomingBytes > free) {
-                    warnings.add(
-                            load.name() + " would receive " + incomingBytes + " bytes but its free space is " + free);
+                long neededBytes = (long) (incomingBytes * sizes.diskFactor());
+                long free = sizes.freeBytes().getOrDefault(load.node(), -1L);
+                if (neededBytes > Math.max(0, free)) {
+                    warnings.add(load.name() + " would need about " + neededBytes + " bytes of disk space, but "
+                            + (free < 0 ? "did not report its free space" : "has " + free + " below its watermark")
+                            + "; a move to a full disk pauses");
                 }
                 Member member = plan.members().at(load.node());
                 if (load.before() == 0 && load.after() == 0 && member != null && member.isActive()) {

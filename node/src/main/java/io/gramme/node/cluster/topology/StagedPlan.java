@@ -2,12 +2,14 @@ package io.gramme.node.cluster.topology;
 
 import io.gramme.node.base.runtime.Worker;
 import io.gramme.node.cluster.membership.JoinCandidates;
+import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
 import io.gramme.ring.plan.Edit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -23,7 +25,7 @@ public final class StagedPlan {
 
     private final RingProposer proposer;
     private final Worker worker;
-    private final Consumer<Consumer<SizeEstimates>> sizeSource;
+    private final BiConsumer<List<Member>, Consumer<SizeEstimates>> sizeSource;
     private final JoinCandidates joinCandidates;
     private final Deque<Runnable> waiting = new ArrayDeque<>();
     private List<PlanEdit> staged = List.of();
@@ -31,11 +33,11 @@ public final class StagedPlan {
     private boolean planning;
     private long clearCount;
 
-    /** @param sizeSource collects sizes for the estimates */
+    /** @param sizeSource collects sizes for the estimates, also from the given joining nodes */
     public StagedPlan(
             RingProposer proposer,
             Worker worker,
-            Consumer<Consumer<SizeEstimates>> sizeSource,
+            BiConsumer<List<Member>, Consumer<SizeEstimates>> sizeSource,
             JoinCandidates joinCandidates) {
         this.proposer = proposer;
         this.worker = worker;
@@ -185,9 +187,14 @@ public final class StagedPlan {
     private void describe(PlanDraft.Valid valid, Consumer<PlanResult> onResult) {
         List<String> edits = edits();
         List<String> warnings = LivenessRules.warnings(proposer, valid.plan());
-        sizeSource.accept(sizes -> worker.<PlanResult>run(
-                () -> new PlanResult.Staged(valid.view(edits, sizes).withWarnings(warnings)),
-                outcome -> unwrapOutcome(outcome, onResult, onResult)));
+        List<Member> joining = valid.plan().members().all().stream()
+                .filter(member -> valid.plan().base().member(member.index()) == null)
+                .toList();
+        sizeSource.accept(
+                joining,
+                sizes -> worker.<PlanResult>run(
+                        () -> new PlanResult.Staged(valid.view(edits, sizes).withWarnings(warnings)),
+                        outcome -> unwrapOutcome(outcome, onResult, onResult)));
     }
 
     /** A fault in the planner fails its request but must not stop the node. */

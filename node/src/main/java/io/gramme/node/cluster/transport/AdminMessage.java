@@ -67,18 +67,10 @@ public sealed interface AdminMessage extends Message {
     }
 
     /** The scan result, in the coordinator's encoding, which is opaque to the transport. */
-    record ScanReply(byte[] body) implements AdminMessage, Reply {
-        public ScanReply {
-            WireLimits.checkBody(body);
-        }
-    }
+    record ScanReply(byte[] body) implements AdminMessage, Reply {}
 
     /** The key's details, in the coordinator's encoding, which is opaque to the transport. */
-    record ExplainReply(byte[] body) implements AdminMessage, Reply {
-        public ExplainReply {
-            WireLimits.checkBody(body);
-        }
-    }
+    record ExplainReply(byte[] body) implements AdminMessage, Reply {}
 
     /**
      * Forwards an admin request to the node that it targets. The sender has already authorized the caller. The reply is
@@ -108,7 +100,6 @@ public sealed interface AdminMessage extends Message {
             if (head.length > ForwardedAdminRequest.MAX_HEAD_BYTES) {
                 throw new IllegalArgumentException("admin response head too large: " + head.length + " bytes");
             }
-            WireLimits.checkBody(body);
         }
     }
 }

@@ -2,7 +2,9 @@ package io.gramme.node.cluster.transport;
 
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
+import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Anti-entropy messages between two owners of a partition. One side sends all requests; they are read-only and may be
@@ -142,14 +144,18 @@ public sealed interface AntiEntropyMessage extends Message {
                 throw new IllegalArgumentException(records.size() + " records for " + hashesCovered + " keys");
             }
         }
+
+        @Override
+        public @Nullable Key key() {
+            return records.stream()
+                    .max(Comparator.comparingInt(item -> item.record().length))
+                    .map(KeyedRecord::key)
+                    .orElse(null);
+        }
     }
 
     /** An encoded record and its key. */
-    record KeyedRecord(Key key, byte[] record) {
-        public KeyedRecord {
-            WireLimits.checkBody(record);
-        }
-    }
+    record KeyedRecord(Key key, byte[] record) {}
 
     private static void requireLeaves(int[] leaves) {
         if (leaves.length == 0 || leaves.length > MAX_LEAVES) {

@@ -42,16 +42,8 @@ public sealed interface FindMessage extends Message {
     }
 
     /** The sender's definitions, which are opaque to the transport. The reply is {@link IndexesReply}. */
-    record IndexesPush(byte[] body) implements FindMessage, MapMessage.Push {
-        public IndexesPush {
-            WireLimits.checkBody(body);
-        }
-    }
+    record IndexesPush(byte[] body) implements FindMessage, MapMessage.Push {}
 
     /** The receiver's definitions, merged with the sender's. */
-    record IndexesReply(byte[] body) implements FindMessage, MapMessage.PushReply {
-        public IndexesReply {
-            WireLimits.checkBody(body);
-        }
-    }
+    record IndexesReply(byte[] body) implements FindMessage, MapMessage.PushReply {}
 }

@@ -6,14 +6,9 @@ public sealed interface ForwardMessage extends Message {
     record Forward(int partition, byte[] body) implements ForwardMessage, Request {
         public Forward {
             WireLimits.checkPartition(partition);
-            WireLimits.checkBody(body);
         }
     }
 
     /** The operation's result. */
-    record ForwardReply(byte[] body) implements ForwardMessage, Reply {
-        public ForwardReply {
-            WireLimits.checkBody(body);
-        }
-    }
+    record ForwardReply(byte[] body) implements ForwardMessage, Reply {}
 }

@@ -4,9 +4,6 @@ package io.gramme.node.cluster.transport;
 public sealed interface GossipMessage extends Message {
     /** The sender's full membership state. The reply is {@link PushPullReply}. */
     record PushPull(byte[] body) implements GossipMessage, Request {
-        public PushPull {
-            WireLimits.checkBody(body);
-        }
 
         @Override
         public boolean allowedWithoutClusterId() {
@@ -15,11 +12,7 @@ public sealed interface GossipMessage extends Message {
     }
 
     /** The receiver's full membership state. */
-    record PushPullReply(byte[] body) implements GossipMessage, Reply {
-        public PushPullReply {
-            WireLimits.checkBody(body);
-        }
-    }
+    record PushPullReply(byte[] body) implements GossipMessage, Reply {}
 
     /** A probe sent alongside the indirect ones, for networks that drop only UDP. The reply is {@link TcpPong}. */
     record TcpPing(long sequence) implements GossipMessage, Request {

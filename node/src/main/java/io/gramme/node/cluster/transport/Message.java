@@ -1,7 +1,7 @@
 package io.gramme.node.cluster.transport;
 
-import org.jspecify.annotations.Nullable;
 import io.gramme.ring.Key;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A message between nodes. Each family of messages is a sealed interface with nested records. Each record is also a

@@ -4,17 +4,20 @@ import java.util.Arrays;
 
 /** Encodes and decodes messages, for both the sockets and the simulator. Confined to one event loop. */
 public interface MessageCodec {
+    /** The length reported for a message above {@link WireLimits#MAX_MESSAGE_BYTES}, which is not encoded. */
+    int TOO_LARGE = Integer.MAX_VALUE;
+
     /**
      * Encodes a message at the start of this codec's buffer, where it stays valid until the next call.
      *
-     * @return the encoded length in bytes, 1..{@link WireLimits#MAX_MESSAGE_BYTES}
+     * @return the encoded length in bytes, 1..{@link WireLimits#MAX_MESSAGE_BYTES}, or {@link #TOO_LARGE}
      */
     int encodeToBuffer(Message message);
 
     /** The buffer with the last result of {@link #encodeToBuffer}. */
     byte[] buffer();
 
-    /** Encodes a message into a new array. */
+    /** Encodes a message that is known to fit into a new array. */
     default byte[] encode(Message message) {
         int length = encodeToBuffer(message);
         return Arrays.copyOf(buffer(), length);

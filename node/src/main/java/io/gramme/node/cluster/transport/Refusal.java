@@ -10,11 +10,7 @@ public sealed interface Refusal extends Message {
      * @param epoch the epoch that the delta leads to
      * @param delta the encoded ring delta from the request's epoch; if empty, the sender must fetch the whole ring
      */
-    record StaleRing(Epoch epoch, byte[] delta) implements Refusal {
-        public StaleRing {
-            WireLimits.checkBody(delta);
-        }
-    }
+    record StaleRing(Epoch epoch, byte[] delta) implements Refusal {}
 
     /**
      * The node cannot serve the request now.

@@ -4,9 +4,6 @@ package io.gramme.node.cluster.transport;
 public sealed interface RegisterMessage extends Message {
     /** A prepare, accept or learn request. The reply is {@link RegisterReply}. */
     record RegisterRequest(byte[] body) implements RegisterMessage, Request {
-        public RegisterRequest {
-            WireLimits.checkBody(body);
-        }
 
         /** The nodes that decide the first ring version do not know their cluster id yet. */
         @Override
@@ -16,9 +13,5 @@ public sealed interface RegisterMessage extends Message {
     }
 
     /** A promise, acceptance, conflict or decision. */
-    record RegisterReply(byte[] body) implements RegisterMessage, Reply {
-        public RegisterReply {
-            WireLimits.checkBody(body);
-        }
-    }
+    record RegisterReply(byte[] body) implements RegisterMessage, Reply {}
 }

@@ -16,7 +16,6 @@ public sealed interface RelayMessage extends Message {
             implements RelayMessage, Request {
         public Relay {
             WireLimits.checkPartition(partition);
-            WireLimits.checkBody(record);
         }
     }
 
@@ -41,7 +40,6 @@ public sealed interface RelayMessage extends Message {
             implements RelayMessage, Request {
         public RelayRead {
             WireLimits.checkPartition(partition);
-            WireLimits.checkBody(readAfter);
         }
     }
 
@@ -52,7 +50,6 @@ public sealed interface RelayMessage extends Message {
      */
     record RegionCopy(CopyStatus status, byte[] record) implements RelayMessage, Reply {
         public RegionCopy {
-            WireLimits.checkBody(record);
             if ((status == CopyStatus.DIFFERENT) != (record.length > 0)) {
                 throw new IllegalArgumentException("a record of " + record.length + " bytes with status " + status);
             }

@@ -25,7 +25,6 @@ public sealed interface ReplicaMessage extends Message {
             implements ReplicaMessage, Request {
         public ReplicaWrite {
             WireLimits.checkPartition(partition);
-            WireLimits.checkBody(record);
             WireLimits.checkHintedFor(hintedFor);
             if (writeQuorum < 0 || writeQuorum > WireLimits.MAX_HINTED_FOR) {
                 throw new IllegalArgumentException("invalid write quorum: " + writeQuorum);
@@ -170,7 +169,6 @@ public sealed interface ReplicaMessage extends Message {
     record ReadRecord(int[] hintedFor, byte[] record) implements ReadReply {
         public ReadRecord {
             WireLimits.checkHintedFor(hintedFor);
-            WireLimits.checkBody(record);
         }
 
         @Override

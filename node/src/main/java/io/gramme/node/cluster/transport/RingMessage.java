@@ -22,9 +22,5 @@ public sealed interface RingMessage extends Message {
      * @param epoch the epoch that the body leads to
      * @param body encoded by the ring's codec; empty if the responder has nothing newer
      */
-    record RingBody(Epoch epoch, byte[] body) implements RingMessage, Reply {
-        public RingBody {
-            WireLimits.checkBody(body);
-        }
-    }
+    record RingBody(Epoch epoch, byte[] body) implements RingMessage, Reply {}
 }

@@ -4,10 +4,12 @@ import io.gramme.node.cluster.transport.AntiEntropyMessage.AntiEntropyRequest;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.KeyedRecord;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.RecordsRequest;
 import io.gramme.ring.Epoch;
+import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
 import io.gramme.ring.Region;
 import io.gramme.ring.Regions;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +66,14 @@ public sealed interface RoundMessage extends Message {
         public RoundRecords {
             WireLimits.checkPartition(partition);
             records = requireBatch(records);
+        }
+
+        @Override
+        public @Nullable Key key() {
+            return records.stream()
+                    .max(Comparator.comparingInt(item -> item.record().length))
+                    .map(KeyedRecord::key)
+                    .orElse(null);
         }
     }
 

@@ -35,11 +35,7 @@ public sealed interface StrongMessage extends Message {
      * @param purgeHorizon the partition's purge horizon
      * @param record the key's record or its purge remnant; empty if there is neither
      */
-    record Promise(boolean isVoting, long purgeHorizon, byte[] record) implements StrongMessage, Reply {
-        public Promise {
-            WireLimits.checkBody(record);
-        }
-    }
+    record Promise(boolean isVoting, long purgeHorizon, byte[] record) implements StrongMessage, Reply {}
 
     /**
      * Asks for a vote. The reply is a {@link ReplicaMessage.WriteAck} after the fsync, or {@link BallotRejected}.
@@ -50,7 +46,6 @@ public sealed interface StrongMessage extends Message {
             implements OwnerRequest {
         public Accept {
             WireLimits.checkPartition(partition);
-            WireLimits.checkBody(record);
         }
     }
 
@@ -82,18 +77,13 @@ public sealed interface StrongMessage extends Message {
             implements OwnerRequest {
         public Propose {
             WireLimits.checkPartition(partition);
-            WireLimits.checkBody(body);
         }
     }
 
     /**
      * Forwards one page of a list of strong keys to the home region. The reply is {@link ForwardMessage.ForwardReply}.
      */
-    record ListAtHome(byte[] body) implements StrongMessage, Request {
-        public ListAtHome {
-            WireLimits.checkBody(body);
-        }
-    }
+    record ListAtHome(byte[] body) implements StrongMessage, Request {}
 
     /**
      * Asks a member of a new home region which partitions it has taken over. The reply is {@link TakeoverReply}.
@@ -103,9 +93,5 @@ public sealed interface StrongMessage extends Message {
     record TakeoverRequest(Epoch since) implements StrongMessage, Request {}
 
     /** @param partitions a bit for each partition, in the format of {@link java.util.BitSet#toByteArray} */
-    record TakeoverReply(byte[] partitions) implements StrongMessage, Reply {
-        public TakeoverReply {
-            WireLimits.checkBody(partitions);
-        }
-    }
+    record TakeoverReply(byte[] partitions) implements StrongMessage, Reply {}
 }

@@ -1,11 +1,11 @@
 package io.gramme.node.cluster.transport;
 
-import org.jspecify.annotations.Nullable;
-import io.gramme.ring.Key;
 import io.gramme.node.base.traces.TraceContext;
 import io.gramme.node.cluster.transport.ForwardMessage.Forward;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaRead;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
+import io.gramme.ring.Key;
+import org.jspecify.annotations.Nullable;
 
 /** Propagates a trace between nodes. */
 public sealed interface TraceMessage extends Message {

@@ -4,6 +4,7 @@ import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
 import io.gramme.ring.Member;
 import io.gramme.ring.Partitions;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +25,7 @@ public sealed interface TransferMessage extends Message {
      *
      * @param epoch the newest epoch that all its shards use
      * @param handoffComplete whether it has nothing left to hand off: no hints and no data of partitions that it lost
-     * @param freeBytes its free disk space; negative if unknown
+     * @param freeBytes its free disk space below the watermark (all of it before release 0.6); negative if unknown
      * @param verified the incoming partitions that it has copied completely
      * @param sources the moving partitions that it currently owns
      */
@@ -128,11 +129,7 @@ public sealed interface TransferMessage extends Message {
      *
      * @param sums encoded by the Merkle tree, opaque to the transport
      */
-    record TreeSums(long bootCounter, long missedWrites, byte[] sums) implements TransferMessage, Reply {
-        public TreeSums {
-            WireLimits.checkBody(sums);
-        }
-    }
+    record TreeSums(long bootCounter, long missedWrites, byte[] sums) implements TransferMessage, Reply {}
 
     /** The content of a page. The codes must never change. */
     enum PageKind {
@@ -186,14 +183,18 @@ public sealed interface TransferMessage extends Message {
             entries = List.copyOf(entries);
             checkLimit(entries.size(), MAX_ENTRIES, "items");
         }
+
+        @Override
+        public @Nullable Key key() {
+            return entries.stream()
+                    .max(Comparator.comparingInt(item -> item.record().length))
+                    .map(PageEntry::key)
+                    .orElse(null);
+        }
     }
 
     /** A key, its record's version hash and, if requested, the record. */
-    record PageEntry(Key key, long versionHash, byte[] record) {
-        public PageEntry {
-            WireLimits.checkBody(record);
-        }
-    }
+    record PageEntry(Key key, long versionHash, byte[] record) {}
 
     /**
      * A former owner's keys and versions, from which the receiver picks those it lacks. The reply is {@link

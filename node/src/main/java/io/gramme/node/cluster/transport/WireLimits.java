@@ -3,12 +3,15 @@ package io.gramme.node.cluster.transport;
 import io.gramme.ring.Member;
 import io.gramme.ring.Partitions;
 
-/** Size limits for all traffic between nodes. A message that exceeds one cannot be created, sent or decoded. */
+/** Size limits for all traffic between nodes. A message that exceeds one cannot be sent or decoded. */
 public final class WireLimits {
     /** The largest TCP frame, including its header. Larger messages are split. */
     public static final int MAX_FRAME_BYTES = 64 * 1024;
-    /** The largest opaque body (record, forwarded operation, ring or state). Fits a 16 MiB record and its clock. */
-    public static final int MAX_BODY_BYTES = 17 * 1024 * 1024;
+    /** The largest opaque body (record, forwarded operation, ring or state). Fits any record that a node can store. */
+    public static final int MAX_BODY_BYTES = 33 * 1024 * 1024;
+
+    /** The largest body that releases before 0.6 accept. A response that can be split stays within it. */
+    public static final int MAX_PORTABLE_BODY_BYTES = 17 * 1024 * 1024;
     /** The largest encoded message: a body plus its key and fields. */
     public static final int MAX_MESSAGE_BYTES = MAX_BODY_BYTES + 4 * 1024;
     /**
@@ -22,6 +25,11 @@ public final class WireLimits {
     public static final int MAX_BUDGET_MILLIS = 10 * 60 * 1000;
 
     private WireLimits() {}
+
+    /** The time to add to a timeout, so that a large message can cross a link of 1 MB/s. */
+    public static int transferMillis(long bytes) {
+        return (int) (bytes >> 10);
+    }
 
     static int checkPartition(int partition) {
         if (partition < 0 || partition >= Partitions.MAX) {
@@ -39,12 +47,5 @@ public final class WireLimits {
                 throw new IllegalArgumentException("hint for invalid node index " + owner);
             }
         }
-    }
-
-    static byte[] checkBody(byte[] body) {
-        if (body.length > MAX_BODY_BYTES) {
-            throw new IllegalArgumentException("body of " + body.length + " bytes, allowed up to " + MAX_BODY_BYTES);
-        }
-        return body;
     }
 }

@@ -1,5 +1,7 @@
 package io.gramme.node.replication.coordinator;
 
+import io.gramme.node.store.storage.RecordStore;
+
 /**
  * A node's default quorums and replica timeouts.
  *
@@ -12,6 +14,7 @@ package io.gramme.node.replication.coordinator;
  * @param fallbackDelayMillis how long to wait for owners before fallbacks are contacted
  * @param hedgeReadsFrom the reads per second from which a shard first queries only R owners
  * @param maxValueBytes the size to which a document may grow, unless its bucket has its own limit
+ * @param maxRecordBytes the largest record that a node can store
  */
 public record CoordinatorSettings(
         int r,
@@ -22,11 +25,17 @@ public record CoordinatorSettings(
         int replicaTimeoutMillis,
         int fallbackDelayMillis,
         int hedgeReadsFrom,
-        int maxValueBytes) {
+        int maxValueBytes,
+        int maxRecordBytes) {
     /** As R or W: a majority of the replica set, whatever its size is. */
     public static final int MAJORITY = 0;
 
     /** Majorities, sloppy quorum; 1.5 s replica timeout; fallbacks are contacted after 250 ms. */
     public static final CoordinatorSettings DEFAULT =
-            new CoordinatorSettings(MAJORITY, MAJORITY, 0, 0, true, 1_500, 250, 1_000, 1 << 20);
+            new CoordinatorSettings(MAJORITY, MAJORITY, 0, 0, true, 1_500, 250, 1_000, 1 << 20, 32 << 20);
+
+    /** The size to which a write may grow a record. Clients get half, so that concurrent writes can be merged. */
+    public long maxWrittenBytes(WriteRequest.Options options) {
+        return Math.min(options.scaleLimit(maxRecordBytes / 2), maxRecordBytes - RecordStore.MARKER_BYTES);
+    }
 }

@@ -114,7 +114,7 @@ final class ExpiryScan {
         }
         Storage.Entry entry = records.entryOf(new StoredRecord(present.stored().marker(), emptied));
         int newBytes = entry.payload().length;
-        if (!(records.storage().reserve(Storage.WriteKind.RELIEF, newBytes) instanceof Storage.Reserved reserved)) {
+        if (!(records.storage().reserve(Storage.WriteKind.RECLAIM, newBytes) instanceof Storage.Reserved reserved)) {
             forecast.add(time.nowMillis(), oldBytes);
             return 0;
         }

@@ -135,7 +135,8 @@ final class ExpirySweep {
     /** Reads the next part of the first key. Returns {@code false} if the store has no free space. */
     private boolean visit(RecordStore records, Key key) {
         prefetched = false;
-        if (nextPart == Part.RECORD && !records.storage().guard().attempt(Work.EXPIRY, key, () -> storeIfDue(records, key), true)) {
+        if (nextPart == Part.RECORD
+                && !records.storage().guard().attempt(Work.EXPIRY, key, () -> storeIfDue(records, key), true)) {
             return false;
         }
         boolean mustRead = nextPart == Part.HEADER

@@ -1,8 +1,7 @@
 package io.gramme.node.replication.find;
 
-import io.gramme.node.replication.coordinator.shard.Failures;
-import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.admission.ReadMemory;
+import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.cluster.transport.FindMessage.ScanTerms;
@@ -17,6 +16,7 @@ import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.node.replication.coordinator.ServingCheck;
 import io.gramme.node.replication.coordinator.quorum.Quorums;
+import io.gramme.node.replication.coordinator.shard.Failures;
 import io.gramme.node.replication.coordinator.shard.RequestTimer;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.store.storage.TermEntry;

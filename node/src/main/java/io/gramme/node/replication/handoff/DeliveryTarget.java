@@ -52,6 +52,8 @@ final class DeliveryTarget {
         }
     }
 
+    private long passDelayNanos;
+
     DeliveryTarget(int node) {
         this.node = node;
     }
@@ -112,5 +114,16 @@ final class DeliveryTarget {
         partitionIndex++;
         lastKey = null;
         keys.clear();
+    }
+
+    /** Lengthens the pause after a pass, without holding up the other hints of that pass. */
+    void delayNextPass(long nanos) {
+        passDelayNanos = nanos;
+    }
+
+    long takePassDelayNanos() {
+        long nanos = passDelayNanos;
+        passDelayNanos = 0;
+        return nanos;
     }
 }

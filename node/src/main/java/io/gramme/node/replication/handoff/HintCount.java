@@ -136,7 +136,7 @@ final class HintCount {
 
     /** Returns {@code false} if the disk has no space for the removal. */
     private boolean drop(Key key) {
-        if (!(storage.reserve(Storage.WriteKind.RELIEF, 0) instanceof Storage.Reserved reserved)) {
+        if (!(storage.reserve(Storage.WriteKind.RECLAIM, 0) instanceof Storage.Reserved reserved)) {
             return false;
         }
         storage.remove(reserved.reservation(), KeySpace.HINT, key, durability -> {});

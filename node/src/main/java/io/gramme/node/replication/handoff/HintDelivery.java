@@ -1,7 +1,7 @@
 package io.gramme.node.replication.handoff;
 
-import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.background.Background;
+import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.metrics.HandoffMetrics.DropReason;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Timers;
@@ -18,6 +18,7 @@ import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteStatus;
 import io.gramme.node.cluster.transport.ReplicaSetVersion;
 import io.gramme.node.cluster.transport.Transport;
+import io.gramme.node.cluster.transport.WireLimits;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.storage.ChangeCause;
@@ -66,7 +67,7 @@ public final class HintDelivery {
     private static final int BUDGET_MILLIS = 5_000;
     private static final long MIN_HEALTHY_NANOS = 1_000_000_000L;
     private static final long BACKOFF_NANOS = 1_000_000_000L;
-    /** The back-off for a node that acknowledges without an fsync although this node requires one. */
+    /** The back-off for a node that cannot store a large hint, or acknowledges without the fsync that is required. */
     private static final long LONG_BACKOFF_NANOS = 10_000_000_000L;
 
     private static final int[] NO_HINTED_OWNERS = {};
@@ -197,7 +198,7 @@ public final class HintDelivery {
         int partition = target.partition();
         if (partition < 0) {
             target.passComplete = true;
-            target.backOff(nowNanos() + BACKOFF_NANOS);
+            target.backOff(nowNanos() + BACKOFF_NANOS + target.takePassDelayNanos());
             return 0;
         }
         if (!hints.counts().hasHints(target.node, partition)
@@ -359,7 +360,7 @@ public final class HintDelivery {
                 .request(
                         member.id(),
                         write,
-                        BUDGET_MILLIS,
+                        BUDGET_MILLIS + WireLimits.transferMillis(transfer.record().length),
                         outcome -> prefetcher().whenCached(transfer.key(), Part.RECORD, 0, () -> {
                             window.complete(transfer);
                             onOutcome(target, member, transfer, outcome);
@@ -372,7 +373,7 @@ public final class HintDelivery {
         try {
             RecordStore.MergeResult mergeResult = hints.records()
                     .receive(
-                            Storage.WriteKind.RELIEF,
+                            Storage.WriteKind.REPAIR,
                             ChangeCause.HANDOFF,
                             transfer.key(),
                             RecordCodec.decode(transfer.record()),
@@ -387,6 +388,9 @@ public final class HintDelivery {
                 }
             } else if (mergeResult instanceof RecordStore.Purged) {
                 onStoredLocally(target, transfer, Durability.DURABLE);
+            } else if (mergeResult instanceof RecordStore.NotReadable
+                    || mergeResult.equals(new RecordStore.Rejected(Storage.RefusalReason.TOO_LARGE))) {
+                window.complete(transfer);
             } else if (!(mergeResult instanceof RecordStore.Merged)) {
                 window.complete(transfer);
                 target.backOff(nowNanos() + BACKOFF_NANOS);
@@ -429,7 +433,8 @@ public final class HintDelivery {
             return;
         }
         switch (ack.status()) {
-            case UNREADABLE, TOO_LARGE, SEALED -> {
+            case TOO_LARGE -> target.delayNextPass(LONG_BACKOFF_NANOS);
+            case UNREADABLE, SEALED -> {
                 // The failure affects only this record; the next pass retries it.
             }
             default -> target.backOff(nowNanos() + BACKOFF_NANOS);

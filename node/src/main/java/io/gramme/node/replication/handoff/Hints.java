@@ -253,6 +253,10 @@ public final class Hints implements HintStore {
         if (growthBytes > 0 && counts.bytes() + growthBytes > settings.maxBytes()) {
             return rejectAsFull(recipients.partition());
         }
+        // Clients cannot resolve a hint, so it must remain small enough to be merged with what its owners have.
+        if (growthBytes > 0 && entry.payload().length > storage().maxRecordBytes() / 4 * 3) {
+            return new WriteRejected(Storage.RefusalReason.TOO_LARGE);
+        }
         WriteKind kind = next.stored.record().hasOnlyTombstones() ? WriteKind.RELIEF : WriteKind.ORDINARY;
         ReserveOutcome reserveOutcome = storage().reserve(kind, entry.payload().length);
         if (reserveOutcome instanceof Storage.Refused refused) {
@@ -386,7 +390,7 @@ public final class Hints implements HintStore {
     }
 
     private boolean remove(Key key, int partition, StoredHint before) {
-        ReserveOutcome reserveOutcome = storage().reserve(WriteKind.RELIEF, 0);
+        ReserveOutcome reserveOutcome = storage().reserve(WriteKind.RECLAIM, 0);
         if (!(reserveOutcome instanceof Storage.Reserved reserved)) {
             return false;
         }

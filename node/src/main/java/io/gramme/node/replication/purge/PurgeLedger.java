@@ -154,7 +154,7 @@ public final class PurgeLedger implements LedgerLookup {
             return false;
         }
         Entry entry = entryOf(key, remoteEntry, versionHash);
-        if (!(storage.reserve(WriteKind.RELIEF, entry.payload().length) instanceof Reserved reserved)) {
+        if (!(storage.reserve(WriteKind.RECLAIM, entry.payload().length) instanceof Reserved reserved)) {
             return false;
         }
         store(reserved.reservation(), key, entry, durability -> {});
@@ -250,7 +250,7 @@ public final class PurgeLedger implements LedgerLookup {
     private void removeIfExpired(Key key, long cutoffMillis) {
         boolean stillExpired =
                 header(key) instanceof HeaderFound found && found.header().expiryMillis() <= cutoffMillis;
-        if (stillExpired && storage.reserve(WriteKind.RELIEF, 0) instanceof Reserved reserved) {
+        if (stillExpired && storage.reserve(WriteKind.RECLAIM, 0) instanceof Reserved reserved) {
             storage.remove(reserved.reservation(), KeySpace.LEDGER, key, durability -> {});
         }
     }

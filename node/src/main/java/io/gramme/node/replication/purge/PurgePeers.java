@@ -185,17 +185,24 @@ public final class PurgePeers {
 
     private void execute(PurgeReplica local, Request request, Consumer<@Nullable Reply> onReply) {
         if (request instanceof PurgePrepare prepare) {
-            new Items<PurgeItem, PurgeItemState>(local, prepare.partition(), PurgeItem::key, PurgeItemStates::new, PurgeItemState.NOT_NOW)
+            new Items<PurgeItem, PurgeItemState>(
+                            local, prepare.partition(), PurgeItem::key, PurgeItemStates::new, PurgeItemState.NOT_NOW)
                     .serve(prepare.items(), (item, done) -> done.accept(local.evaluate(item)), onReply);
         } else if (request instanceof PurgeApply apply) {
-            new Items<PurgeItem, PurgeItemState>(local, apply.partition(), PurgeItem::key, PurgeItemStates::new, PurgeItemState.NOT_NOW)
+            new Items<PurgeItem, PurgeItemState>(
+                            local, apply.partition(), PurgeItem::key, PurgeItemStates::new, PurgeItemState.NOT_NOW)
                     .serve(apply.items(), local::apply, onReply);
         } else if (request instanceof PurgeNotice notice) {
-            new Items<PurgedKey, PurgeItemState>(local, notice.partition(), PurgedKey::key, PurgeItemStates::new, PurgeItemState.NOT_NOW)
+            new Items<PurgedKey, PurgeItemState>(
+                            local, notice.partition(), PurgedKey::key, PurgeItemStates::new, PurgeItemState.NOT_NOW)
                     .serve(notice.keys(), (key, done) -> done.accept(local.onNotice(key)), onReply);
         } else if (request instanceof PurgeCheckRequest check) {
             new Items<PurgeCheckItem, PurgeCheckResult>(
-                            local, check.partition(), PurgeCheckItem::key, PurgeCheckReply::new, PurgeCheckResult.NOT_NOW)
+                            local,
+                            check.partition(),
+                            PurgeCheckItem::key,
+                            PurgeCheckReply::new,
+                            PurgeCheckResult.NOT_NOW)
                     .serve(
                             check.items(),
                             (item, done) -> done.accept(local.checkPurged(check.partition(), item)),

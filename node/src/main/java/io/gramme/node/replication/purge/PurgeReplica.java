@@ -212,7 +212,7 @@ final class PurgeReplica {
     }
 
     private @Nullable Reservation reserve(int bytes) {
-        return records.storage().reserve(WriteKind.RELIEF, bytes) instanceof Reserved reservation
+        return records.storage().reserve(WriteKind.RECLAIM, bytes) instanceof Reserved reservation
                 ? reservation.reservation()
                 : null;
     }

@@ -12,12 +12,15 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
+import java.util.function.BooleanSupplier;
 
 /**
  * Cleans up the partitions that this node no longer owns, one at a time. Their records are retired from the live key
  * space immediately, handed off to the new owners, retained for a while, and then deleted. Confined to the shard's
  * event loop.
+ *
+ * <p>On a tight disk, a move must free space and not use it. The records are then handed off from the live key space and
+ * deleted there, and nothing is retained.
  *
  * <p>Deleting a copy relies on a majority of the owners having the data, so nothing is deleted while that majority is
  * down. If one of those is given up, this node may hold the only surviving copy. The retired records are then checked
@@ -31,8 +34,7 @@ final class FormerOwnerCleanup {
     private final LiveMembers members;
     private final Runnable onDone;
     private final Runnable onUrgent;
-    /** By partition, the owners that have received all of this node's retired records. */
-    private final Map<Integer, Set<Integer>> pushed = new HashMap<>();
+    private final Map<Source, Pushes> pushes = new HashMap<>();
 
     /** Partitions whose retired data has been checked for purged records before reinstatement. */
     private final Set<Integer> purgeChecked = new HashSet<>();
@@ -42,6 +44,12 @@ final class FormerOwnerCleanup {
     private int lastPartition = -1;
 
     private long pauseUntilMillis;
+    private boolean hasDeletedRecords;
+
+    private record Source(int partition, KeySpace space) {}
+
+    /** The owners that have received all records of a source, and those that had no space for some. */
+    private record Pushes(Set<Integer> complete, Set<Integer> refused) {}
 
     /**
      * @param onDone called when a partition's role changes because its work is complete
@@ -68,10 +76,18 @@ final class FormerOwnerCleanup {
         }
         List<Integer> due = new ArrayList<>();
         ownerships.forEach((partition, ownership) -> {
-            if (isDue(partition, ownership)) {
+            if (isDue(store, partition, ownership)) {
                 due.add(partition);
             }
         });
+        if (due.isEmpty()
+                && hasDeletedRecords
+                && members.ownerLiveness().ring().ownership().movingCount() == 0) {
+            hasDeletedRecords = false;
+            if (isTight(store)) {
+                store.reclaimSpace().run();
+            }
+        }
         due.sort(Comparator.comparing(partition -> partition <= lastPartition));
         for (int partition : due) {
             if (activePartition < 0) {
@@ -88,6 +104,7 @@ final class FormerOwnerCleanup {
         if (ring == null || store.records().identity().generation() == 0) {
             return;
         }
+        pushes.clear();
         Map<Integer, State> strays = new HashMap<>();
         ownerships.forEach((partition, ownership) -> {
             if (ownership.state() == State.NONE
@@ -127,22 +144,36 @@ final class FormerOwnerCleanup {
                 .hasDeparted(ports.views().current().self());
     }
 
-    private boolean isDue(int partition, PartitionOwnership ownership) {
-        if (ownership.state() == State.HANDOFF_PENDING) {
+    private static boolean isTight(TransferStore store) {
+        return store.records().storage().isDiskTight();
+    }
+
+    /** Without a majority of the owners, the records must leave the live key space before they can be handed off. */
+    private boolean skipsRetirement(TransferStore store, int partition) {
+        OwnerLiveness owners = members.ownerLiveness();
+        return ownerships.of(partition).state() == State.RETIRING
+                && isTight(store)
+                && !owners.cannotRegainMajority(partition)
+                && !owners.movesWithoutMajority(partition);
+    }
+
+    private boolean isDue(TransferStore store, int partition, PartitionOwnership ownership) {
+        if (ownership.state() == State.HANDOFF_PENDING || skipsRetirement(store, partition)) {
             return !hasDeparted();
         }
         return ownership.hasUnpushedData()
                 || ownership.state() == State.DROPPING
-                || (ownership.state() == State.HANDED_OFF && mayDeleteRetired(partition, ownership));
+                || (ownership.state() == State.HANDED_OFF && mayDeleteRetired(store, partition, ownership));
     }
 
     /**
      * Handed-off data is deleted after the retention period, or immediately if the partition moves back, so that it is
      * not mistaken for current data.
      */
-    private boolean mayDeleteRetired(int partition, PartitionOwnership ownership) {
+    private boolean mayDeleteRetired(TransferStore store, int partition, PartitionOwnership ownership) {
         long ageMillis = ports.clock().wallMillis() - ownership.handedOffMillis();
         boolean due = ageMillis >= ports.retentionMillis()
+                || isTight(store)
                 || ownerships.position(partition).target();
         return due && members.ownerLiveness().hasUnsuspectedMajority(partition);
     }
@@ -160,17 +191,29 @@ final class FormerOwnerCleanup {
         }
         if (state == State.REINSTATING && !purgeChecked.contains(partition)) {
             checkForPurges(store, partition);
+        } else if (skipsRetirement(store, partition)) {
+            BooleanSupplier isSafe = () -> ownerships.of(partition).state() == State.RETIRING
+                    && members.ownerLiveness().hasUnsuspectedMajority(partition);
+            if (push(store, new Source(partition, KeySpace.LIVE)) && isSafe.getAsBoolean()) {
+                sweep(store, partition, LocalSweep.Kind.DROP_LIVE, isSafe);
+            }
         } else if (kind != null) {
-            activePartition = partition;
-            LocalSweep.start(
-                    ports.pacing(),
-                    store.records(),
-                    partition,
-                    kind,
-                    succeeded -> onSweepEnded(partition, state, succeeded));
+            sweep(store, partition, kind, () -> !skipsRetirement(store, partition));
         } else if (state == State.HANDOFF_PENDING) {
-            push(store, partition);
+            handOff(store, new Source(partition, KeySpace.RETIRED));
         }
+    }
+
+    private void sweep(TransferStore store, int partition, LocalSweep.Kind kind, BooleanSupplier mayContinue) {
+        State state = ownerships.of(partition).state();
+        activePartition = partition;
+        LocalSweep.start(ports.pacing(), store.records(), partition, kind, mayContinue, succeeded -> {
+            if (endStep(partition, succeeded) && ownerships.of(partition).state() == state) {
+                hasDeletedRecords = true;
+                purgeChecked.remove(partition);
+                completeRole(partition);
+            }
+        });
     }
 
     /** Checks retired data before reinstating it, because this node's ledger has missed the purges since the move. */
@@ -181,13 +224,6 @@ final class FormerOwnerCleanup {
                 purgeChecked.add(partition);
             }
         });
-    }
-
-    private void onSweepEnded(int partition, State state, boolean succeeded) {
-        if (endStep(partition, succeeded) && ownerships.of(partition).state() == state) {
-            purgeChecked.remove(partition);
-            completeRole(partition);
-        }
     }
 
     /** Ends the step in progress, pauses if it failed, and returns whether it succeeded. */
@@ -201,28 +237,45 @@ final class FormerOwnerCleanup {
         return succeeded;
     }
 
-    /** Pushes the retired records to every live owner, and to at least a majority of the replica set. */
-    private void push(TransferStore store, int partition) {
-        Set<Integer> pushedTo = pushed.computeIfAbsent(partition, p -> new HashSet<>());
-        // The epoch barrier is not renewed after the last move, so it may still list an owner that has died.
-        List<RemoteOwner> live = members.liveOwnersOf(partition).stream()
-                .filter(owner -> members.ownerLiveness().isUp(owner.node()))
-                .toList();
-        RemoteOwner next = firstUnpushed(live, pushedTo);
-        if (next != null) {
-            activePartition = partition;
-            FormerOwnerPush.start(next, ports, store.records(), succeeded -> {
-                if (endStep(partition, succeeded)) {
-                    pushedTo.add(next.node());
-                }
-            });
-        } else if (isMajority(partition, pushedTo)) {
-            pushed.remove(partition);
+    private void handOff(TransferStore store, Source source) {
+        int partition = source.partition;
+        if (push(store, source)) {
             completeRole(partition);
-        } else if (blocksLocalMove(partition, pushedTo)) {
-            pushed.remove(partition);
+        } else if (activePartition < 0 && blocksLocalMove(partition, pushesOf(source).complete)) {
             ownerships.overrideStates(Map.of(partition, State.REINSTATING));
         }
+    }
+
+    private Pushes pushesOf(Source source) {
+        return pushes.computeIfAbsent(source, unused -> new Pushes(new HashSet<>(), new HashSet<>()));
+    }
+
+    /** Starts the next push, or returns whether every live owner has had one and a majority has all records. */
+    private boolean push(TransferStore store, Source source) {
+        int partition = source.partition;
+        Pushes done = pushesOf(source);
+        // The epoch barrier is not renewed after the last move, so it may still list an owner that has died.
+        RemoteOwner next = members.liveOwnersOf(partition).stream()
+                .filter(owner -> members.ownerLiveness().isUp(owner.node()))
+                .filter(owner -> !done.complete.contains(owner.node()) && !done.refused.contains(owner.node()))
+                .findFirst()
+                .orElse(null);
+        if (next == null) {
+            boolean isMajority = isMajority(partition, done.complete);
+            if (!isMajority) {
+                done.refused.clear();
+            }
+            return isMajority;
+        }
+        activePartition = partition;
+        new FormerOwnerPush(next, store.records(), source.space, result -> {
+                    endStep(partition, result == FormerOwnerPush.Result.COMPLETE);
+                    if (result != FormerOwnerPush.Result.FAILED) {
+                        (result == FormerOwnerPush.Result.COMPLETE ? done.complete : done.refused).add(next.node());
+                    }
+                })
+                .offerNextBatch();
+        return false;
     }
 
     /**
@@ -237,17 +290,9 @@ final class FormerOwnerCleanup {
     }
 
     private void completeRole(int partition) {
+        pushes.keySet().removeIf(source -> source.partition == partition);
         ownerships.onWorkDone(partition);
         onDone.run();
-    }
-
-    private static @Nullable RemoteOwner firstUnpushed(List<RemoteOwner> live, Set<Integer> pushedTo) {
-        for (RemoteOwner owner : live) {
-            if (!pushedTo.contains(owner.node())) {
-                return owner;
-            }
-        }
-        return null;
     }
 
     private boolean isMajority(int partition, Set<Integer> pushedTo) {

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.rebalance;
 
+import io.gramme.node.base.isolation.Work;
 import io.gramme.node.store.storage.ChangeCause;
 import io.gramme.node.store.storage.KeyPage;
 import io.gramme.node.store.storage.KeySpace;
@@ -10,6 +11,7 @@ import io.gramme.node.store.storage.Storage.Entry;
 import io.gramme.node.store.storage.Storage.Reserved;
 import io.gramme.node.store.storage.Storage.WriteKind;
 import io.gramme.ring.Key;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,7 @@ final class LocalSweep {
     private final RecordStore records;
     private final int partition;
     private final Kind kind;
+    private final BooleanSupplier mayContinue;
     private final Consumer<Boolean> onEnd;
 
     /** The last key processed. Restarting from the beginning would rescan all removed entries for each batch. */
@@ -54,17 +57,30 @@ final class LocalSweep {
         }
     }
 
-    private LocalSweep(Pacing pacing, RecordStore records, int partition, Kind kind, Consumer<Boolean> onEnd) {
+    private LocalSweep(
+            Pacing pacing,
+            RecordStore records,
+            int partition,
+            Kind kind,
+            BooleanSupplier mayContinue,
+            Consumer<Boolean> onEnd) {
         this.pacing = pacing;
         this.records = records;
         this.partition = partition;
         this.kind = kind;
+        this.mayContinue = mayContinue;
         this.onEnd = onEnd;
     }
 
     /** @param onEnd called once on this event loop, with whether the sweep completed; if not, it must be restarted */
-    static void start(Pacing pacing, RecordStore records, int partition, Kind kind, Consumer<Boolean> onEnd) {
-        new LocalSweep(pacing, records, partition, kind, onEnd).scheduleNextBatch();
+    static void start(
+            Pacing pacing,
+            RecordStore records,
+            int partition,
+            Kind kind,
+            BooleanSupplier mayContinue,
+            Consumer<Boolean> onEnd) {
+        new LocalSweep(pacing, records, partition, kind, mayContinue, onEnd).scheduleNextBatch();
     }
 
     private void scheduleNextBatch() {
@@ -92,6 +108,10 @@ final class LocalSweep {
     }
 
     private void process(KeyPage page) {
+        if (!mayContinue.getAsBoolean()) {
+            onEnd.accept(false);
+            return;
+        }
         lastKey = page.lastKey();
         outstanding = 1;
         Part part = needsRecords() ? Part.RECORD : Part.HEADER;
@@ -121,7 +141,14 @@ final class LocalSweep {
         }
         Entry entry =
                 needsRecords() && storage().read(kind.from, key) instanceof Storage.Found found ? found.entry() : null;
-        if (entry != null && !(kind == Kind.RETIRE ? retire(key, entry) : reinstate(key, entry))) {
+        if (entry != null
+                && !storage()
+                        .guard()
+                        .attempt(
+                                Work.TRANSFER,
+                                key,
+                                () -> kind == Kind.RETIRE ? retire(key, entry) : reinstate(key, entry),
+                                false)) {
             return false;
         }
         outstanding++;
@@ -129,7 +156,7 @@ final class LocalSweep {
     }
 
     private boolean retire(Key key, Entry entry) {
-        if (!(storage().reserve(WriteKind.RELIEF, entry.payload().length) instanceof Reserved reserved)) {
+        if (!(storage().reserve(WriteKind.REPAIR, entry.payload().length) instanceof Reserved reserved)) {
             return false;
         }
         storage().write(reserved.reservation(), KeySpace.RETIRED, key, entry, durability -> {});

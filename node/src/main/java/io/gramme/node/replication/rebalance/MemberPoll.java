@@ -128,6 +128,16 @@ final class MemberPoll {
         pollPeer(ring, node, TIMEOUT_MILLIS, onState);
     }
 
+    /** Like {@link #pollPeer}, for a node that need not be in the ring yet. */
+    void query(Member node, Consumer<@Nullable MovesState> onState) {
+        ports.transport()
+                .request(
+                        node.id(),
+                        new MovesRequest(),
+                        TIMEOUT_MILLIS,
+                        outcome -> onState.accept(outcome instanceof MovesState state ? state : null));
+    }
+
     private void pollPeer(Ring ring, int node, int timeoutMillis, Consumer<@Nullable MovesState> onState) {
         Member member = ring.member(node);
         if (member == null) {

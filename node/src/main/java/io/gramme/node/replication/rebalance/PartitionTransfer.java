@@ -37,6 +37,9 @@ import org.jspecify.annotations.Nullable;
 final class PartitionTransfer {
     /** The delay after a failed step, and between checks for newly live owners once verification is complete. */
     private static final long PAUSE_MILLIS = 500;
+
+    /** The delay before a record that could not be stored is fetched again. */
+    private static final long BLOCKED_PAUSE_MILLIS = 10_000;
     /** A smaller record occupies the event loops about as long as one of this size. */
     private static final int SMALL_RECORD_BYTES = 512;
 
@@ -62,6 +65,7 @@ final class PartitionTransfer {
     enum State {
         WAITING("waiting"),
         STREAMING("streaming"),
+        DISK_FULL("disk-full"),
         CHECKING("checking"),
         CHECKED("checked"),
         OVER("over");
@@ -252,6 +256,10 @@ final class PartitionTransfer {
     }
 
     private void stream(RemoteOwner source) {
+        if (dependencies.store().records().storage().isDiskFull()) {
+            pause(State.DISK_FULL);
+            return;
+        }
         state = State.STREAMING;
         fetchPage(source, PageKind.LEDGER, null);
     }
@@ -330,8 +338,6 @@ final class PartitionTransfer {
     private void onRecords(RemoteOwner source, Page page, @Nullable Key previousKey) {
         long bytes =
                 page.entries().stream().mapToLong(item -> item.record().length).sum();
-        receivedBytes += bytes;
-        dependencies.onBytes().accept(bytes);
         pageBytes = pageBytesAfter(page);
         TransferBatch.ingest(dependencies.store().records(), page.entries(), result -> {
             if (state != State.STREAMING) {
@@ -341,6 +347,9 @@ final class PartitionTransfer {
                 pause(State.WAITING);
                 return;
             }
+            // The verification fetches any skipped record again, and cannot end without it.
+            receivedBytes += bytes;
+            dependencies.onBytes().accept(bytes);
             Key after = page.entries().isEmpty() ? previousKey : lastKeyOf(page);
             boolean last = page.last() || after == null;
             dependencies
@@ -408,6 +417,7 @@ final class PartitionTransfer {
                 ports.loop().execute(this::advance);
             } else {
                 pause(State.WAITING);
+                pauseUntilMillis += result instanceof TransferVerification.Blocked ? BLOCKED_PAUSE_MILLIS : 0;
             }
         });
     }

@@ -14,7 +14,7 @@ import java.util.function.LongConsumer;
  * The node-level dependencies of rebalancing.
  *
  * @param loops the shards' event loops
- * @param freeBytes queries the free disk space, and passes it on in the control loop; negative if unknown
+ * @param freeBytes passes the free space below the watermark on in the control loop; negative if unknown
  */
 public record RebalancePorts(
         Clock clock,

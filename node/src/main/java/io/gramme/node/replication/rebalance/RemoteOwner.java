@@ -22,7 +22,7 @@ record RemoteOwner(ShardRebalancePorts ports, int partition, Epoch epoch, int no
         send(request, TIMEOUT_MILLIS, type, onReply);
     }
 
-    /** Like {@code send}, with a longer timeout for requests that may wait for the peer's background budget. */
+    /** Like {@code send}, with a longer timeout for large records and for waits for the peer's budget. */
     <R extends Reply> void sendWithLongTimeout(Request request, Class<R> type, Consumer<@Nullable R> onReply) {
         send(request, LONG_TIMEOUT_MILLIS, type, onReply);
     }

@@ -4,18 +4,23 @@ import io.gramme.node.base.background.BudgetState;
 import io.gramme.node.base.runtime.ScatterGather;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.topology.SizeEstimates;
+import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Collects partition sizes and the members' free disk space, to estimate a plan's cost. Confined to the control loop.
+ * Collects partition sizes and the nodes' free disk space, to estimate a plan's cost. Confined to the control loop.
  */
 final class SizeCollector {
+    /** The disk space that a typical key needs beyond its record, in the log and in both indexes. */
+    private static final int BYTES_PER_KEY = 160;
+
     private final RebalancePorts ports;
     private final LocalShards localShards;
     private final MemberPoll poll;
@@ -29,24 +34,25 @@ final class SizeCollector {
     }
 
     /**
-     * Measures this node's partitions and queries every live member's free space, in all regions. {@code onSizes} runs
+     * Measures this node's partitions and queries the free space of all live members and joining nodes. {@code onSizes} runs
      * on this event loop.
      */
-    void collect(Consumer<SizeEstimates> onSizes) {
+    void collect(List<Member> joining, Consumer<SizeEstimates> onSizes) {
         localShards.estimateSizes(bytes -> localShards.countKeys(keys -> {
             long storedBytes =
                     bytes.values().stream().mapToLong(Long::longValue).sum();
             TransferRate.Stored stored = new TransferRate.Stored(ports.loops().size(), bytes.size(), keys, storedBytes);
             long rate = TransferRate.predictBytesPerSecond(budget.get(), stored);
-            pollFreeBytes(freeBytes -> onSizes.accept(new SizeEstimates(bytes, freeBytes, rate)));
+            double diskFactor = 1 + (double) keys * BYTES_PER_KEY / Math.max(1, storedBytes);
+            ports.freeBytes()
+                    .accept(localBytes -> pollFreeBytes(
+                            joining,
+                            localBytes,
+                            freeBytes -> onSizes.accept(new SizeEstimates(bytes, freeBytes, rate, diskFactor))));
         }));
     }
 
-    private void pollFreeBytes(Consumer<Map<Integer, Long>> onFreeBytes) {
-        ports.freeBytes().accept(localBytes -> pollFreeBytes(localBytes, onFreeBytes));
-    }
-
-    private void pollFreeBytes(long localBytes, Consumer<Map<Integer, Long>> onFreeBytes) {
+    private void pollFreeBytes(List<Member> joining, long localBytes, Consumer<Map<Integer, Long>> onFreeBytes) {
         ClusterView view = ports.publisher().current();
         Map<Integer, Long> freeBytes = new TreeMap<>();
         freeBytes.put(view.selfIndex(), localBytes);
@@ -55,14 +61,16 @@ final class SizeCollector {
             onFreeBytes.accept(freeBytes);
             return;
         }
-        Set<Integer> others =
-                new TreeSet<>(poll.liveMembers(view, ring.members().all()));
-        others.remove(view.selfIndex());
-        ScatterGather.<Integer, Boolean>queryEach(
+        Set<Integer> live = poll.liveMembers(view, ring.members().all());
+        List<Member> others = new ArrayList<>(joining);
+        ring.members().all().stream()
+                .filter(member -> live.contains(member.index()) && member.index() != view.selfIndex())
+                .forEach(others::add);
+        ScatterGather.<Member, Boolean>queryEach(
                 others,
-                (node, done) -> poll.pollPeer(ring, node, state -> {
+                (member, done) -> poll.query(member, state -> {
                     if (state != null) {
-                        freeBytes.put(node, state.freeBytes());
+                        freeBytes.put(member.index(), state.freeBytes());
                     }
                     done.accept(state != null);
                 }),

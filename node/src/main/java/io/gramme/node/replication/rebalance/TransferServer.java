@@ -1,5 +1,6 @@
 package io.gramme.node.replication.rebalance;
 
+import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.membership.EpochGuard;
 import io.gramme.node.cluster.transport.PurgeHorizonReply;
@@ -15,6 +16,7 @@ import io.gramme.node.cluster.transport.TransferMessage.TransferPageRequest;
 import io.gramme.node.cluster.transport.TransferMessage.TreeSums;
 import io.gramme.node.cluster.transport.TransferMessage.TreeSumsRequest;
 import io.gramme.node.cluster.transport.Transport.Responder;
+import io.gramme.node.cluster.transport.WireLimits;
 import io.gramme.node.replication.rebalance.PartitionOwnership.State;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
@@ -195,10 +197,17 @@ final class TransferServer {
                 if (oneLeaf && partitions.leaf(cursor.key().hash()) != request.leaf()) {
                     return new Page(items, true);
                 }
-                if (items.size() >= TransferMessage.MAX_ENTRIES || (!items.isEmpty() && bytes >= request.maxBytes())) {
+                long nextBytes = request.kind() == PageKind.DIGESTS ? 0 : cursor.payloadBytes();
+                boolean isFull = bytes >= request.maxBytes()
+                        || bytes + nextBytes > storage.batchBytes(WireLimits.MAX_BODY_BYTES);
+                if (items.size() >= TransferMessage.MAX_ENTRIES || (!items.isEmpty() && isFull)) {
                     return new Page(items, false);
                 }
-                PageEntry item = readItem(cursor, request.kind());
+                PageEntry item = request.kind() == PageKind.RECORDS
+                        ? storage.guard()
+                                .<@Nullable PageEntry>attempt(
+                                        Work.TRANSFER, cursor.key(), () -> readItem(cursor, request.kind()), null)
+                        : readItem(cursor, request.kind());
                 if (item != null) {
                     items.add(item);
                     bytes += item.record().length + cursor.key().nameField().length;
@@ -248,7 +257,8 @@ final class TransferServer {
         List<Integer> positions = IntStream.range(0, items.size()).boxed().toList();
         storage.prefetcher().forEach(positions, position -> items.get(position).key(), Part.HEADER, check, () -> {
             if (admit(offer.partition(), offer.epoch(), responder) != null) {
-                responder.reply(new OfferReply(missing));
+                // The former owner may now delete its copy, so the records that were found here must be durable.
+                storage.force(() -> responder.reply(new OfferReply(missing)));
             }
         });
     }

@@ -10,6 +10,7 @@ import java.util.function.IntPredicate;
  *
  * @param canVote whether this node counts in the quorums of a partition's strong keys
  * @param writeQuorum the configured W, or a larger number if it is a majority
+ * @param reclaimSpace compacts the log thoroughly
  */
 public record TransferStore(
         RecordStore records,
@@ -18,4 +19,5 @@ public record TransferStore(
         PurgeHorizons horizons,
         ShardTrust trust,
         IntPredicate canVote,
-        int writeQuorum) {}
+        int writeQuorum,
+        Runnable reclaimSpace) {}

@@ -58,6 +58,7 @@ final class TransferVerification {
     private boolean ownerCanVote;
     private long horizonBootCounter;
     private boolean truncated;
+    private boolean skipped;
     private boolean finished;
 
     /** The result of a verification. */
@@ -79,6 +80,9 @@ final class TransferVerification {
 
     /** The owner did not respond to a request, or a record could not be stored. */
     record Failed(String reason) implements Result {}
+
+    /** A key cannot be stored until a client resolves it or a defect is fixed. All other keys were fetched. */
+    record Blocked() implements Result {}
 
     private TransferVerification(
             RemoteOwner peer,
@@ -299,7 +303,7 @@ final class TransferVerification {
     private void fetch(Key key) {
         ReplicaRead read =
                 new ReplicaRead(peer.partition(), ReplicaSetVersion.exactly(peer.epoch()), ReadMode.FULL, key);
-        peer.send(read, ReadRecord.class, this.<ReadRecord>onReplyIfActive(reply -> merge(key, reply)));
+        peer.sendWithLongTimeout(read, ReadRecord.class, this.<ReadRecord>onReplyIfActive(reply -> merge(key, reply)));
     }
 
     private void merge(Key key, ReadRecord reply) {
@@ -311,6 +315,7 @@ final class TransferVerification {
                 end(new Failed("a record could not be merged"));
                 return;
             }
+            skipped |= result.skipped();
             // Later changes of a strong key reach a majority of the target replica set without this node.
             newVersions += key.isStrong() ? 0 : result.newRecords();
             ports.loop().execute(this::fetchNext);
@@ -318,6 +323,10 @@ final class TransferVerification {
     }
 
     private void finish() {
+        if (skipped) {
+            end(new Blocked());
+            return;
+        }
         OwnerVerification currentProof = proof;
         Result result = newVersions > 0 || truncated || currentProof == null
                 ? new Repaired(!truncated, ownerCanVote)

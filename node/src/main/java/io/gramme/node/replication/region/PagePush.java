@@ -124,12 +124,12 @@ final class PagePush {
     }
 
     /** Removes a batch of at least one record. */
-    private static List<Candidate> takeBatch(Deque<Candidate> queue, int maxBytes) {
+    private List<Candidate> takeBatch(Deque<Candidate> queue, int maxBytes) {
         List<Candidate> batch = new ArrayList<>();
         long bytes = 0;
         while (!queue.isEmpty()
                 && batch.size() < RoundMessage.MAX_RECORDS
-                && (batch.isEmpty() || bytes + bytesOf(queue.element()) <= maxBytes)) {
+                && (batch.isEmpty() || bytes + bytesOf(queue.element()) <= contents.batchBytes(maxBytes))) {
             bytes += bytesOf(queue.element());
             batch.add(queue.remove());
         }
@@ -202,12 +202,13 @@ final class PagePush {
 
         void add(Candidate candidate) {
             byte[] encoded = contents.readEncoded(candidate.key());
-            if (encoded == null || encoded.length > WireLimits.MAX_BODY_BYTES) {
+            if (encoded == null) {
                 if (!contents.isAbsent(candidate.key())) {
                     round.markIncomplete();
                 }
             } else if (!records.isEmpty()
-                    && bytes + keyBytes(candidate.key()) + encoded.length > WireLimits.MAX_BODY_BYTES) {
+                    && bytes + keyBytes(candidate.key()) + encoded.length
+                            > contents.batchBytes(WireLimits.MAX_BODY_BYTES)) {
                 toSend.add(candidate);
             } else {
                 records.add(new KeyedRecord(candidate.key(), encoded));

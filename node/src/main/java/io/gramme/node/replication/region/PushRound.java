@@ -19,6 +19,7 @@ import io.gramme.node.cluster.transport.RoundMessage.RoundEnd;
 import io.gramme.node.cluster.transport.RoundMessage.RoundOffer;
 import io.gramme.node.cluster.transport.RoundMessage.RoundRecords;
 import io.gramme.node.cluster.transport.RoundMessage.RoundRequest;
+import io.gramme.node.cluster.transport.WireLimits;
 import io.gramme.node.replication.repair.ExchangeCore;
 import io.gramme.node.replication.repair.ExchangeEffect;
 import io.gramme.node.replication.repair.ExchangeEffect.PushRecords;
@@ -202,9 +203,10 @@ final class PushRound {
         }
         long bytes = sizeOf(request);
         long sentMillis = ports.nowMillis();
+        int timeoutMillis = TIMEOUT_MILLIS + WireLimits.transferMillis(bytes);
         boolean carriesRecords = request instanceof RoundRecords;
         recordTraffic(carriesRecords ? Traffic.PUSH : Traffic.COMPARE, bytes);
-        ports.transport().request(parameters.gateway.id(), request, TIMEOUT_MILLIS, outcome -> {
+        ports.transport().request(parameters.gateway.id(), request, timeoutMillis, outcome -> {
             if (carriesRecords) {
                 dependencies.batchSize.onBatch(bytes, ports.nowMillis() - sentMillis);
             }

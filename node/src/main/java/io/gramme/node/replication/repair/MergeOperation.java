@@ -37,7 +37,9 @@ final class MergeOperation {
     }
 
     void start() {
-        records.storage().prefetcher().forEach(incoming, KeyedRecord::key, Part.RECORD, this::tryMerge, this::countDown);
+        records.storage()
+                .prefetcher()
+                .forEach(incoming, KeyedRecord::key, Part.RECORD, this::tryMerge, this::countDown);
     }
 
     private void tryMerge(KeyedRecord item) {
@@ -56,7 +58,7 @@ final class MergeOperation {
         }
         outstanding++;
         MergeResult result = records.receive(
-                Storage.WriteKind.RELIEF, ChangeCause.REPAIR, item.key(), record, durability -> countDown());
+                Storage.WriteKind.REPAIR, ChangeCause.REPAIR, item.key(), record, durability -> countDown());
         if (result instanceof Merged) {
             changed++;
         } else if (result instanceof AlreadyStored alreadyStored) {

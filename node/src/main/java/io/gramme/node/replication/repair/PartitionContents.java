@@ -1,7 +1,7 @@
 package io.gramme.node.replication.repair;
 
-import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.isolation.KeyGuard;
+import io.gramme.node.base.isolation.Work;
 import io.gramme.node.cluster.transport.AntiEntropyMessage;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.KeyList;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.KeyedRecord;
@@ -158,7 +158,7 @@ public final class PartitionContents {
         for (int i = 0; i < keyHashes.length; i++) {
             long keyHash = keyHashes[i];
             for (Candidate candidate : keysOf(partition, keyHash)) {
-                if (i > 0 && bytes + candidate.payloadBytes > AntiEntropyMessage.MAX_RECORD_BYTES) {
+                if (i > 0 && bytes + candidate.payloadBytes > batchBytes(AntiEntropyMessage.MAX_RECORD_BYTES)) {
                     return new RecordList(dropPartial(records, keyHash), i, unreadable);
                 }
                 Storage.ReadOutcome outcome = storage.read(KeySpace.LIVE, candidate.key);
@@ -235,6 +235,11 @@ public final class PartitionContents {
 
     private byte @Nullable [] encode(Key key, Storage.ReadOutcome outcome) {
         return guard().<byte @Nullable []>attempt(Work.REPAIR, key, () -> readEncoded(outcome), null);
+    }
+
+    /** See {@link Storage#batchBytes}. */
+    public int batchBytes(int wantedBytes) {
+        return storage.batchBytes(wantedBytes);
     }
 
     public KeyGuard guard() {

@@ -1,8 +1,8 @@
 package io.gramme.node.replication.restore;
 
-import io.gramme.node.base.isolation.Work;
 import io.gramme.common.bytes.ByteSink;
 import io.gramme.node.base.background.Background;
+import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
 import io.gramme.node.base.metrics.PurgeMetrics;
 import io.gramme.node.base.runtime.ScatterGather;

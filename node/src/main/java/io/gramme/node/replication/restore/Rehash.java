@@ -1,8 +1,7 @@
 package io.gramme.node.replication.restore;
 
-import java.util.function.Supplier;
-import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.background.Background;
+import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
 import io.gramme.node.store.storage.ChangeCause;
 import io.gramme.node.store.storage.KeySpace;
@@ -16,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -63,7 +63,7 @@ public final class HomeRegionLists {
     private static void serve(Coordinator coordinator, ListRequest request, Transport.Responder responder) {
         coordinator.list(request, result -> {
             byte[] body = ListCodec.encode(result);
-            if (body.length > WireLimits.MAX_BODY_BYTES && result instanceof ListResult.Page page) {
+            if (body.length > WireLimits.MAX_PORTABLE_BODY_BYTES && result instanceof ListResult.Page page) {
                 serve(
                         coordinator,
                         request.forPage(request.from(), page.keys().size() / 2, request.budgetMillis()),

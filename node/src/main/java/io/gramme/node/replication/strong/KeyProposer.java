@@ -1,6 +1,5 @@
 package io.gramme.node.replication.strong;
 
-import java.util.function.Supplier;
 import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.transport.StrongMessage.Accept;
@@ -29,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -294,8 +294,7 @@ final class KeyProposer {
         }
         base = record;
         dependencies.metrics().proposed(batched.size());
-        Accept accept = new Accept(
-                route.partition(), route.replicaSetVersion(), key, encoded, !batch.addsData());
+        Accept accept = new Accept(route.partition(), route.replicaSetVersion(), key, encoded, !batch.addsData());
         PaxosRound round = new PaxosRound(dependencies, route, accept, failure -> {
             if (failure == null) {
                 long nowMillis = dependencies.shard().ports.clock().wallMillis();

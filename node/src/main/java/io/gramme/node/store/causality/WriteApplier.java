@@ -24,6 +24,11 @@ public final class WriteApplier {
     /** The number of isolated dots that a PUT's returned context may hold before old ones are omitted. */
     public static final int MAX_ISOLATED_DOTS = 64;
 
+    /** Space for the siblings that a write replaces and retires, of which at most 8 are remembered. */
+    private static final int RETIRED_BYTES = 64 * (KeyRecord.MAX_RETIRED + 1) + 64;
+
+    private static final int MARKER_BYTES = 20;
+
     private final ActorIdentity identity;
     private final ShardActorNumbers actorNumbers;
 
@@ -70,6 +75,22 @@ public final class WriteApplier {
         return Math.max(local.hlc(), write.context().hlc());
     }
 
+    /** An upper bound on the stored size of the record that {@link #write} returns. */
+    public static long sizeBoundAfter(KeyRecord local, Write write) {
+        long before = RecordCodec.sizeBound(local);
+        long after = before
+                + RecordCodec.sizeBound(write.content())
+                + 28L * write.context().size()
+                + RETIRED_BYTES;
+        for (Sibling sibling : local.siblings()) {
+            if (write.mode() == SiblingsMode.LWW || sibling.isCoveredBy(write.context())) {
+                after -= sibling.content().value().length();
+            }
+        }
+        long accepted = Math.max(before, write.maxRecordBytes()) + MARKER_BYTES;
+        return write.content().tombstone() ? after : Math.min(after, accepted);
+    }
+
     /**
      * Applies a write. In an LWW bucket the write replaces every version in the record, including siblings written
      * before the bucket's setting reached all nodes. Their dots remain covered, so no later merge restores them. A
@@ -107,7 +128,10 @@ public final class WriteApplier {
         KeyRecord written =
                 survivors.with(added, new KeyRecord(combinedContext.with(dot, hlc), List.of(), mode, List.of()));
         long bytes = RecordCodec.sizeBound(written);
-        if (bytes > limits.maxRecordBytes) {
+        // Merges can pass the limit, after which writes that reduce the record must still succeed.
+        if (bytes > limits.maxRecordBytes
+                && bytes > RecordCodec.sizeBound(record)
+                && !write.content().tombstone()) {
             return new TooManySiblings(siblingCount, bytes, record.context());
         }
         CausalContext responseContext = limitPutContext(record, write.context().with(dot, hlc));

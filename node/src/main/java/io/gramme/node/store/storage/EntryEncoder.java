@@ -1,36 +1,11 @@
 package io.gramme.node.store.storage;
 
 import io.gramme.common.bytes.ByteSink;
-import io.gramme.node.store.causality.ActorIdentity;
-import io.gramme.node.store.causality.ActorMarker;
 import io.gramme.node.store.causality.HeaderValues;
-import io.gramme.node.store.causality.KeyRecord;
-import io.gramme.node.store.causality.LedgerEntry;
-import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.SipHash;
 import io.gramme.node.store.causality.StoredRecord;
-import io.gramme.node.store.storage.Storage.Copied;
-import io.gramme.node.store.storage.Storage.Durability;
 import io.gramme.node.store.storage.Storage.Entry;
-import io.gramme.node.store.storage.Storage.Found;
-import io.gramme.node.store.storage.Storage.OnDurable;
-import io.gramme.node.store.storage.Storage.ReadOutcome;
-import io.gramme.node.store.storage.Storage.RefusalReason;
-import io.gramme.node.store.storage.Storage.Refused;
-import io.gramme.node.store.storage.Storage.Reservation;
-import io.gramme.node.store.storage.Storage.ReserveOutcome;
-import io.gramme.node.store.storage.Storage.Reserved;
-import io.gramme.node.store.storage.Storage.Unreadable;
-import io.gramme.node.store.storage.Storage.WriteKind;
-import io.gramme.ring.Key;
-import io.gramme.ring.Partitions;
-import java.util.function.BiConsumer;
-import java.util.function.BiPredicate;
-import java.util.function.Consumer;
-import java.util.function.IntConsumer;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /** Encodes stored records and their headers for the byte store. Confined to the shard's event loop. */
 final class EntryEncoder {

@@ -253,6 +253,12 @@ public final class IndexGroup implements AutoCloseable {
         return runs.stream().map(shared -> shared.run.removals()).toList();
     }
 
+    /** Whether the newer runs may hide a sixteenth of the oldest, whose space a full merge would free. */
+    public boolean mayHaveStaleEntries() {
+        return runs.size() > 1
+                && runBytes() - runs.get(0).run.bytes() > runs.get(0).run.bytes() / 16;
+    }
+
     /** Plans a merge of all runs, or returns {@code null} if there are fewer than two or a merge is in progress. */
     public @Nullable RunBuild planFullMerge(RunBuild.RemovalFilter removalFilter) {
         return !merges.isEmpty() || runs.size() < 2

@@ -1,10 +1,8 @@
 package io.gramme.node.store.storage;
 
 import io.gramme.node.base.isolation.Work;
-import io.gramme.common.bytes.ByteSink;
 import io.gramme.node.store.causality.ActorIdentity;
 import io.gramme.node.store.causality.ActorMarker;
-import io.gramme.node.store.causality.HeaderValues;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LedgerEntry;
 import io.gramme.node.store.causality.MalformedRecordException;
@@ -319,7 +317,7 @@ public final class RecordStore {
 
     /** Removes a key from a space. Returns {@code false}, and never calls back, if the store has no room. */
     public boolean remove(ChangeCause cause, KeySpace space, Key key, OnDurable onDurable) {
-        if (!(storage.reserve(WriteKind.RELIEF, 0) instanceof Reserved reserved)) {
+        if (!(storage.reserve(WriteKind.RECLAIM, 0) instanceof Reserved reserved)) {
             return false;
         }
         remove(reserved.reservation(), cause, space, key, onDurable);
@@ -363,7 +361,7 @@ public final class RecordStore {
 
     /** Like {@link #receive}, for a record that this node had set aside and now returns to the live space. */
     public MergeResult reinstate(ChangeCause cause, Key key, KeyRecord record) {
-        return merge(WriteKind.RELIEF, cause, key, record, durability -> {});
+        return merge(WriteKind.REPAIR, cause, key, record, durability -> {});
     }
 
     /** A local record that may refer to {@link #mergeBuffer}. */
@@ -464,12 +462,21 @@ public final class RecordStore {
     }
 
     private MergeResult write(WriteKind kind, ChangeCause cause, Key key, StoredRecord stored, OnDurable onDurable) {
-        long bytes = RecordCodec.sizeBound(stored.record()) + MARKER_BYTES;
-        ReserveOutcome outcome = storage.reserve(kind, (int) Math.min(Integer.MAX_VALUE, bytes));
+        Entry entry = entryOf(stored);
+        int bytes = entry.payload().length;
+        WriteKind needed = kind == WriteKind.REPAIR && stored.record().hasOnlyTombstones() ? WriteKind.RELIEF : kind;
+        if (storage.isDiskFull() && storage.header(KeySpace.LIVE, key) instanceof Storage.HeaderFound old) {
+            needed = needed.forSizes(old.payloadBytes(), bytes);
+        }
+        ReserveOutcome outcome = storage.reserve(needed, bytes);
         if (outcome instanceof Refused refused) {
+            if (refused.reason() == RefusalReason.TOO_LARGE) {
+                String sizes = "they need " + bytes + " bytes, and the limit is " + storage.maxRecordBytes();
+                storage.guard().report(Work.SIZE, key, sizes);
+            }
             return new Rejected(refused.reason());
         }
-        store(((Reserved) outcome).reservation(), cause, key, entryOf(stored), onDurable);
+        store(((Reserved) outcome).reservation(), cause, key, entry, onDurable);
         return Merged.MERGED;
     }
 }

@@ -61,6 +61,26 @@ public interface Storage {
      */
     ReserveOutcome reserve(WriteKind kind, int payloadBytes);
 
+    /** The largest payload that can be stored. */
+    default int maxRecordBytes() {
+        return Integer.MAX_VALUE;
+    }
+
+    /** Lowers a limit on a batch of records, so that the batch fits into a message like one large record. */
+    default int batchBytes(int wantedBytes) {
+        return Math.min(wantedBytes, maxRecordBytes() / 2);
+    }
+
+    /** Whether ordinary writes are rejected for lack of space. */
+    default boolean isDiskFull() {
+        return false;
+    }
+
+    /** Whether a second copy of a large part of the data could fill the disk. */
+    default boolean isDiskTight() {
+        return false;
+    }
+
     /** Describes the free and the required disk space, for disk-full error messages. */
     default String describeDiskSpace() {
         return "the disk is full";
@@ -142,12 +162,23 @@ public interface Storage {
         return first.items().isEmpty() && !first.failed();
     }
 
-    /** The purpose of a reservation. */
+    /** The purpose of a reservation. Each kind may use more of a full disk than the one before. */
     enum WriteKind {
-        /** A client's or a peer's new data. */
+        /** A client's or a peer's new data, which stops at the watermark. */
         ORDINARY,
-        /** Deletes, purges and repair, which are allowed above the disk watermark because they reduce data. */
-        RELIEF
+        /** Data that was acknowledged before: repair, delivered hints and retired copies. */
+        REPAIR,
+        /** Deletes and small changes of state. */
+        RELIEF,
+        /** Writes that free more than they need: removals, purges and deletes of large values. */
+        RECLAIM,
+        /** Records that compaction moves. */
+        COMPACTION;
+
+        /** The kind for a write that replaces a record. New data remains ordinary, however small it is. */
+        public WriteKind forSizes(long oldBytes, long newBytes) {
+            return this != ORDINARY && newBytes <= oldBytes / 2 ? RECLAIM : this;
+        }
     }
 
     /** Capacity reserved by {@link #reserve}. */

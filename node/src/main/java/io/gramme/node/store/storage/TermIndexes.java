@@ -1,7 +1,7 @@
 package io.gramme.node.store.storage;
 
-import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.isolation.KeyGuard;
+import io.gramme.node.base.isolation.Work;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;

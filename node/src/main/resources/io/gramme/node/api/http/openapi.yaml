@@ -2502,7 +2502,7 @@ paths:
       tags: [operations]
       operationId: transfers
       summary: Lists the partitions that are moving to this node or have moved away from it.
-      responses: {"200": {description: "`incoming` partitions with their `copiedPercent`, `retired` partitions, and the `bytesPerSecond` and `etaSeconds` of the last 30 seconds."}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {description: "`incoming` partitions with their `copiedPercent` and `state` (`disk-full` if paused), `retired` partitions, and the `bytesPerSecond` and `etaSeconds` of the last 30 seconds."}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /v1/admin/transfers, status: 200, contains: '"incoming"'}]
   /v1/admin/throttle:
     parameters: [{$ref: "#/components/parameters/node"}]

@@ -60,7 +60,7 @@ class UnresponsivePeerTest {
                 List::of,
                 () -> ReplicationLag.NONE,
                 () -> BackupStatus.OFF,
- List::of,
+                List::of,
                 new AdminServices.Quorum(OptionalInt.empty(), OptionalInt.empty()),
                 new HttpSettings("shop", 1_000, 1_000, "9.9", List.of()),
                 cluster.clock(0),

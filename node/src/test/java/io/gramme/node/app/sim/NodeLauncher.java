@@ -135,11 +135,14 @@ public record NodeLauncher(
                 new ReadMemory(READ_MEMORY_BYTES, metrics.admission()),
                 maxLevel,
                 spans,
-                process.keyFaults());
+                process.keyFaults(),
+                process.maxRecordBytes());
         Node node = Node.open(config, ports);
         opened.set(node);
         if (maxLevel.number() == 1) {
             transport.emulateFirstRelease();
+        } else if (maxLevel.number() < FeatureLevel.SUPPORTED.number()) {
+            transport.emulateSmallMessages();
         }
         transport.listen();
         node.start(new Addresses(advertisedAddress(-2), advertisedAddress(-1), advertisedAddress(0)), formerMembership);
@@ -174,11 +177,12 @@ public record NodeLauncher(
                         loop, process.timers(loop), transportSettings.resolvers.apply(loop), codec))
                 .toList();
         return new SimTransport(
-                process.openSockets(transportSettings.advertised.port(), executors),
-                process.clock(),
-                transportSettings.randomness,
-                loops,
-                transportSettings.metrics);
+                        process.openSockets(transportSettings.advertised.port(), executors),
+                        process.clock(),
+                        transportSettings.randomness,
+                        loops,
+                        transportSettings.metrics)
+                .withMaxRecordBytes(process.maxRecordBytes());
     }
 
     private String advertisedAddress(int portOffset) {

@@ -73,6 +73,10 @@ public final class SimProcess {
         return fatalHandler;
     }
 
+    int maxRecordBytes() {
+        return network.maxRecordBytes();
+    }
+
     KeyFaults keyFaults() {
         return network.keyFaults();
     }

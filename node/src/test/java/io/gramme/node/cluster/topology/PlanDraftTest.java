@@ -37,7 +37,8 @@ class PlanDraftTest {
                 first.voters(),
                 first.level());
         PlanDraft.Valid draft = (PlanDraft.Valid) PlanDraft.of(ring, List.of(edit));
-        return draft.view(List.of(), new SizeEstimates(Map.of(), Map.of(), 1)).warnings();
+        return draft.view(List.of(), new SizeEstimates(Map.of(), Map.of(), 1, 1))
+                .warnings();
     }
 
     private static JoiningNode node(int number) {

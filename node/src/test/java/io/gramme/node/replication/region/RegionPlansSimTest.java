@@ -92,6 +92,9 @@ class RegionPlansSimTest {
         assertThat(plan.path("nodes").findValuesAsText("node")).containsExactly("n4", "n5");
         assertThat(plan.path("moves").asInt()).isEqualTo(2 * 16);
         assertThat(plan.path("bytes").asLong()).isPositive();
+        fixture.runUntil(
+                "the new ring is published",
+                () -> fixture.node(1).views(0).current().ring().regions().isMultiRegion());
         JsonNode cluster = operator.clusterStatus();
         assertThat(cluster.path("regions").findValuesAsText("state")).containsExactly("serving", "filling");
         assertThat(cluster.path("members").findValuesAsText("region")).containsExactly("eu", "eu", "eu", "us", "us");

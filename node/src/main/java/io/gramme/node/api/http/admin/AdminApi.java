@@ -1,6 +1,5 @@
 package io.gramme.node.api.http.admin;
 
-import io.gramme.node.base.isolation.FailingKey;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.node.api.http.audit.AuditTrail;
@@ -13,6 +12,7 @@ import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.RequestIds;
 import io.gramme.node.api.http.exchange.RouteTable;
 import io.gramme.node.base.config.GrammeConfig.Permission;
+import io.gramme.node.base.isolation.FailingKey;
 import io.gramme.node.base.metrics.HttpMetrics;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.base.runtime.Worker;

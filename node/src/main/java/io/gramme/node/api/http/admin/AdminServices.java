@@ -1,7 +1,7 @@
 package io.gramme.node.api.http.admin;
 
-import io.gramme.node.base.isolation.FailingKey;
 import io.gramme.node.api.http.exchange.HttpSettings;
+import io.gramme.node.base.isolation.FailingKey;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.Worker;

@@ -1,14 +1,14 @@
 package io.gramme.node.api.http.admin;
 
-import java.nio.charset.StandardCharsets;
-import io.gramme.ring.Key;
 import io.gramme.node.base.isolation.FailingKey;
 import io.gramme.node.base.metrics.ClusterHealthSample;
 import io.gramme.node.base.metrics.ClusterHealthSample.MemberProblem;
 import io.gramme.node.cluster.backup.BackupStatus;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.replication.handoff.HintTarget;
+import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

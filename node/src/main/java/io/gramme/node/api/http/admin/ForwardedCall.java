@@ -152,7 +152,7 @@ public final class ForwardedCall implements Call {
 
     @Override
     public void respond(int status, byte @Nullable [] content) {
-        if (content != null && content.length > WireLimits.MAX_BODY_BYTES) {
+        if (content != null && content.length > WireLimits.MAX_PORTABLE_BODY_BYTES) {
             onInternalError(new IllegalStateException("response too large: " + content.length + " bytes"));
             return;
         }

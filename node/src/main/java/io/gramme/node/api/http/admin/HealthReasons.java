@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /** Lists the problems of an unhealthy cluster by member and region, each with a remedy for the operator. */
 final class HealthReasons {
@@ -55,6 +56,14 @@ final class HealthReasons {
                     add(reasons, member.name(), condition.text(), text, remedy(condition, member.name()));
                 }
             }
+            if (peer.conditions().contains(Condition.DISK_FULL) && isReceiving(ring, member)) {
+                add(
+                        reasons,
+                        member.name(),
+                        "move-paused",
+                        "cannot receive its new partitions, because its disk is full",
+                        "give it a larger disk, after which the move resumes; or cancel the move with gramme plan clear --cancel");
+            }
             for (PeerProblem problem : peer.problems()) {
                 add(
                         reasons,
@@ -74,6 +83,13 @@ final class HealthReasons {
                     "gramme plan join " + name + ", then gramme plan commit");
         }
         return reasons;
+    }
+
+    private static boolean isReceiving(Ring ring, Member member) {
+        Ring region = ring.seenFromRegion(member.region());
+        return IntStream.range(0, region.shape().partitions().count())
+                .anyMatch(partition -> region.target(partition).contains(member.index())
+                        && !region.isOwner(partition, member.index()));
     }
 
     private static void add(List<HealthReason> reasons, String member, String reason, String text, String remedy) {
@@ -133,7 +149,8 @@ final class HealthReasons {
     private static String remedy(Condition condition, String name) {
         return switch (condition) {
             case DISK_FULL ->
-                "gramme node compact " + name + " reclaims dead space; gramme node info " + name + " shows how much";
+                "gramme node compact " + name + " reclaims dead space; gramme node info " + name
+                        + " shows how much; a snapshot keeps deleted data on the disk; or add a node";
             case SHARD_STUCK -> "gramme debug bundle to save a thread dump, then gramme node restart on its machine";
             case RESTORED -> "gramme cluster events --node " + name + "; it needs a majority of the nodes";
             case UNTRUSTED ->

@@ -101,7 +101,7 @@ public final class OperatorRoutes implements AdminRoutes {
         }
         Task task = beginTask("compact", "");
         if (task != null) {
-            engine.compact((segments, bytes) -> ports.control()
+            engine.compactThoroughly((segments, bytes) -> ports.control()
                     .execute(() ->
                             task.markDone("the log has " + segments + " sealed segments of " + bytes + " bytes")));
         }

@@ -1,10 +1,10 @@
 package io.gramme.node.base.metrics.dropwizard;
 
-import io.gramme.node.base.metrics.ClusterHealthSample.KeyFailures;
-import java.util.List;
 import io.gramme.node.base.metrics.ClusterHealthSample;
+import io.gramme.node.base.metrics.ClusterHealthSample.KeyFailures;
 import io.gramme.node.base.metrics.ClusterHealthSample.MemberProblem;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 
 /** Publishes cluster health. A problem has a series only while it lasts, so a healthy cluster has none. */

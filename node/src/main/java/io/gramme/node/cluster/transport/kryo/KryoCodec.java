@@ -3,6 +3,7 @@ package io.gramme.node.cluster.transport.kryo;
 import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.Registration;
 import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.KryoBufferOverflowException;
 import com.esotericsoftware.kryo.io.Output;
 import io.gramme.node.cluster.transport.Message;
 import io.gramme.node.cluster.transport.MessageCodec;
@@ -54,6 +55,9 @@ public final class KryoCodec implements MessageCodec {
         } catch (RuntimeException failure) {
             kryo = newKryo();
             output = newOutput();
+            if (failure instanceof KryoBufferOverflowException) {
+                return TOO_LARGE;
+            }
             throw new IllegalArgumentException(
                     "cannot encode " + message.getClass().getSimpleName(), failure);
         }

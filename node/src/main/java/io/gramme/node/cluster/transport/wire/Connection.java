@@ -2,6 +2,7 @@ package io.gramme.node.cluster.transport.wire;
 
 import io.gramme.node.cluster.transport.HandshakePolicy.Verdict;
 import io.gramme.node.cluster.transport.Hello;
+import io.gramme.node.cluster.transport.Message;
 import io.gramme.node.cluster.transport.wire.FrameReader.PeerProtocolException;
 import io.gramme.node.cluster.transport.wire.PeerLog.Problem;
 import io.gramme.ring.NodeId;
@@ -96,6 +97,15 @@ final class Connection implements Pipe.Events {
     }
 
     // Sending
+
+    /** Whether the peer accepts a message of this encoded length. Logs it if not. Call it on the sender's loop. */
+    boolean accepts(Message message, int length, PeerLog log) {
+        int limit = shard.config().maxMessageBytes(handshake.version());
+        if (length > limit) {
+            log.warnTooLarge(remote(), message, limit, handshake.version() < HelloFrame.LARGE_RECORDS_VERSION);
+        }
+        return length <= limit;
+    }
 
     /** Whether the send buffers have space for a message of this length. */
     boolean hasCapacity(int length) {

@@ -26,6 +26,9 @@ record HelloFrame(int minVersion, int maxVersion, Hello hello, byte[] challenge,
     /** From version 2, streams are encrypted if there is a secret. The hello has the same layout as in version 1. */
     static final int ENCRYPTED_VERSION = 2;
 
+    /** From version 3, a message can carry the largest record that a node can store, and not just half of it. */
+    static final int LARGE_RECORDS_VERSION = 3;
+
     private static final int FIXED_BYTES = 4 + 1 + 1 + 16 + 16 + 8 * 8 + CHALLENGE_BYTES + 1;
     private static final int MAX_KEYS = 8;
     private static final byte[] KEY_ID = "key id".getBytes(StandardCharsets.US_ASCII);
@@ -59,7 +62,7 @@ record HelloFrame(int minVersion, int maxVersion, Hello hello, byte[] challenge,
             }
             int minVersion = in.get() & 0xff;
             int maxVersion = in.get() & 0xff;
-            if (minVersion > ENCRYPTED_VERSION || maxVersion < OLDEST_VERSION) {
+            if (minVersion > LARGE_RECORDS_VERSION || maxVersion < OLDEST_VERSION) {
                 // The remaining fields may have a different layout.
                 return new HelloFrame(minVersion, maxVersion, UNKNOWN_PEER, new byte[CHALLENGE_BYTES], List.of());
             }

@@ -105,6 +105,10 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
             return;
         }
         int length = shard.ports().codec().encodeToBuffer(message);
+        if (!open.accepts(message, length, shard.log())) {
+            shard.completeLater(onOutcome, new Failure.Refused(ShardTransport.TOO_LARGE));
+            return;
+        }
         Pending pending = open.hasCapacity(length) ? add(budgetMillis, onOutcome) : null;
         if (pending == null) {
             failOverloaded(onOutcome);
@@ -138,7 +142,8 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
         lastUsedMillis = shard.nowMillis();
         if (state == State.OPEN && allows(openConnection(), message)) {
             int length = shard.ports().codec().encodeToBuffer(message);
-            if (openConnection().hasCapacity(length)) {
+            if (openConnection().accepts(message, length, shard.log())
+                    && openConnection().hasCapacity(length)) {
                 openConnection().sendRequest(0, 0, shard.ports().codec().buffer(), length);
             }
         } else if (state == State.IDLE) {
@@ -251,6 +256,8 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
         int length = shard.ports().codec().encodeToBuffer(queued.message);
         if (!allows(open, queued.message)) {
             shard.complete(queued.pending.id, Unreachable.UNREACHABLE);
+        } else if (!open.accepts(queued.message, length, shard.log())) {
+            shard.complete(queued.pending.id, new Failure.Refused(ShardTransport.TOO_LARGE));
         } else if (!open.hasCapacity(length)) {
             shard.complete(queued.pending.id, Overloaded.OVERLOADED);
         } else {

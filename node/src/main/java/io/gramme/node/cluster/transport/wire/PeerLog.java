@@ -1,6 +1,8 @@
 package io.gramme.node.cluster.transport.wire;
 
 import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.cluster.transport.Message;
+import io.gramme.ring.Key;
 import java.util.HashMap;
 import java.util.Map;
 import org.slf4j.Logger;
@@ -17,6 +19,7 @@ final class PeerLog {
         HELLO_REFUSED,
         PLAIN,
         MALFORMED_MESSAGE,
+        TOO_LARGE,
         IDLE,
         NOT_READING,
         TOO_MANY_CONNECTIONS
@@ -29,6 +32,16 @@ final class PeerLog {
 
     PeerLog(Clock clock) {
         this.clock = clock;
+    }
+
+    void warnTooLarge(String remote, Message message, int limitBytes, boolean isOlderRelease) {
+        Key key = message.key();
+        warn(
+                Problem.TOO_LARGE,
+                remote,
+                "a message" + (key == null ? "" : " for key " + key.toString().replaceAll("\\p{Cntrl}", "?"))
+                        + " was not sent, because it exceeds the peer's limit of " + limitBytes + " bytes; "
+                        + (isOlderRelease ? "upgrade the peer, or " : "") + "resolve the key's siblings");
     }
 
     void warn(Problem problem, String remote, String message) {

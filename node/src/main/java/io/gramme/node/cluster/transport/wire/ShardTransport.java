@@ -3,6 +3,7 @@ package io.gramme.node.cluster.transport.wire;
 import io.gramme.node.base.metrics.TransportMetrics;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.transport.Failure;
+import io.gramme.node.cluster.transport.ForwardMessage.ForwardReply;
 import io.gramme.node.cluster.transport.HandshakePolicy.Verdict;
 import io.gramme.node.cluster.transport.Hello;
 import io.gramme.node.cluster.transport.Message;
@@ -22,6 +23,7 @@ import io.gramme.node.cluster.transport.wire.PeerLog.Problem;
 import io.gramme.node.cluster.transport.wire.PendingRequests.Pending;
 import io.gramme.ring.NodeId;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -36,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  * loop.
  */
 final class ShardTransport implements Transport, Connection.Owner {
+    /** Takes the place of a message that is too large for the peer. Every release decodes it. */
+    static final Refusal TOO_LARGE = new NotServed(Reason.UNSUPPORTED);
+
     private static final int CHECK_INTERVAL_MILLIS = 500;
     private static final int MAX_ADDRESS_LINKS = 64;
 
@@ -54,7 +59,7 @@ final class ShardTransport implements Transport, Connection.Owner {
     private Hello hello;
     private int inboundCount;
     private int oldestVersion = HelloFrame.OLDEST_VERSION;
-    private int newestVersion = HelloFrame.ENCRYPTED_VERSION;
+    private int newestVersion = HelloFrame.LARGE_RECORDS_VERSION;
     private String upgradeAdvice = Verdict.WRONG_VERSION.description();
     private boolean draining;
     private boolean closed;
@@ -365,14 +370,14 @@ final class ShardTransport implements Transport, Connection.Owner {
 
     /** Sends a reply from this shard over a connection that may belong to another shard. */
     void sendReply(Connection connection, long id, Message message) {
-        if (connection.shard() != this) {
-            handover.add(
-                    connection, id, id == 0 ? overloadedRefusal : ports.codec().encode(message));
-        } else if (id == 0) {
-            connection.sendReply(id, overloadedRefusal, 0);
-        } else {
-            int length = ports.codec().encodeToBuffer(message);
+        int length = id == 0 ? 0 : ports.codec().encodeToBuffer(message);
+        if (!connection.accepts(message, length, log)) {
+            // A forwarded write has been executed, so its sender must time out instead of being refused.
+            sendReply(connection, message instanceof ForwardReply ? 0 : id, TOO_LARGE);
+        } else if (connection.shard() == this) {
             connection.sendReply(id, ports.codec().buffer(), length);
+        } else {
+            handover.add(connection, id, Arrays.copyOf(ports.codec().buffer(), length));
         }
     }
 

@@ -11,6 +11,7 @@ import io.gramme.node.cluster.transport.WireLimits;
  * @param maxLargeBytes bytes of large messages queued for one peer
  * @param maxAssemblyBytes bytes of large messages being reassembled, across all peers
  * @param maxConnections inbound connections, however many nodes are known
+ * @param maxRecordBytes the largest record that a node can store, from which the limit on messages follows
  * @param timeouts keep-alive and retry timing
  */
 public record TransportConfig(
@@ -19,13 +20,14 @@ public record TransportConfig(
         int maxLargeBytes,
         int maxAssemblyBytes,
         int maxConnections,
+        int maxRecordBytes,
         Timeouts timeouts) {
     public TransportConfig {
         if (maxInFlightPerLink < 1 || maxBatchBytes < WireLimits.MAX_FRAME_BYTES || maxConnections < 1) {
             throw new IllegalArgumentException("transport bounds too small");
         }
-        if (Math.min(maxLargeBytes, maxAssemblyBytes) < WireLimits.MAX_MESSAGE_BYTES) {
-            throw new IllegalArgumentException("one large message must fit: " + WireLimits.MAX_MESSAGE_BYTES);
+        if (Math.min(maxLargeBytes, maxAssemblyBytes) < maxRecordBytes + marginBytes(maxRecordBytes)) {
+            throw new IllegalArgumentException("one message with a record of " + maxRecordBytes + " bytes must fit");
         }
     }
 
@@ -37,7 +39,30 @@ public record TransportConfig(
                 maxLargeBytes,
                 maxAssemblyBytes,
                 Math.min(maxConnections, max),
+                maxRecordBytes,
                 timeouts);
+    }
+
+    /** Returns a copy for smaller records, with its queues in the same proportion. */
+    public TransportConfig withMaxRecordBytes(int bytes) {
+        return new TransportConfig(
+                maxInFlightPerLink,
+                maxBatchBytes,
+                maxLargeBytes / (maxRecordBytes / bytes),
+                maxAssemblyBytes / (maxRecordBytes / bytes),
+                maxConnections,
+                bytes,
+                timeouts);
+    }
+
+    /** The largest message that a peer accepts: a record, and a margin for its key and the other fields. */
+    int maxMessageBytes(int protocolVersion) {
+        int recordBytes = protocolVersion >= HelloFrame.LARGE_RECORDS_VERSION ? maxRecordBytes : maxRecordBytes / 2;
+        return recordBytes + marginBytes(maxRecordBytes);
+    }
+
+    private static int marginBytes(int maxRecordBytes) {
+        return maxRecordBytes / 32 + WireLimits.MAX_MESSAGE_BYTES - WireLimits.MAX_BODY_BYTES;
     }
 
     /**
@@ -67,5 +92,11 @@ public record TransportConfig(
     }
 
     public static final TransportConfig DEFAULTS = new TransportConfig(
-            2048, 1 << 20, 36 << 20, 64 << 20, 1 << 14, new Timeouts(1_000, 3_000, 2_000, 6_000, 120_000, 100, 5_000));
+            2048,
+            1 << 20,
+            36 << 20,
+            68 << 20,
+            1 << 14,
+            32 << 20,
+            new Timeouts(1_000, 3_000, 2_000, 6_000, 120_000, 100, 5_000));
 }

@@ -104,7 +104,7 @@ final class PageScan {
         boolean visible = found.header().isVisibleAt(nowMillis);
         boolean readsRecord = withRecords || !visible;
         long addedBytes = name.length + (readsRecord ? found.payloadBytes() : 0L);
-        if (bytes > 0 && bytes + addedBytes > MAX_BYTES) {
+        if (bytes > 0 && bytes + addedBytes > storage.batchBytes(MAX_BYTES)) {
             return Outcome.FULL;
         }
         bytes += addedBytes;
@@ -112,12 +112,14 @@ final class PageScan {
                 ? read.entry().payload()
                 : null;
         long expiredSinceMillis = visible || payload == null
- ? -1 : storage.guard().attempt(Work.REQUEST, key, () -> expiredSince(payload), -1L);
+                ? -1
+                : storage.guard().attempt(Work.REQUEST, key, () -> expiredSince(payload), -1L);
         if (expiredSinceMillis >= 0) {
             cursor.markExpired(expiredSinceMillis);
         } else {
-            byte[] record =
-                    withRecords && payload != null && payload.length <= MAX_RECORD_BYTES ? toWireFormat(payload) : null;
+            byte[] record = withRecords && payload != null && payload.length <= storage.batchBytes(MAX_RECORD_BYTES)
+                    ? toWireFormat(payload)
+                    : null;
             entries.add(new Entry(name, found.header().versionHash(), found.payloadBytes(), visible, record));
         }
         return Outcome.DONE;

@@ -384,7 +384,7 @@ public final class ReadOperation implements RequestTimer.Timed {
         }
         LocalCopy.MergeResult mergeResult = shard.ownedCopy(store, route.partition(), key)
                 .receive(
-                        Storage.WriteKind.RELIEF,
+                        Storage.WriteKind.REPAIR,
                         ChangeCause.REPAIR,
                         repair.merged(),
                         durability -> onRepaired(repair.node(), meetsDurability(durability.isDurable())));

@@ -8,7 +8,6 @@ import io.gramme.node.cluster.transport.ReplicaSetVersion;
 import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.Request;
 import io.gramme.node.cluster.transport.RequestedQuorum;
-import io.gramme.node.cluster.transport.WireLimits;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.node.replication.coordinator.quorum.Route;
@@ -96,8 +95,7 @@ public final class Relays {
         long deadlineNanos =
                 nowNanos + Math.max(LIFETIME_NANOS, client == null ? 0 : client.deadlineNanos() - nowNanos);
         BudgetKey budgetKey = new BudgetKey(region.id(), payload.encoded.length >= LARGE_RECORD_BYTES);
-        boolean withinBudget = payload.encoded.length <= WireLimits.MAX_BODY_BYTES
-                && waitingBytes.getOrDefault(budgetKey, 0L) < budgetShareBytes();
+        boolean withinBudget = waitingBytes.getOrDefault(budgetKey, 0L) < budgetShareBytes();
         GatewayCall call = new GatewayCall(
                 this,
                 new GatewayCall.Target(region, payload.partition, payload.encoded.length, deadlineNanos, client),

@@ -23,7 +23,6 @@ import io.gramme.node.cluster.transport.ReplicaSetVersion;
 import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.Request;
 import io.gramme.node.cluster.transport.Transport.Responder;
-import io.gramme.node.cluster.transport.WireLimits;
 import io.gramme.node.replication.coordinator.shard.HintStore;
 import io.gramme.node.replication.coordinator.shard.LocalCopy;
 import io.gramme.node.replication.coordinator.shard.Shard;
@@ -385,10 +384,6 @@ public final class ReplicaService {
         }
         try {
             ValueBytes wire = RecordCodec.wireFormOf(found.entry().payload());
-            if (read.mode() == ReadMode.FULL && wire.length() > WireLimits.MAX_BODY_BYTES) {
-                // Concurrent large values can merge into a record that fits no message.
-                return new ReadUnreadable(false);
-            }
             if (read.mode() == ReadMode.FULL || wire.length() <= MAX_INLINE_RECORD_BYTES) {
                 return new ReadRecord(NO_HINTED_OWNERS, wire.toByteArray());
             }

@@ -1,8 +1,5 @@
 package io.gramme.node.replication.coordinator.service;
 
-import io.gramme.node.replication.coordinator.shard.Failures;
-import io.gramme.node.replication.coordinator.StrongRequest;
-import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.base.metrics.AdmissionMetrics.RequestOrigin;
 import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
 import io.gramme.node.base.metrics.CoordinatorMetrics.Result;
@@ -11,7 +8,10 @@ import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
+import io.gramme.node.replication.coordinator.StrongRequest;
 import io.gramme.node.replication.coordinator.StrongResult;
+import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.node.replication.coordinator.shard.Failures;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.ring.Epoch;
 import java.util.List;

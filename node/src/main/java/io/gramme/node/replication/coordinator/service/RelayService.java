@@ -1,6 +1,5 @@
 package io.gramme.node.replication.coordinator.service;
 
-import java.util.function.Consumer;
 import io.gramme.node.base.metrics.AdmissionMetrics.RequestOrigin;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.runtime.Invariants;
@@ -15,7 +14,6 @@ import io.gramme.node.cluster.transport.RelayMessage.RelayRead;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
 import io.gramme.node.cluster.transport.ReplicaSetVersion;
 import io.gramme.node.cluster.transport.Transport.Responder;
-import io.gramme.node.cluster.transport.WireLimits;
 import io.gramme.node.replication.coordinator.quorum.Quorums;
 import io.gramme.node.replication.coordinator.quorum.Route;
 import io.gramme.node.replication.coordinator.read.QuorumRead;
@@ -38,6 +36,7 @@ import io.gramme.ring.Member;
 import io.gramme.ring.NodeId;
 import io.gramme.ring.RegionState;
 import io.gramme.ring.Ring;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -180,10 +179,7 @@ final class RelayService {
         } else if (read.knownHash() != 0 && store.records().versionHash(record) == read.knownHash()) {
             return new RegionCopy(CopyStatus.SAME, NO_BYTES);
         }
-        byte[] encoded = RecordCodec.encode(record);
-        return encoded.length > WireLimits.MAX_BODY_BYTES
-                ? new RegionCopy(CopyStatus.QUORUM_MISSED, NO_BYTES)
-                : new RegionCopy(CopyStatus.DIFFERENT, encoded);
+        return new RegionCopy(CopyStatus.DIFFERENT, RecordCodec.encode(record));
     }
 
     private Ring ring() {

@@ -1,8 +1,8 @@
 package io.gramme.node.replication.coordinator.shard;
 
-import io.gramme.node.base.isolation.KeyGuard;
 import io.gramme.node.base.admission.AdmissionGate;
 import io.gramme.node.base.admission.ReadMemory;
+import io.gramme.node.base.isolation.KeyGuard;
 import io.gramme.node.base.metrics.CoordinatorMetrics;
 import io.gramme.node.base.requests.RecentRequests;
 import io.gramme.node.base.runtime.Clock;
@@ -62,6 +62,6 @@ public record CoordinatorPorts(
                 peerClockMillis,
                 recentRequests,
                 Tracer.OFF,
- KeyGuard.NONE);
+                KeyGuard.NONE);
     }
 }

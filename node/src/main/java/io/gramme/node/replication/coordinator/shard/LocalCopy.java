@@ -57,7 +57,7 @@ public interface LocalCopy {
             case READ_REPAIR, ANTI_ENTROPY -> ChangeCause.REPAIR;
             case TRANSFER -> ChangeCause.TRANSFER;
         };
-        return receive(addsData ? Storage.WriteKind.ORDINARY : Storage.WriteKind.RELIEF, cause, record, onDurable);
+        return receive(addsData ? Storage.WriteKind.ORDINARY : Storage.WriteKind.REPAIR, cause, record, onDurable);
     }
 
     /** The reason that a copy rejected a record. Nothing was changed. */

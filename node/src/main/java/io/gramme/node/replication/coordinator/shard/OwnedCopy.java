@@ -1,6 +1,5 @@
 package io.gramme.node.replication.coordinator.shard;
 
-import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;

@@ -305,7 +305,8 @@ public final class Shard {
         }
         requestsInFlight[node]++;
         int clampedMillis = (int) Math.max(1, Math.min(budgetMillis, WireLimits.MAX_BUDGET_MILLIS));
-        ports.transport().request(member.id(), request, clampedMillis, new OutcomeAdapter(member, request.key(), callback));
+        ports.transport()
+                .request(member.id(), request, clampedMillis, new OutcomeAdapter(member, request.key(), callback));
     }
 
     private final class OutcomeAdapter implements Transport.OnOutcome {

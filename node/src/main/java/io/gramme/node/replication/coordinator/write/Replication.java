@@ -351,7 +351,7 @@ final class Replication implements RequestTimer.Timed {
             apply(round.core.onDeadline());
         }
         finished = (round.core.hasResponded() && (round.core.hasAllResponses() || awaitsRing))
- || nowNanos - subject.deadlineNanos() > RequestTimer.MAX_OVERTIME_NANOS;
+                || nowNanos - subject.deadlineNanos() > RequestTimer.MAX_OVERTIME_NANOS;
         if (finished && !staleRingReplicas.isEmpty()) {
             storeHintForStaleRing();
         }

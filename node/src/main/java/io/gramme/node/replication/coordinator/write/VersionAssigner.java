@@ -33,12 +33,6 @@ import org.jspecify.annotations.Nullable;
  * operation on the key can interleave.
  */
 final class VersionAssigner {
-    /** Space for the siblings that a write replaces and retires, of which at most 8 are remembered. */
-    private static final int RETIRED_BYTES = 64 * (KeyRecord.MAX_RETIRED + 1) + 64;
-
-    /** Leaves room for the request ids that a restore adds to a full record, which still fits into one message. */
-    private static final long MAX_RESTORED_RECORD_BYTES = WriteApplier.MAX_RECORD_BYTES + (512 << 10);
-
     private static final int RETRY_AFTER_MILLIS = 100;
 
     private final Shard shard;
@@ -117,11 +111,10 @@ final class VersionAssigner {
             return new Refused(
                     refused(Reason.OVERLOADED, "waiting for a new counter range to be reserved", RETRY_AFTER_MILLIS));
         }
-        long bytes = RecordCodec.sizeBound(local)
-                + RecordCodec.sizeBound(write.content())
-                + 28L * write.context().size()
-                + RETIRED_BYTES;
-        Storage.WriteKind kind = write.content().tombstone() ? Storage.WriteKind.RELIEF : Storage.WriteKind.ORDINARY;
+        long bytes = WriteApplier.sizeBoundAfter(local, write);
+        Storage.WriteKind kind = write.content().tombstone()
+                ? Storage.WriteKind.RELIEF.forSizes(RecordCodec.sizeBound(local), bytes)
+                : Storage.WriteKind.ORDINARY;
         LocalCopy.ReserveResult reserveResult = copy.reserve(kind, (int) Math.min(bytes, Integer.MAX_VALUE));
         Reservation reservation = reserveResult.reservation();
         return reservation == null
@@ -171,7 +164,7 @@ final class VersionAssigner {
                 tag,
                 Shard.siblingsModeOf(bucket, local),
                 request.options().scaleLimit(WriteApplier.MAX_SIBLINGS),
-                request.options().mode().isRestore() ? MAX_RESTORED_RECORD_BYTES : WriteApplier.MAX_RECORD_BYTES);
+                shard.settings.maxWrittenBytes(request.options()));
     }
 
     static RequestFailure storageFailure(LocalCopy.Refusal refusal, ShardStore store, Route route) {

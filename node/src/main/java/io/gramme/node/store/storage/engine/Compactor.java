@@ -1,5 +1,6 @@
 package io.gramme.node.store.storage.engine;
 
+import io.gramme.node.store.storage.log.LogPosition;
 import io.gramme.node.store.storage.log.SegmentFile;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -45,7 +46,7 @@ final class Compactor {
             return;
         }
         surveying = true;
-        SegmentSelector selector = new SegmentSelector(context);
+        SegmentSelector selector = new SegmentSelector(context, this::requestedLiveRatio);
         int[] pendingReplies = {shardCompactors.size()};
         shardCompactors.forEach(shard -> shard.reportUsage(usage -> {
             selector.add(usage);
@@ -64,13 +65,15 @@ final class Compactor {
             chosen.segment().movedBytes = selector.liveBytes(chosen.segment());
             relocation = new Relocation(context, shardCompactors, chosen, () -> onRelocationEnded(chosen.segment()));
         }
+        context.diskPressure().tight = selector.isDiskTight();
+        context.diskPressure().reclaiming = relocation != null || selector.hasPendingDeletion();
         if (relocation != null) {
             relocation.proceed();
         }
         if (surveyAgain) {
             surveyAgain = false;
             checkForWork();
-        } else if (relocation == null && !selector.isOldestPendingDeletion()) {
+        } else if (relocation == null && !selector.hasPendingDeletion()) {
             completeRequests();
         }
     }
@@ -90,7 +93,7 @@ final class Compactor {
 
     private void applyBackpressure(SegmentSelector selector) {
         CompactionBacklog backlog = selector.backlog();
-        context.setCompactionUrgent(backlog.isUrgent());
+        context.setCompactionUrgent(backlog.isUrgent() || selector.isDiskFull());
         if (backlog.limitsWriters()) {
             context.writeAllowance().startLimiting(context.settings().log().segmentBytes());
         } else {
@@ -114,6 +117,15 @@ final class Compactor {
         }
     }
 
+    /** The live ratio below which a request wants a segment rewritten. Later segments are not part of it. */
+    private double requestedLiveRatio(SegmentCatalog.Segment segment) {
+        double ratio = 0;
+        for (Request request : requests) {
+            ratio = segment.number < LogPosition.segment(request.position) ? Math.max(ratio, request.liveRatio) : ratio;
+        }
+        return ratio;
+    }
+
     /** Called when compaction is idle. Notifies the requests whose position a durable manifest has reached. */
     private void completeRequests() {
         long minPosition = context.manifest().current().minPosition();
@@ -131,10 +143,12 @@ final class Compactor {
     /** An operator's request to compact everything written so far. Confined to the background executor. */
     final class Request {
         private final Engine.CompactionListener listener;
+        private final double liveRatio;
         private int pendingShards;
         private long position = Long.MAX_VALUE;
 
-        Request(int shards, Engine.CompactionListener listener) {
+        Request(int shards, double liveRatio, Engine.CompactionListener listener) {
+            this.liveRatio = liveRatio;
             this.listener = listener;
             this.pendingShards = shards;
         }

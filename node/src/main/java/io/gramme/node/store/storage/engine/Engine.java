@@ -146,7 +146,12 @@ public final class Engine {
         ShardStorage storage = new ShardStorage(
                 settings.partitions(),
                 new ShardStorage.Components(
-                        log, segmentReader, ownedGroups, context::onIndexDamage, context.writeAllowance()),
+                        log,
+                        segmentReader,
+                        ownedGroups,
+                        context::onIndexDamage,
+                        context.writeAllowance(),
+                        context.diskPressure()),
                 loop,
                 ports);
         List<GroupMaintenance> shardMaintenance = ownedGroups.stream()
@@ -294,7 +299,15 @@ public final class Engine {
      * lets the compactor reclaim the segments that are dead enough. Callable from any thread.
      */
     public void compact(CompactionListener listener) {
-        Compactor.Request request = compactor.new Request(settings.shards(), listener);
+        compact(compactor.new Request(settings.shards(), 0, listener));
+    }
+
+    /** Like {@link #compact}, and also rewrites the segments that are mostly live. */
+    public void compactThoroughly(CompactionListener listener) {
+        compact(compactor.new Request(settings.shards(), SegmentSelector.THOROUGH_LIVE_RATIO, listener));
+    }
+
+    private void compact(Compactor.Request request) {
         context.writer().seal(() -> {
             for (int shard = 0; shard < settings.shards(); shard++) {
                 List<GroupMaintenance> shardMaintenance = maintenance.get(shard);
@@ -426,9 +439,10 @@ public final class Engine {
         }
 
         @Override
-        public void onSealed(int segment, int endOffset) {
+        public void onSealed(int segment, int endOffset, int framingBytes) {
             ports.background().execute(() -> {
                 context.segments().onSealed(segment, endOffset);
+                context.segments().get(segment).framingBytes = framingBytes;
                 compactor.checkForWork();
             });
         }
@@ -440,6 +454,7 @@ public final class Engine {
 
         @Override
         public void onDiskSpace(DiskSpaceState diskSpace) {
+            ports.background().execute(() -> compactor.checkForWork());
             forEachShard((storage, groups) -> {
                 storage.log().onDiskSpace(diskSpace);
                 if (diskSpace.isFull()) {

@@ -30,6 +30,7 @@ final class EngineContext {
     private final List<Runnable> deferredDeletions = new ArrayList<>();
     private final Set<String> busySnapshots = new HashSet<>();
     private final WriteAllowance writeAllowance = new WriteAllowance();
+    private final DiskPressure diskPressure = new DiskPressure();
     private boolean compactionUrgent;
     private int deletionHolds;
     private boolean halted;
@@ -125,14 +126,17 @@ final class EngineContext {
         return writeAllowance;
     }
 
-    /** The free disk space below the high watermark, or {@link Long#MAX_VALUE} if it is unknown. */
-    long headroomBytes() {
+    /** Any thread. */
+    DiskPressure diskPressure() {
+        return diskPressure;
+    }
+
+    /** The volume's space. Its total is 0 if it is unknown. */
+    Files.Space space() {
         try {
-            Files.Space space = ports.files().space();
-            long requiredBytes = settings.log().disk().ordinaryFreeBytes(space.totalBytes());
-            return space.totalBytes() == 0 ? Long.MAX_VALUE : Math.max(0, space.freeBytes() - requiredBytes);
+            return ports.files().space();
         } catch (IOException e) {
-            return Long.MAX_VALUE;
+            return new Files.Space(0, 0);
         }
     }
 

@@ -71,6 +71,8 @@ final class GroupMaintenance {
         if (diskFullChecks >= MIN_DISK_FULL_CHECKS && unflushedLogBytes() >= DISK_FULL_FLUSH_BYTES) {
             diskFullChecks = 0;
             advanceTo(log.committedEnd());
+        } else if (!flushing) {
+            mergeIfDue();
         }
     }
 
@@ -238,9 +240,16 @@ final class GroupMaintenance {
         if (build == null) {
             build = group.index().planMergeOfRemovals(oldestSegment, removalFilter);
         }
+        boolean isFull = log.diskSpace().isFull();
+        if (build == null && isFull && group.index().mayHaveStaleEntries()) {
+            build = group.index().planFullMerge(removalFilter);
+        }
         if (build != null) {
             RunBuild planned = build;
-            long entries = group.index().inputEntries(planned);
+            // On a full disk, even small merges take turns.
+            long entries = Math.max(
+                    group.index().inputEntries(planned),
+                    isFull ? context.settings().smallMergeEntries() + 1 : 0);
             Runnable start = () -> step(planned, new ActiveBuild(context.nowNanos(), null, entries), 0);
             context.background().execute(() -> context.merges().submit(entries, start));
         }

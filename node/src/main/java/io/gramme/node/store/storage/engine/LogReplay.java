@@ -1,10 +1,7 @@
 package io.gramme.node.store.storage.engine;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.util.function.Supplier;
-import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.isolation.KeyGuard;
+import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.store.storage.IndexEntry;
 import io.gramme.node.store.storage.IndexKey;
@@ -21,7 +18,10 @@ import io.gramme.ring.Partitions;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Applies frames to the groups' indexes in log order during recovery.

@@ -20,6 +20,9 @@ final class SegmentCatalog {
         final Files.ReadFile file;
         /** The segment's length once it is sealed; 0 while it is active. */
         int bytes;
+        /** The part of its length that a rewrite would need again; 0 if an earlier process wrote it. */
+        int framingBytes;
+
         /** Whether part of the segment or of its index is unreadable. It is then kept until it has no live frames. */
         boolean damaged;
         /** Whether its removals were released, which happens once it is the oldest segment. */

@@ -1,9 +1,14 @@
 package io.gramme.node.store.storage.engine;
 
+import io.gramme.node.base.runtime.Files;
 import io.gramme.node.store.storage.RunRemovals;
+import io.gramme.node.store.storage.log.DiskSpaceState;
 import io.gramme.node.store.storage.log.LogPosition;
+import io.gramme.node.store.storage.log.SegmentFile;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,10 +25,20 @@ import org.jspecify.annotations.Nullable;
  *       though it is mostly live.
  * </ol>
  *
+ * <p>The threshold rises as the disk fills, because deletes and moved partitions free a small part of every segment. Such
+ * costly segments are relocated one at a time, and not while a snapshot links to them, which would free nothing.
+ *
  * <p>Removals therefore remain a small part of the stored data, and each of their bytes causes at most
  * {@value #MAX_MOVE_RATIO} bytes to be moved.
  */
 final class SegmentSelector {
+    static final double THOROUGH_LIVE_RATIO = 0.95;
+
+    private static final double FULL_DISK_LIVE_RATIO = 0.98;
+
+    /** The headroom, as a fraction of the space above the watermark, below which the disk counts as full. */
+    private static final double FULL_DISK_HEADROOM = 0.1;
+
     private static final int MAX_MOVE_RATIO = 16;
     /** The approximate size of a removal in the log and the index together. */
     private static final long REMOVAL_BYTES = 100;
@@ -40,10 +55,18 @@ final class SegmentSelector {
      */
     private final List<SegmentCatalog.Segment> flushed;
 
+    private final ToDoubleFunction<SegmentCatalog.Segment> requestedLiveRatio;
+    private final Files.Space space;
+    private final long requiredBytes;
+    private @Nullable Set<String> linkedSegments;
     private long committedEnd;
+    private long indexBytes;
 
-    SegmentSelector(EngineContext context) {
+    SegmentSelector(EngineContext context, ToDoubleFunction<SegmentCatalog.Segment> requestedLiveRatio) {
         this.context = context;
+        this.requestedLiveRatio = requestedLiveRatio;
+        this.space = context.space();
+        this.requiredBytes = context.settings().log().disk().ordinaryFreeBytes(space.totalBytes());
         this.flushed =
                 context.segments().sealedBefore(context.manifest().current().minPosition());
     }
@@ -55,7 +78,7 @@ final class SegmentSelector {
      * @param removals the removals of each of its sorted runs
      * @param committedEnd the log position up to which it has committed
      */
-    record ShardUsage(List<LiveBytes> live, List<RunRemovals> removals, long committedEnd) {}
+    record ShardUsage(List<LiveBytes> live, List<RunRemovals> removals, long committedEnd, long indexBytes) {}
 
     /** The action to take on a segment. */
     enum Action {
@@ -70,6 +93,7 @@ final class SegmentSelector {
     void add(ShardUsage usage) {
         live.addAll(usage.live());
         removals.addAll(usage.removals());
+        indexBytes += usage.indexBytes();
         committedEnd = Math.max(committedEnd, usage.committedEnd());
     }
 
@@ -114,7 +138,30 @@ final class SegmentSelector {
         long unitBytes =
                 Math.max(settings.maxUnflushedLogBytes(), 4L * settings.log().segmentBytes());
         return new CompactionBacklog(
-                bytes, unflushedBytes, liveBytes, context.headroomBytes(), Math.min(unitBytes, MAX_UNIT_BYTES));
+                bytes, unflushedBytes, liveBytes, headroomBytes(), Math.min(unitBytes, MAX_UNIT_BYTES));
+    }
+
+    /** The free disk space below the high watermark, or {@link Long#MAX_VALUE} if it is unknown. */
+    private long headroomBytes() {
+        return space.totalBytes() == 0 ? Long.MAX_VALUE : Math.max(0, space.freeBytes() - requiredBytes);
+    }
+
+    boolean isDiskFull() {
+        return headroomBytes() < FULL_DISK_HEADROOM * requiredBytes;
+    }
+
+    boolean isDiskTight() {
+        return headroomBytes() < Math.min(space.totalBytes() / 4, logBytes() / 2);
+    }
+
+    private long logBytes() {
+        return context.segments().all().stream()
+                .mapToLong(segment -> segment.bytes)
+                .sum();
+    }
+
+    boolean hasPendingDeletion() {
+        return context.segments().all().stream().anyMatch(segment -> segment.deletableAfterPosition > 0);
     }
 
     /** The next segment and action, or {@code null} if there is nothing to do. */
@@ -125,7 +172,7 @@ final class SegmentSelector {
             return new Selection(oldest, Action.RELEASE_REMOVALS, committedEnd);
         }
         SegmentCatalog.Segment candidate = bestCandidate(flushed);
-        if (candidate == null && oldest != null && hasRemovalBacklog(oldest)) {
+        if (candidate == null && oldest != null && hasRemovalBacklog(oldest) && liveBytes(oldest) <= movableBytes()) {
             candidate = oldest;
         }
         return candidate == null ? null : new Selection(candidate, Action.RELOCATE, committedEnd);
@@ -143,7 +190,7 @@ final class SegmentSelector {
     }
 
     /** Whether the oldest segment is about to be deleted, after which the removals of the next can be released. */
-    boolean isOldestPendingDeletion() {
+    private boolean isOldestPendingDeletion() {
         SegmentCatalog segments = context.segments();
         return segments.exists(segments.oldest()) && segments.get(segments.oldest()).deletableAfterPosition > 0;
     }
@@ -155,16 +202,57 @@ final class SegmentSelector {
     private SegmentCatalog.@Nullable Segment bestCandidate(List<SegmentCatalog.Segment> sealed) {
         SegmentCatalog.Segment best = null;
         boolean skipsRemovals = isOldestPendingDeletion() && !context.isCompactionUrgent();
-        double bestRatio = context.settings().liveRatio();
+        boolean allowsCostly = !hasPendingDeletion();
+        double pressureRatio = liveRatioUnderPressure();
+        long movableBytes = movableBytes();
+        double bestRatio = 1;
         for (SegmentCatalog.Segment segment : sealed) {
-            double ratio = (double) liveBytes(segment) / segment.bytes;
-            boolean eligible = segment.deletableAfterPosition == 0 && !segment.damaged;
-            if (eligible && ratio < bestRatio && !(skipsRemovals && removalsIn(segment.number) > 0)) {
+            long liveBytes = liveBytes(segment);
+            double ratio = (double) liveBytes / segment.bytes;
+            boolean eligible = segment.deletableAfterPosition == 0 && !segment.damaged && liveBytes <= movableBytes;
+            if (!eligible || ratio >= bestRatio) {
+                continue;
+            }
+            double costlyRatio = Math.max(pressureRatio, requestedLiveRatio.applyAsDouble(segment));
+            boolean worthwhile = ratio < context.settings().liveRatio()
+                    ? !(isDiskFull() && isLinked(segment))
+                    : allowsCostly
+                            && liveBytes < costlyRatio * (segment.bytes - segment.framingBytes)
+                            && !isLinked(segment);
+            if (worthwhile && !(skipsRemovals && removalsIn(segment.number) > 0)) {
                 best = segment;
                 bestRatio = ratio;
             }
         }
         return best;
+    }
+
+    /** Rises from the configured ratio once the headroom is smaller than the space above the watermark. */
+    private double liveRatioUnderPressure() {
+        double configured = context.settings().liveRatio();
+        if (headroomBytes() >= requiredBytes) {
+            return configured;
+        }
+        double pressure = Math.min(1, (1 - (double) headroomBytes() / requiredBytes) / (1 - FULL_DISK_HEADROOM));
+        return configured + pressure * (FULL_DISK_LIVE_RATIO - configured);
+    }
+
+    /** The live bytes that can be copied and indexed again. A relocation that stops halfway frees nothing. */
+    private long movableBytes() {
+        if (space.totalBytes() == 0) {
+            return Long.MAX_VALUE;
+        }
+        long usableBytes = space.freeBytes()
+                - DiskSpaceState.compactionFloorBytes(
+                        context.settings().log().disk().reserveBytes(space.totalBytes()));
+        return (long) (usableBytes / (1 + Math.min(1, (double) indexBytes / Math.max(1, logBytes()))));
+    }
+
+    private boolean isLinked(SegmentCatalog.Segment segment) {
+        if (linkedSegments == null) {
+            linkedSegments = Snapshot.linkedSegments(context.ports().files());
+        }
+        return linkedSegments.contains(SegmentFile.path(segment.number));
     }
 
     private long removalsIn(int segment) {
@@ -178,11 +266,8 @@ final class SegmentSelector {
                 .mapToLong(run -> run.countIn(
                         number -> number > oldest.number && context.segments().exists(number)))
                 .sum();
-        long logBytes = context.segments().all().stream()
-                .mapToLong(segment -> segment.bytes)
-                .sum();
         long bytes = waitingRemovals * REMOVAL_BYTES;
         return bytes >= context.settings().log().segmentBytes() / MIN_SEGMENT_DIVISOR
-                && bytes >= logBytes / MAX_MOVE_RATIO;
+                && bytes >= logBytes() / MAX_MOVE_RATIO;
     }
 }

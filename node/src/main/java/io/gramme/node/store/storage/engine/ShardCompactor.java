@@ -63,7 +63,8 @@ final class ShardCompactor {
                     groups.stream()
                             .flatMap(group -> group.index().removals().stream())
                             .toList(),
-                    storage.log().committedEnd());
+                    storage.log().committedEnd(),
+                    groups.stream().mapToLong(group -> group.index().runBytes()).sum());
             context.background().execute(() -> reply.accept(usage));
         });
     }
@@ -128,7 +129,7 @@ final class ShardCompactor {
         }
 
         private void onAttempted(ShardLog log, List<Frame> deferred) {
-            if (log.refusalReason(WriteKind.RELIEF, 0) == RefusalReason.STOPPED) {
+            if (log.refusalReason(WriteKind.COMPACTION, 0) == RefusalReason.STOPPED) {
                 return;
             }
             if (deferred.isEmpty()) {
@@ -144,7 +145,7 @@ final class ShardCompactor {
         /** Returns {@code false} if the frame is live but cannot be copied now. */
         private boolean tryMove(ShardLog log, Frame frame) {
             GroupStore group = groupOf(frame);
-            if (group == null || log.refusalReason(WriteKind.RELIEF, 0) == RefusalReason.STOPPED) {
+            if (group == null || log.refusalReason(WriteKind.COMPACTION, 0) == RefusalReason.STOPPED) {
                 return true;
             }
             byte[] indexKey = IndexKey.of(storage.partitions(), frame.keySpace(), frame.key());
@@ -160,7 +161,7 @@ final class ShardCompactor {
             }
             // Wait for a newer write of this key: a copy appended after a removal would outlive that removal.
             boolean newerInFlight = group.pending(indexKey) != null;
-            if (newerInFlight || log.refusalReason(WriteKind.RELIEF, 0) != null) {
+            if (newerInFlight || log.refusalReason(WriteKind.COMPACTION, 0) != null) {
                 return false;
             }
             moveOrRelease(log, group, indexKey, entry, frame);

@@ -1,7 +1,7 @@
 package io.gramme.node.store.storage.engine;
 
-import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.isolation.KeyGuard;
+import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.FileRange;
 import io.gramme.node.base.runtime.Files;

@@ -1,7 +1,7 @@
 package io.gramme.node.store.storage.engine;
 
-import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.isolation.KeyGuard;
+import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.metrics.StorageMetrics;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Invariants;
@@ -43,6 +43,7 @@ final class ShardStorage implements Storage, MerkleTrees {
     private final StorageMetrics metrics;
     private final ShardPrefetcher prefetcher;
     private final WriteAllowance allowance;
+    private final DiskPressure pressure;
     private ShardNameIndex names = ShardNameIndex.NONE;
     private @Nullable GroupedTermIndexes terms;
     private KeyGuard guard = KeyGuard.NONE;
@@ -60,7 +61,8 @@ final class ShardStorage implements Storage, MerkleTrees {
             SegmentReader segmentReader,
             List<GroupStore> ownedGroups,
             DamageListener damageListener,
-            WriteAllowance allowance) {}
+            WriteAllowance allowance,
+            DiskPressure pressure) {}
 
     /** A single-use reservation of payload bytes. */
     private static final class ShardReservation implements Reservation {
@@ -74,6 +76,7 @@ final class ShardStorage implements Storage, MerkleTrees {
 
     ShardStorage(Partitions partitions, Components components, SerialExecutor loop, EnginePorts ports) {
         this.allowance = components.allowance();
+        this.pressure = components.pressure();
         this.partitions = partitions;
         this.clock = ports.meter().clock();
         this.metrics = ports.meter().metrics().get();
@@ -341,12 +344,30 @@ final class ShardStorage implements Storage, MerkleTrees {
             countRefusal(RefusalReason.OVERLOADED);
             return new Refused(RefusalReason.OVERLOADED);
         }
-        if (kind == WriteKind.ORDINARY && !allowance.tryAcquire(payloadBytes + TYPICAL_FRAME_OVERHEAD_BYTES)) {
+        boolean waitsForCompaction = kind == WriteKind.ORDINARY
+                ? !allowance.tryAcquire(payloadBytes + TYPICAL_FRAME_OVERHEAD_BYTES)
+                : log.diskSpace().isInReserve() && pressure.reclaiming;
+        if (waitsForCompaction) {
             metrics.refused(StorageMetrics.RefusalReason.COMPACTION_BEHIND);
             return new Refused(RefusalReason.OVERLOADED);
         }
         log.reserve(payloadBytes);
         return new Reserved(new ShardReservation(payloadBytes));
+    }
+
+    @Override
+    public int maxRecordBytes() {
+        return log.maxPayloadBytes();
+    }
+
+    @Override
+    public boolean isDiskFull() {
+        return log.diskSpace().isFull();
+    }
+
+    @Override
+    public boolean isDiskTight() {
+        return pressure.tight || isDiskFull();
     }
 
     @Override
@@ -386,7 +407,11 @@ final class ShardStorage implements Storage, MerkleTrees {
         GroupStore group = group(key);
         int frameBytes = ShardLog.putFrameBytes(key, payloadBytes);
         byte[] indexKey = IndexKey.of(partitions, space, key);
-        append(new PendingWrite(group, indexKey, entry, frameBytes, guarded(key, onDurable)), space, key, reservedBytes);
+        append(
+                new PendingWrite(group, indexKey, entry, frameBytes, guarded(key, onDurable)),
+                space,
+                key,
+                reservedBytes);
     }
 
     private OnDurable guarded(Key key, OnDurable onDurable) {

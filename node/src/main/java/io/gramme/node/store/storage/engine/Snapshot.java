@@ -8,8 +8,10 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 
 /**
@@ -103,6 +105,21 @@ final class Snapshot {
         } catch (IOException e) {
             abort(e);
         }
+    }
+
+    /** The paths of the segments that a snapshot links to, as far as the snapshots can be listed. */
+    static Set<String> linkedSegments(Files files) {
+        Set<String> paths = new HashSet<>();
+        try {
+            for (String name : files.list(DIRECTORY)) {
+                for (String segment : files.list(DIRECTORY + "/" + name + "/" + SegmentFile.DIRECTORY)) {
+                    paths.add(SegmentFile.DIRECTORY + "/" + segment);
+                }
+            }
+        } catch (IOException e) {
+            return paths;
+        }
+        return paths;
     }
 
     private void addRuns(GroupState group) throws IOException {

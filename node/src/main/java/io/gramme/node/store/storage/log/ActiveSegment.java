@@ -16,6 +16,7 @@ final class ActiveSegment {
     private Files.@Nullable AppendFile file;
     private int segment;
     private int forcedOffset;
+    private int framingBytes;
 
     ActiveSegment(LogSettings settings, Files files, LogListener listener, int firstSegment) {
         this.settings = settings;
@@ -51,6 +52,7 @@ final class ActiveSegment {
      */
     long append(ShardBatch batch) throws IOException {
         long base = position();
+        framingBytes += batch.framingBytes;
         ByteBuffer buffer = batch.buffer();
         FrameFormat.putBatchFrame(buffer, base, forcedOffset, crc);
         int end = buffer.position();
@@ -84,6 +86,7 @@ final class ActiveSegment {
         files.forceDirectory(SegmentFile.DIRECTORY);
         file = created;
         segment = next;
+        framingBytes = FrameFormat.SEGMENT_FRAME_BYTES + FrameFormat.SEAL_FRAME_BYTES;
         forcedOffset = FrameFormat.SEGMENT_FRAME_BYTES;
         listener.onSegment(next, files.open(path));
     }
@@ -97,6 +100,6 @@ final class ActiveSegment {
         force();
         file().close();
         file = null;
-        listener.onSealed(segment, forcedOffset);
+        listener.onSealed(segment, forcedOffset, framingBytes);
     }
 }

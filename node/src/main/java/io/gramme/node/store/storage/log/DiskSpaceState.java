@@ -9,13 +9,17 @@ import java.util.Locale;
  *
  * @param space the result of the last check
  * @param requiredBytes the free space that ordinary writes require
+ * @param reserveBytes the part of that space in which only deletes and the work that reclaims their space may write
  */
-public record DiskSpaceState(Level level, Files.Space space, long requiredBytes) {
+public record DiskSpaceState(Level level, Files.Space space, long requiredBytes, long reserveBytes) {
     /** The state before the first check. */
-    static final DiskSpaceState UNKNOWN = new DiskSpaceState(Level.AMPLE, new Files.Space(0, 0), 0);
+    static final DiskSpaceState UNKNOWN = new DiskSpaceState(Level.AMPLE, new Files.Space(0, 0), 0, 0);
 
     /** Hysteresis: a full disk accepts ordinary writes again once a tenth more than the limit is free. */
     private static final int HYSTERESIS_DIVISOR = 10;
+
+    /** No segment is deleted before all index groups have been flushed, which takes at least a page for each. */
+    private static final long FLUSH_BYTES = 2 << 20;
 
     private static final double MIB = 1 << 20;
 
@@ -25,7 +29,7 @@ public record DiskSpaceState(Level level, Files.Space space, long requiredBytes)
         AMPLE,
         /** Above the watermark: only deletes, purges, repair and compaction. */
         RELIEF_ONLY,
-        /** No writes. */
+        /** Only writes that free space at once. */
         NONE
     }
 
@@ -33,16 +37,40 @@ public record DiskSpaceState(Level level, Files.Space space, long requiredBytes)
     static DiskSpaceState of(LogSettings.DiskLimits limits, Files.Space space, DiskSpaceState previous) {
         long limitBytes = limits.ordinaryFreeBytes(space.totalBytes());
         long thresholdBytes = previous.level == Level.AMPLE ? limitBytes : limitBytes + limitBytes / HYSTERESIS_DIVISOR;
-        if (space.outOfInodes() || space.freeBytes() < limits.reserveBytes(space.totalBytes())) {
-            return new DiskSpaceState(Level.NONE, space, thresholdBytes);
-        }
-        return new DiskSpaceState(
-                space.freeBytes() < thresholdBytes ? Level.RELIEF_ONLY : Level.AMPLE, space, thresholdBytes);
+        long reserveBytes = limits.reserveBytes(space.totalBytes());
+        Level level = space.freeBytes() < thresholdBytes ? Level.RELIEF_ONLY : Level.AMPLE;
+        boolean exhausted = space.outOfInodes() || space.freeBytes() < floorBytes(reserveBytes, 2);
+        return new DiskSpaceState(exhausted ? Level.NONE : level, space, thresholdBytes, reserveBytes);
     }
 
-    /** Whether a write of this kind is accepted. */
-    public boolean accepts(WriteKind kind) {
-        return level == Level.AMPLE || (level == Level.RELIEF_ONLY && kind == WriteKind.RELIEF);
+    /**
+     * Whether a write is accepted. Each kind leaves space for the kinds after it, so that a node can never fill its disk
+     * beyond recovery.
+     */
+    public boolean accepts(WriteKind kind, long bytes) {
+        long floorBytes = switch (kind) {
+            case ORDINARY -> Long.MAX_VALUE;
+            case REPAIR -> (requiredBytes + reserveBytes) / 2;
+            case RELIEF -> floorBytes(reserveBytes, 2);
+            case RECLAIM -> floorBytes(reserveBytes, 8);
+            case COMPACTION -> compactionFloorBytes(reserveBytes);
+        };
+        return level == Level.AMPLE || (!space.outOfInodes() && space.freeBytes() - bytes >= floorBytes);
+    }
+
+    /** The free space that no write may use. */
+    public static long compactionFloorBytes(long reserveBytes) {
+        return floorBytes(reserveBytes, 16);
+    }
+
+    private static long floorBytes(long reserveBytes, int divisor) {
+        long flushBytes = Math.min(FLUSH_BYTES, reserveBytes / 2);
+        return flushBytes + (reserveBytes - flushBytes) / divisor;
+    }
+
+    /** Whether writes would take space that compaction may need. */
+    public boolean isInReserve() {
+        return space.freeBytes() < reserveBytes;
     }
 
     /** Whether ordinary writes are rejected. */

@@ -7,8 +7,8 @@ public interface LogListener {
     /** A new segment was created and is readable. None of its frames commits before this call. */
     void onSegment(int segment, Files.ReadFile file);
 
-    /** A segment was sealed at this offset and is durable. */
-    void onSealed(int segment, int endOffset);
+    /** A segment was sealed at this offset and is durable. {@code framingBytes} of it belong to no record. */
+    void onSealed(int segment, int endOffset, int framingBytes);
 
     /**
      * The log is fsynced up to this position. Called only with {@link SyncMode#INTERVAL}; other modes fsync commits.

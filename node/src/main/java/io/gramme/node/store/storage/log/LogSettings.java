@@ -54,7 +54,7 @@ public record LogSettings(
         }
         return new LogSettings(
                 sync,
-                (int) Math.min(segmentBytes, Math.max(MIN_SEGMENT_BYTES, reserve / 2)),
+                (int) Math.min(segmentBytes, Math.max(MIN_SEGMENT_BYTES, reserve / 4)),
                 batchBytes,
                 Math.min(outstandingBytes, Math.max(MIN_SEGMENT_BYTES, reserve / 2 / shards)),
                 (int) Math.min(maxPayloadBytes, Math.max(MIN_SEGMENT_BYTES, reserve / 2)),
@@ -67,7 +67,7 @@ public record LogSettings(
      * The limits at which the disk counts as full.
      *
      * @param ordinaryFreeFraction the fraction of the volume that must be free for ordinary writes, 0..1
-     * @param maxReserveBytes deletes, repair and compaction require half of that fraction, but at most this many bytes
+     * @param maxReserveBytes the limit on the reserve, which is otherwise half of that fraction
      */
     public record DiskLimits(double ordinaryFreeFraction, long maxReserveBytes) {
         public static final DiskLimits DEFAULT = new DiskLimits(0.10, 256L << 20);
@@ -77,7 +77,7 @@ public record LogSettings(
             return (long) (volumeBytes * ordinaryFreeFraction);
         }
 
-        /** The free space that deletes, repair and compaction leave for the index and the node's small files. */
+        /** The free space that is kept for deletes and for the work that reclaims their space. */
         public long reserveBytes(long volumeBytes) {
             return Math.min(maxReserveBytes, ordinaryFreeBytes(volumeBytes) / 2);
         }

@@ -287,7 +287,7 @@ public final class LogWriter {
         bytesSinceSpaceCheck = 0;
         Files.Space space = files.space();
         long reserve = settings.disk().reserveBytes(space.totalBytes());
-        spaceCheckBytes = Math.max(1, Math.min(SPACE_CHECK_BYTES, reserve / 4));
+        spaceCheckBytes = Math.max(1, Math.min(SPACE_CHECK_BYTES, reserve / 8));
         DiskSpaceState previous = diskSpace;
         diskSpace = DiskSpaceState.of(settings.disk(), space, previous);
         if (diskSpace.level() != previous.level()) {

@@ -22,6 +22,9 @@ final class ShardBatch {
 
     long forceEndNanos;
 
+    /** The bytes that belong to no record. */
+    int framingBytes;
+
     ShardBatch() {
         clear();
     }
@@ -35,6 +38,7 @@ final class ShardBatch {
         Arrays.fill(callbacks, 0, frameCount, null);
         frameCount = 0;
         reservedBytes = 0;
+        framingBytes = FrameFormat.BATCH_FRAME_BYTES;
         forceStartNanos = 0;
         forceEndNanos = 0;
     }

@@ -72,7 +72,7 @@ public final class ShardLog {
         if (payloadBytes > settings.maxPayloadBytes()) {
             return RefusalReason.TOO_LARGE;
         }
-        if (!diskSpace.accepts(kind)) {
+        if (!diskSpace.accepts(kind, payloadBytes)) {
             return RefusalReason.DISK_FULL;
         }
         return outstandingBytes > 0 && outstandingBytes + reservedBytes(payloadBytes) > settings.outstandingBytes()
@@ -101,6 +101,10 @@ public final class ShardLog {
 
     private static long reservedBytes(int payloadBytes) {
         return (long) payloadBytes + FrameFormat.HEADER_BYTES + FrameFormat.MAX_OVERHEAD_BYTES;
+    }
+
+    public int maxPayloadBytes() {
+        return settings.maxPayloadBytes();
     }
 
     /** Whether appends are waiting for their commit. */
@@ -155,6 +159,7 @@ public final class ShardLog {
         FrameType type = hasRecord ? FrameType.MOVED_PUT : FrameType.MOVED_REMOVE;
         int start = FrameFormat.begin(buffer, type, frame.sequence());
         buffer.putLong(frame.position());
+        currentBatch.framingBytes += FrameFormat.SOURCE_BYTES;
         FrameFormat.putKey(buffer, frame.keySpace(), frame.key());
         if (hasRecord) {
             FrameFormat.putHeader(buffer, frame.recordHeader());

@@ -7,6 +7,7 @@ import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.SeededRandomness;
 import io.gramme.node.cluster.transport.GossipMessage.PushPull;
 import io.gramme.node.cluster.transport.Message;
+import io.gramme.node.cluster.transport.MessageCodec;
 import io.gramme.node.cluster.transport.MessageCodec.MalformedMessage;
 import io.gramme.node.cluster.transport.PurgeMessage;
 import io.gramme.node.cluster.transport.Refusal;
@@ -198,8 +199,8 @@ class KryoCodecTest {
         assertThat(((PushPull) codec.decode(bytes, 0, bytes.length)).body()).isEqualTo(body);
         codec.encode(MessageSamples.ALL.get(1));
         assertThat(codec.buffer().length).isLessThan(1 << 20);
-        assertThatThrownBy(() -> new PushPull(new byte[WireLimits.MAX_BODY_BYTES + 1]))
-                .isInstanceOf(IllegalArgumentException.class);
+        assertThat(codec.encodeToBuffer(new PushPull(new byte[WireLimits.MAX_MESSAGE_BYTES])))
+                .isEqualTo(MessageCodec.TOO_LARGE);
     }
 
     private static String hex(byte[] bytes) {

@@ -7,6 +7,7 @@ import io.gramme.node.base.runtime.sim.SimExecutor;
 import io.gramme.node.base.runtime.sim.SimLoop;
 import io.gramme.node.cluster.transport.PeerAddress;
 import io.gramme.node.cluster.transport.wire.NameLookup;
+import io.gramme.node.cluster.transport.wire.TransportConfig;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -30,6 +31,7 @@ public final class SimNetwork {
     private final EventListener listener;
     private final MessageLevels messageLevels = new MessageLevels();
     private final KeyFaults keyFaults = new KeyFaults();
+    private int maxRecordBytes = TransportConfig.DEFAULTS.maxRecordBytes();
     private final Map<String, SimSockets> listening = new TreeMap<>();
     private final TreeSet<String> unpowered = new TreeSet<>();
     private final Map<Direction, Link> links = new TreeMap<>();
@@ -56,6 +58,15 @@ public final class SimNetwork {
         this.loop = loop;
         this.randomness = randomness;
         this.listener = listener;
+    }
+
+    /** Scales down the limits on records and messages of the nodes that start from now on. */
+    public void limitRecords(int bytes) {
+        maxRecordBytes = bytes;
+    }
+
+    public int maxRecordBytes() {
+        return maxRecordBytes;
     }
 
     /** The faults that all nodes on this network share, as they share their records. */

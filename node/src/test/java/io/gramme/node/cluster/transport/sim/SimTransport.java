@@ -32,6 +32,7 @@ public final class SimTransport {
     private final Randomness randomness;
     private final List<Loop> loops;
     private final TransportMetrics metrics;
+    private TransportConfig config = TransportConfig.DEFAULTS;
     private @Nullable WireTransport transport;
 
     /**
@@ -49,6 +50,12 @@ public final class SimTransport {
         this.randomness = randomness;
         this.loops = List.copyOf(loops);
         this.metrics = metrics;
+    }
+
+    /** Lowers the limit on messages. Call it before {@link #create}. */
+    public SimTransport withMaxRecordBytes(int bytes) {
+        config = config.withMaxRecordBytes(bytes);
+        return this;
     }
 
     /** Creates the transport. Called once. */
@@ -75,7 +82,7 @@ public final class SimTransport {
                         .putLong(challenges.nextLong())
                         .array(),
                 metrics,
-                TransportConfig.DEFAULTS);
+                config);
         transport =
                 new WireTransport(ports, shards, resolvers.get(Shards.CONTROL).datagrams(sockets.datagrams()), hello);
         return transport;
@@ -84,6 +91,11 @@ public final class SimTransport {
     /** Emulates the first release, which supports neither TLS nor protocol version 2. Call it before listening. */
     public void emulateFirstRelease() {
         FirstRelease.emulate(Objects.requireNonNull(transport));
+    }
+
+    /** Emulates a release before 0.6, whose messages carry only half of the largest record. Call it before listening. */
+    public void emulateSmallMessages() {
+        FirstRelease.emulateSmallMessages(Objects.requireNonNull(transport));
     }
 
     /** Starts to accept messages from peers. The handlers must be set. */

@@ -165,7 +165,8 @@ final class TestNode implements AutoCloseable {
                 NEVER_MILLIS,
                 backoffMillis,
                 backoffMillis);
-        return new TransportConfig(64, 1 << 20, 36 << 20, 40 << 20, 32, timeouts);
+        return new TransportConfig(
+                64, 1 << 20, 36 << 20, 40 << 20, 32, TransportConfig.DEFAULTS.maxRecordBytes(), timeouts);
     }
 
     /** Waits for a condition, with a limit that only a failing test reaches. */

@@ -8,4 +8,9 @@ public final class FirstRelease {
     public static void emulate(WireTransport transport) {
         transport.limitVersion(HelloFrame.OLDEST_VERSION);
     }
+
+    /** Limits a transport to the protocol of releases 0.2 to 0.5. */
+    public static void emulateSmallMessages(WireTransport transport) {
+        transport.limitVersion(HelloFrame.ENCRYPTED_VERSION);
+    }
 }

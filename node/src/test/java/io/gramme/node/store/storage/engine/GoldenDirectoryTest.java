@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gramme.node.api.http.DocumentNode;
 import io.gramme.node.api.http.SimHttpCluster;
 import io.gramme.node.app.RegionFixture;
+import io.gramme.node.base.isolation.KeyGuard;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.sim.Crash;
 import io.gramme.node.base.runtime.sim.SimFiles;
@@ -105,7 +106,8 @@ class GoldenDirectoryTest {
                     .fill(
                             fixture.itemIndex(TermFixture.BY_A_AND_B),
                             key,
-                            fixture.storage().read(KeySpace.LIVE, key));
+                            fixture.storage().read(KeySpace.LIVE, key),
+                            KeyGuard.NONE);
         }
         fixture.put(TermFixture.item(8), "{'a':'x','b':true}");
         fixture.store.flush();

@@ -1,0 +1,246 @@
+package io.gramme.node.replication.rebalance;
+
+import static io.gramme.node.app.RingChangeFixture.get;
+import static io.gramme.node.app.RingChangeFixture.put;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.api.http.admin.SimHealth;
+import io.gramme.node.app.Node;
+import io.gramme.node.app.NodeInspector;
+import io.gramme.node.app.RingChangeFixture;
+import io.gramme.node.app.SimCluster;
+import io.gramme.node.app.SimCluster.Process;
+import io.gramme.node.base.isolation.FailingKey;
+import io.gramme.node.base.isolation.Work;
+import io.gramme.node.cluster.membership.WriteBlock;
+import io.gramme.node.cluster.topology.PlanEdit;
+import io.gramme.node.cluster.topology.PlanResult;
+import io.gramme.node.replication.coordinator.Mutation;
+import io.gramme.node.replication.coordinator.ReadResult;
+import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.ring.Key;
+import io.gramme.ring.Ring;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** All owners of a key reach a limit together: the size of a record, a defect in its handling, or a full disk. */
+@Tag("full")
+class LimitsSimTest {
+    private static final int MAX_RECORD_BYTES = 128 << 10;
+    private static final int DISK_BYTES = 64 << 20;
+    private static final String LARGE_VALUE = "v".repeat(100_000);
+
+    private final SimCluster cluster = new SimCluster(79);
+    private final List<Process> nodes = new ArrayList<>();
+
+    private void start(int number, long diskBytes) throws Exception {
+        SimCluster.Spec spec = new SimCluster.Spec("n" + number, 6972 + 100 * number, RingChangeFixture.PORTS);
+        spec.files.setCapacity(diskBytes);
+        nodes.add(cluster.start(spec.with("repair.interval", "10s")));
+    }
+
+    private void startThree(long diskBytes) throws Exception {
+        for (int number = 1; number <= 3; number++) {
+            start(number, diskBytes);
+        }
+        RingChangeFixture.awaitServing(cluster, nodes);
+    }
+
+    private Process startFourth(long diskBytes) throws Exception {
+        start(4, diskBytes);
+        cluster.runUntil("the new node has the ring", () -> nodes.get(3).ring() != null);
+        cluster.run(Duration.ofSeconds(2));
+        return nodes.get(3);
+    }
+
+    private void commitJoin() {
+        RingChangeFixture.commit(cluster, nodes.get(0), RingChangeFixture.joinPlan(nodes.get(3)));
+    }
+
+    /** Writes one value to each owner while none can reach another, and returns the keys. */
+    private List<Key> writeSiblings(int valueBytes) {
+        nodes.forEach(node -> cluster.partition(
+                List.of(node.spec.address),
+                nodes.stream()
+                        .filter(other -> other != node)
+                        .map(other -> other.spec.address)
+                        .toList()));
+        cluster.run(Duration.ofSeconds(20));
+        List<Key> keys =
+                IntStream.range(0, 4).mapToObj(i -> Key.of("b", "large" + i)).toList();
+        for (Key key : keys) {
+            for (Process node : nodes) {
+                assertThat(put(cluster, node, key, node.spec.name + "v".repeat(valueBytes), 1))
+                        .isInstanceOf(WriteResult.Written.class);
+            }
+        }
+        cluster.net.heal();
+        cluster.run(Duration.ofSeconds(60));
+        return keys;
+    }
+
+    private static List<FailingKey> failingKeys(Process node) {
+        return new NodeInspector(node.node).failingKeys();
+    }
+
+    private int siblingCount(Process coordinator, Key key) {
+        return ((ReadResult.Found) get(cluster, coordinator, key, 3))
+                .view()
+                .siblings()
+                .size();
+    }
+
+    private static boolean isFull(Process node) {
+        return node.node.publisher().writeBlocks().contains(WriteBlock.DISK_FULL);
+    }
+
+    private int fillDisks() {
+        int count = 0;
+        for (; !nodes.stream().allMatch(LimitsSimTest::isFull); count++) {
+            put(cluster, nodes.get(count % 3), Key.of("b", "k" + count), LARGE_VALUE, 1);
+        }
+        return count;
+    }
+
+    private void delete(Key key) {
+        WriteRequest request = new WriteRequest(
+                key, new Mutation.Delete(0, true), null, null, WriteRequest.Options.DEFAULT, 2_000, "delete");
+        List<WriteResult> results = new ArrayList<>();
+        nodes.get(0)
+                .node
+                .control()
+                .execute(() -> nodes.get(0).node.coordinator(0).execute(request, results::add));
+        cluster.runUntil("the delete has a result", () -> !results.isEmpty());
+        assertThat(results.get(0)).isInstanceOf(WriteResult.Written.class);
+    }
+
+    @AfterEach
+    void noNodeHasStopped() {
+        nodes.forEach(node -> assertThat(node.fatalFaults).isEmpty());
+    }
+
+    @Test
+    void movesARecordThatIsLargerThanAnyWriteMayMakeIt() throws Exception {
+        cluster.net.limitRecords(MAX_RECORD_BYTES);
+        startThree(Long.MAX_VALUE);
+        List<Key> keys = writeSiblings(MAX_RECORD_BYTES * 3 / 10);
+        Process fourth = startFourth(Long.MAX_VALUE);
+
+        commitJoin();
+
+        RingChangeFixture.awaitBalanced(cluster, nodes);
+        keys.forEach(key -> assertThat(siblingCount(fourth, key)).isEqualTo(3));
+    }
+
+    @Test
+    void reportsAKeyBeyondTheStorageLimitUntilItIsDeleted() throws Exception {
+        cluster.net.limitRecords(MAX_RECORD_BYTES);
+        startThree(Long.MAX_VALUE);
+        List<Key> keys = writeSiblings(MAX_RECORD_BYTES * 4 / 10);
+        assertThat(nodes.stream().flatMap(node -> failingKeys(node).stream()).map(FailingKey::key))
+                .containsAll(keys);
+        assertThat(SimHealth.reasons(nodes.get(0).node).toString()).contains("cannot process or store");
+        keys.forEach(key -> assertThat(siblingCount(nodes.get(0), key)).isEqualTo(3));
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            keys.forEach(this::delete);
+            cluster.run(Duration.ofSeconds(40));
+        }
+
+        nodes.forEach(node -> assertThat(failingKeys(node)).isEmpty());
+        keys.forEach(key -> assertThat(get(cluster, nodes.get(1), key, 3)).isInstanceOf(ReadResult.NotFound.class));
+    }
+
+    @Test
+    void aKeyWhoseTransferThrowsHoldsUpOnlyItsOwnPartition() throws Exception {
+        startThree(Long.MAX_VALUE);
+        List<Key> keys =
+                IntStream.range(0, 40).mapToObj(i -> Key.of("b", "k" + i)).toList();
+        keys.forEach(key -> put(cluster, nodes.get(0), key, "v", 3));
+        Process fourth = startFourth(Long.MAX_VALUE);
+        commitJoin();
+        Ring ring = nodes.get(0).knownRing();
+        Key failing = keys.stream()
+                .filter(key -> ring.target(ring.partition(key)).contains(3))
+                .findFirst()
+                .orElseThrow();
+        cluster.net.keyFaults().inject((work, key) -> work == Work.TRANSFER && key.equals(failing));
+
+        cluster.run(Duration.ofSeconds(40));
+
+        assertThat(fourth.node.rebalancer().transfers().incoming())
+                .extracting(TransferStatus.Progress::partition)
+                .containsExactly(ring.partition(failing));
+        assertThat(failingKeys(fourth)).extracting(FailingKey::key).containsExactly(failing);
+        assertThat(get(cluster, fourth, failing, null)).isInstanceOf(ReadResult.Found.class);
+        cluster.net.keyFaults().heal();
+        RingChangeFixture.awaitBalanced(cluster, nodes);
+        assertThat(failingKeys(fourth)).isEmpty();
+    }
+
+    @Test
+    void aJoinMakesAFullClusterWritable() throws Exception {
+        startThree(DISK_BYTES);
+        int count = fillDisks();
+        startFourth(DISK_BYTES);
+
+        commitJoin();
+
+        RingChangeFixture.awaitBalanced(cluster, nodes);
+        cluster.runUntil(
+                "every node has freed a sixth of its disk",
+                () -> nodes.stream().allMatch(node -> node.spec.files.space().freeBytes() > DISK_BYTES / 4));
+        assertThat(put(cluster, nodes.get(0), Key.of("b", "new"), LARGE_VALUE, 3))
+                .isInstanceOf(WriteResult.Written.class);
+        for (int i = 0; i < count - 10; i++) {
+            assertThat(get(cluster, nodes.get(3), Key.of("b", "k" + i), null)).isInstanceOf(ReadResult.Found.class);
+        }
+    }
+
+    @Test
+    void deletingATenthOfTheKeysMakesAFullClusterWritable() throws Exception {
+        startThree(DISK_BYTES);
+        int count = fillDisks();
+
+        for (int i = 0; i < count; i += 10) {
+            delete(Key.of("b", "k" + i));
+        }
+
+        cluster.runUntil("no disk is full", () -> nodes.stream().noneMatch(LimitsSimTest::isFull));
+    }
+
+    @Test
+    void aMoveToASmallDiskIsForeseenAndPauses() throws Exception {
+        startThree(Long.MAX_VALUE);
+        IntStream.range(0, 400).forEach(i -> put(cluster, nodes.get(0), Key.of("b", "k" + i), LARGE_VALUE, 3));
+        Process fourth = startFourth(24 << 20);
+        List<PlanResult> plans = new ArrayList<>();
+        Node first = nodes.get(0).node;
+        first.control().execute(() -> first.rebalancer().plans().stage(new PlanEdit.Join("n4"), plans::add));
+        cluster.runUntil("the plan is staged", () -> !plans.isEmpty());
+        assertThat(((PlanResult.Staged) plans.get(0)).plan().warnings())
+                .singleElement()
+                .asString()
+                .contains("n4 would need", "below its watermark");
+
+        commitJoin();
+        cluster.runUntil("the disk is full", () -> isFull(fourth));
+        cluster.run(Duration.ofSeconds(30));
+        long arrivedBytes = fourth.node.rebalancer().transfers().arrivedBytes();
+        cluster.run(Duration.ofSeconds(30));
+
+        assertThat(fourth.node.rebalancer().transfers().arrivedBytes()).isEqualTo(arrivedBytes);
+        assertThat(fourth.node.rebalancer().transfers().incoming())
+                .extracting(TransferStatus.Progress::state)
+                .contains("disk-full");
+        assertThat(SimHealth.reasons(first).toString()).contains("cannot receive its new partitions");
+        fourth.spec.files.setCapacity(DISK_BYTES);
+        RingChangeFixture.awaitBalanced(cluster, nodes);
+    }
+}
