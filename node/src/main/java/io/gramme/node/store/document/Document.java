@@ -41,6 +41,7 @@ final class Document {
      */
     final Map<Field, List<Sibling>> hiddenEntries = new HashMap<>();
 
+    final ExpiredEntries expired = new ExpiredEntries();
     final DoubledPatches doubledPatches;
 
     Document(KeyRecord record, long nowMillis) {
@@ -66,6 +67,8 @@ final class Document {
                 root.at(path).entries.add(sibling);
             } else if (sibling.entry() == null && live) {
                 convert(sibling);
+            } else if (path != null) {
+                expired.add(sibling);
             }
         }
     }

@@ -41,6 +41,7 @@ public final class DocumentEditor {
     private long dotCounter;
     private long hlc;
     private int evictedReceiptCount;
+    private long keepsExpiredAfterMillis = Long.MAX_VALUE;
     /** Whether the last patch outlasted its own TTL while it waited. The next one must not inherit that expiry. */
     private boolean lastPatchExpired;
 
@@ -195,6 +196,15 @@ public final class DocumentEditor {
                 && !document.doubledPatches.isDoubled(receipt));
     }
 
+    /**
+     * Keeps the expired entries that another owner may have renewed.
+     *
+     * @param readStartMillis as for {@link #dropOldReceipts}, or 0 if there was no such read
+     */
+    public void keepEntriesThatExpiredAfter(long readStartMillis) {
+        keepsExpiredAfterMillis = readStartMillis;
+    }
+
     /** Whether any patch was applied. */
     public boolean hasChanged() {
         return hlc != base.hlc();
@@ -213,6 +223,7 @@ public final class DocumentEditor {
         evictedReceiptCount += PatchReceipts.evict(document, actor, this::issueDot);
         List<Sibling> siblings = document.fieldEntries();
         long lastCounter = document.convertedRegisterCounts.isEmpty() ? dotCounter : storePlainValues(siblings);
+        document.expired.addRetained(siblings, base, keepsExpiredAfterMillis);
         siblings.addAll(neededResets(siblings));
         document.hiddenEntries.values().forEach(siblings::addAll);
         siblings.addAll(document.receipts);

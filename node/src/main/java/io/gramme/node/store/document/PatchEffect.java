@@ -43,6 +43,9 @@ final class PatchEffect {
 
     private final List<Sibling> resets = new ArrayList<>(0);
     private final List<Dot> droppedHidden = new ArrayList<>(0);
+
+    /** Select the expired entries that the patch would remove if they had been renewed. */
+    private final List<Predicate<Sibling>> overwritten = new ArrayList<>();
     /** The entries that the patch has dropped, including hidden ones. */
     final List<Sibling> dropped = new ArrayList<>(0);
 
@@ -99,6 +102,7 @@ final class PatchEffect {
         expiryMillis = creates || patch.renews() ? edit.expiryMillis() : Document.expiryOf(document.fieldEntries());
         if (patch.replaces()) {
             clear(document.root);
+            overwrite(List.of());
         }
         if (patch.renews()) {
             renew(document.root);
@@ -116,6 +120,7 @@ final class PatchEffect {
             swapEntries();
             return refused;
         }
+        overwritten.forEach(selected -> document.expired.removeIf(selected.and(this::isSeen)));
         if (!droppedHidden.isEmpty()) {
             Set<Dot> dots = new HashSet<>(droppedHidden);
             document.hiddenEntries.values().forEach(hidden -> hidden.removeIf(sibling -> dots.contains(sibling.dot())));
@@ -142,6 +147,9 @@ final class PatchEffect {
 
     private void change(Patch.FieldChange change) {
         List<String> path = change.path();
+        if (change.replaces() || change.merge() instanceof Patch.Unset) {
+            overwrite(path);
+        }
         if (change.merge() instanceof Patch.Unset) {
             removeAt(path, () -> clear(open(path, null, Access.UNSET)));
             return;
@@ -151,6 +159,10 @@ final class PatchEffect {
             clear(field);
         }
         merge(field, path, change.merge());
+    }
+
+    private void overwrite(List<String> path) {
+        overwritten.add(entry -> ExpiredEntries.isAtOrBelow(entry, path));
     }
 
     /** Runs a removal, and keeps the object that has thereby lost its last field. */
@@ -180,6 +192,7 @@ final class PatchEffect {
             return;
         }
         clear(field);
+        overwrite(path);
         if (change instanceof Patch.Assign assign) {
             grownPath = path;
             put(field, ++writeCounter, new Register(path, assign.json()));
@@ -202,6 +215,7 @@ final class PatchEffect {
         Field set = open(path, Kind.SET, Access.REMOVE);
         Set<String> removed = new HashSet<>(elements);
         drop(set, sibling -> isElement(sibling, removed));
+        overwritten.add(entry -> isElement(entry, removed) && path.equals(Field.pathOf(entry.entry())));
         Set<String> inArray = new LinkedHashSet<>();
         for (Sibling sibling : set.entries) {
             if (sibling.entry() instanceof Register register && Kind.of(register) == Kind.SET && isSeen(sibling)) {
@@ -275,7 +289,12 @@ final class PatchEffect {
     }
 
     private boolean mayContinue(Sibling sibling, Share share) {
-        return sibling.content().expiryMillis() == expiryMillis && !document.isClosed(sibling, share);
+        return sibling.content().expiryMillis() == expiryMillis
+                && !document.isClosed(sibling, share)
+                && !document.expired.anyMatch(entry -> entry.entry() instanceof Share later
+                        && later.path().equals(share.path())
+                        && entry.dot().actor() == sibling.dot().actor()
+                        && entry.dot().compareTo(sibling.dot()) > 0);
     }
 
     /**

@@ -41,6 +41,13 @@ class RegionDocumentSimTest {
         return fixture.http.data(node).request("PATCH", "/v1/kv/b/doc", headers, body);
     }
 
+    private void patchWithTtl(int node, String json, int seconds) {
+        Map<String, String> headers = Map.of("Content-Type", "application/vnd.gramme.patch+json");
+        byte[] body = json.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
+        RegionPurgeFixture.assertSuccess(
+                fixture.http.data(node).request("PATCH", "/v1/kv/b/doc?ttl=" + seconds + "s", headers, body));
+    }
+
     private void increment(int node, String id) {
         RegionPurgeFixture.assertSuccess(patch(node, "{'inc':{'':1}}", "Idempotency-Key", id));
     }
@@ -83,6 +90,22 @@ class RegionDocumentSimTest {
 
         purgeFixture.runUntil("the document is folded", () -> receiptCount(0) == 1 && receiptCount(1) == 1);
         assertConvergesTo(2_400, 0, 1);
+    }
+
+    @Test
+    void aPatchInALaggingRegionDoesNotUndoARenewal() {
+        bootstrap("eu:3,us:3");
+        patchWithTtl(0, "{'inc':{'':5}}", 20);
+        assertConvergesTo(5, ALL_NODES);
+        fixture.cut("us");
+        patchWithTtl(0, "{'renew':true}", 3600);
+        fixture.run(Duration.ofSeconds(25));
+        patchWithTtl(3, "{'inc':{'':1}}", 3600);
+        assertThat(purgeFixture.get(3, "doc").text()).isEqualTo("1");
+
+        fixture.heal();
+
+        assertConvergesTo(6, ALL_NODES);
     }
 
     @Test

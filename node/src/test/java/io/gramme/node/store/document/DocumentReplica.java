@@ -116,6 +116,9 @@ final class DocumentReplica {
 
     // Writes
 
+    /** Whether patches keep the expired entries that another owner may have renewed. */
+    boolean keepsExpired;
+
     Result apply(Edit edit) {
         return apply(edit, false);
     }
@@ -126,6 +129,9 @@ final class DocumentReplica {
         ActorMarker marker = new WriteApplier(identity, actorNumbers).markerFor(base, CausalContext.EMPTY);
         DocumentEditor editor = new DocumentEditor(
                 base.record(), marker.actor(), clock.millis, clock.featureLevel >= FeatureLevel.PATCH_CONTEXTS);
+        if (keepsExpired) {
+            editor.keepEntriesThatExpiredAfter(afterReadOfAll ? clock.millis : 0);
+        }
         lastTimestamp = clock.nextTimestamp(skewMillis, editor.timestampFloor());
         Result result = editor.apply(edit, lastTimestamp);
         if (editor.hasChanged()) {

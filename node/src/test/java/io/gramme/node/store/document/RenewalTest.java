@@ -4,6 +4,7 @@ import static io.gramme.node.store.document.DocumentReplica.ABSENT;
 import static io.gramme.node.store.document.DocumentReplica.parse;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.store.causality.DocumentEntry;
 import io.gramme.node.store.causality.DocumentEntry.Share;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.Sibling;
@@ -60,6 +61,41 @@ class RenewalTest {
         patch(a, "{'renew':true,'unset':['/gone'],'inc':{'/n':2}}", 60);
 
         assertLastsUntil(60, "{'n':8}");
+    }
+
+    @Test
+    void aPatchAfterTheOldExpiryChangesOnlyWhatItNames() {
+        b.keepsExpired = true;
+        patch(a, "{'merge':{'kept':1,'set':1,'unset':1,'array':[1,2]},'add':{'/s':[1,2]},'inc':{'/n':5}}", 10);
+        patch(a, "{'remove':{'/array':[2]}}", 10);
+        b.receive(a);
+        patch(a, RENEW, 60);
+        clock.millis += 10_000;
+
+        patch(b, "{'merge':{'set':2},'unset':['/unset'],'remove':{'/s':[2]},'inc':{'/n':1}}", 60);
+
+        assertThat(b.get()).isEqualTo("{'n':1,'set':2}");
+        assertLastsUntil(60, "{'array':[1],'kept':1,'n':6,'s':[1],'set':2}");
+    }
+
+    @Test
+    void keepsFewExpiredGenerationsAndNoneAfterAReadOfAllOwners() {
+        a.keepsExpired = true;
+        for (int window = 1; window <= 10; window++) {
+            patch(a, "{'inc':{'':1}}", window);
+            clock.millis += 1_000;
+        }
+        assertThat(shareCount(a)).isEqualTo(ExpiredEntries.MAX_EXPIRY_TIMES + 1);
+
+        a.apply(new Edit(parse(Format.OPERATIONS, "{'inc':{'':1}}"), null, null, 0, 1_000), true);
+
+        assertThat(shareCount(a)).isOne();
+    }
+
+    private static long shareCount(DocumentReplica owner) {
+        return owner.record().siblings().stream()
+                .filter(sibling -> sibling.entry() instanceof DocumentEntry.Share)
+                .count();
     }
 
     @Test

@@ -19,6 +19,7 @@ import io.gramme.node.store.document.PatchReceipts;
 import io.gramme.node.store.storage.ChangeCause;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Epoch;
+import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
 import io.gramme.ring.Region;
 import io.gramme.ring.Ring;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when a document is read from all its owners, and reads those of other regions. Only owners coordinate
- * patches, so such a full read shows every patch that was applied, and old receipts are dropped only after one. It also
+ * patches, so such a full read shows every patch that was applied, and old receipts and expired entries are dropped only after one. It also
  * proves that whatever a client's context covers beyond the record has been purged or trimmed.
  *
  * <p>A patch must not wait for another region. With several regions, the read for old receipts therefore runs in the
@@ -62,7 +63,7 @@ final class FullReads {
     /** Whether a commit should first read all owners itself, which it does only if they are in one region. */
     boolean isNeededBeforeCommit(Route route, KeyRecord local, boolean lacksContext) {
         return !route.ring().regions().isMultiRegion()
-                && (lacksContext || (route.ring().target(route.partition()).isEmpty() && areReceiptsDue(local)))
+                && (lacksContext || (route.ring().target(route.partition()).isEmpty() && isCleanupDue(route, local)))
                 && Arrays.stream(route.preferences().owners()).allMatch(route.preferences()::isUsable);
     }
 
@@ -71,9 +72,20 @@ final class FullReads {
         lastFailureNanos = shard.nowNanos();
     }
 
-    private boolean areReceiptsDue(KeyRecord local) {
+    private boolean isCleanupDue(Route route, KeyRecord local) {
         boolean paused = lastFailureNanos != null && shard.nowNanos() - lastFailureNanos < BACKOFF_NANOS;
-        return !paused && PatchReceipts.needsCleanup(local, shard.ports.clock().wallMillis());
+        return !paused
+                && (PatchReceipts.needsCleanup(local, shard.ports.clock().wallMillis())
+                        || mayLackRenewal(route, local));
+    }
+
+    /** Whether the record has expired entries, which another owner may have renewed. */
+    boolean mayLackRenewal(Route route, KeyRecord record) {
+        long wallMillis = shard.ports.clock().wallMillis();
+        return route.ring().level().allows(FeatureLevel.PATH_OPERATIONS)
+                && record.siblings().stream()
+                        .anyMatch(entry ->
+                                !entry.content().tombstone() && !entry.content().isLiveAt(wallMillis));
     }
 
     /** Whether there are several regions, and the partition's owners are settled and up in all of them. */
@@ -87,7 +99,7 @@ final class FullReads {
     }
 
     /**
-     * Consumes the key's last background read, or starts one for a later commit if receipts are due.
+     * Consumes the key's last background read, or starts one for a later commit if there is something to drop.
      *
      * @return the wall-clock time at which it began, or 0 if there is none for this store and ring version
      */
@@ -98,7 +110,7 @@ final class FullReads {
             return read.startMillis;
         }
         boolean hasCapacity = inFlight.size() < MAX_IN_FLIGHT && !inFlight.contains(key);
-        if (hasCapacity && canReadAcrossRegions(route) && areReceiptsDue(local)) {
+        if (hasCapacity && canReadAcrossRegions(route) && isCleanupDue(route, local)) {
             readInBackground(store, route, key);
         }
         return 0;
@@ -158,7 +170,7 @@ final class FullReads {
         try {
             KeyRecord record = RecordCodec.decode(found.record());
             return shard.ownedCopy(store, read.partition(), read.key())
-                            .receive(Storage.WriteKind.RELIEF, ChangeCause.REPAIR, record, durability -> {})
+                            .receive(Storage.WriteKind.REPAIR, ChangeCause.REPAIR, record, durability -> {})
                             .refusal()
                     == null;
         } catch (MalformedRecordException e) {

@@ -22,7 +22,6 @@ import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.LocalWriteResult;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.StoredRecord;
-import io.gramme.node.store.causality.WriteApplier;
 import io.gramme.node.store.document.DocumentEditor;
 import io.gramme.node.store.document.DocumentRenderer;
 import io.gramme.node.store.storage.Storage;
@@ -58,7 +57,7 @@ final class PatchCommit {
     private boolean recovered;
     /** The wall-clock time at which a read began to which all owners responded, or 0; see {@link FullReads}. */
     private long fullReadMillis;
-    /** Whether patches without a read would drop entries as expired, which another owner may have renewed. */
+    /** Whether patches without a read would hide entries as expired, which another owner may have renewed. */
     private boolean mayLackRenewal;
 
     /** A commit skips the reads that it does not need. It goes back only to recover a copy that became unreadable. */
@@ -96,7 +95,7 @@ final class PatchCommit {
             return;
         }
         StoredRecord local = copy.lookup();
-        mayLackRenewal = local != null && !leadPatch.needsRead() && hasExpiredEntries(local.record());
+        mayLackRenewal = local != null && !leadPatch.needsRead() && fullReads.mayLackRenewal(route, local.record());
         if (local != null && fullReads.isNeededBeforeCommit(route, local.record(), lacksContext(local.record()))) {
             readAllOwners();
         } else if (local == null || leadPatch.needsRead()) {
@@ -155,14 +154,6 @@ final class PatchCommit {
                 readReceipts(null);
             }
         });
-    }
-
-    private boolean hasExpiredEntries(KeyRecord record) {
-        long wallMillis = shard.ports.clock().wallMillis();
-        return route.ring().level().allows(FeatureLevel.PATH_OPERATIONS)
-                && record.siblings().stream()
-                        .anyMatch(entry ->
-                                !entry.content().tombstone() && !entry.content().isLiveAt(wallMillis));
     }
 
     private boolean mayBeOutdated() {
@@ -252,6 +243,9 @@ final class PatchCommit {
         long wallMillis = shard.ports.clock().wallMillis();
         DocumentEditor editor = new DocumentEditor(
                 base.record(), marker.actor(), wallMillis, route.ring().level().allows(FeatureLevel.PATCH_CONTEXTS));
+        if (route.ring().level().allows(FeatureLevel.PATH_OPERATIONS)) {
+            editor.keepEntriesThatExpiredAfter(fullReadMillis);
+        }
         WriteCore core = new WriteCore(leadPatch.level, route.preferences());
         RequestFailure failure = preparation.checkWriteQuorum(core);
         if (failure != null) {
@@ -349,9 +343,10 @@ final class PatchCommit {
             DocumentEditor editor, ActorMarker marker, List<PendingPatch> included, Replication.Round round) {
         KeyRecord record = editor.buildRecord();
         long sizeBound = RecordCodec.sizeBound(record);
+        long maxBytes = shard.settings.maxWrittenBytes(leadPatch.request().options());
         // The limit on the JSON does not cover exclusions, which repeat elements that are no longer visible.
-        if (sizeBound > WriteApplier.MAX_RECORD_BYTES
-                && RecordCodec.encode(record).length > WriteApplier.MAX_RECORD_BYTES) {
+        sizeBound = sizeBound > maxBytes ? RecordCodec.encode(record).length : sizeBound;
+        if (sizeBound > maxBytes && sizeBound > storedBytes()) {
             fail(Failures.refused(Reason.DOCUMENT_TOO_LARGE, RECORD_TOO_LARGE, 0, route));
             return;
         }
@@ -378,6 +373,12 @@ final class PatchCommit {
                 new LocalWriteResult.Accepted(new StoredRecord(marker, record), dot, record.context(), 0, false);
         Replication.replicateNew(
                 sharedWrite, leadPatch.level, round, new VersionAssigner.Created(reservation, accepted));
+    }
+
+    /** The size of the record that the patches replace. Merges can take it beyond the limit on writes. */
+    private long storedBytes() {
+        StoredRecord stored = copy.lookup();
+        return stored == null ? 0 : RecordCodec.encode(stored.record()).length;
     }
 
     /** Returns the write that stands for all patches in the record, and passes its result to each. */
