@@ -124,11 +124,13 @@ final class NodeHost implements NodeProgram<RunningNode> {
                 log.sync(),
                 shape.segmentBytes(),
                 log.batchBytes(),
-                log.outstandingBytes(),
+                2L * log.maxPayloadBytes(),
                 log.maxPayloadBytes(),
                 log.intervalMillis(),
                 log.preallocate(),
-                new LogSettings.DiskLimits(log.disk().ordinaryFreeFraction(), RESERVE_BYTES));
+                shape.flags().containsKey("storage.highWatermark")
+                        ? log.disk()
+                        : new LogSettings.DiskLimits(log.disk().ordinaryFreeFraction(), RESERVE_BYTES));
         return production.withLog(small).withFlush(shape.deltaBytes(), 4L * shape.segmentBytes());
     }
 }

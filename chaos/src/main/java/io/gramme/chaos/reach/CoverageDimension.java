@@ -49,6 +49,8 @@ public enum CoverageDimension {
     CLOCK_STEP,
     SLOW_DISK,
     FULL_DISK(CoverageEvent.DISK_FULL_REFUSED),
+    TIGHT_LIMITS,
+    FAILING_KEY(CoverageEvent.WORK_THREW),
     DISK_ERROR(CoverageEvent.FAULT_STOPPED_A_NODE),
     BIT_ROT(CoverageEvent.DAMAGE_FOUND, CoverageEvent.UNREADABLE_DATA_FOUND),
     LOST_DISK,

@@ -95,6 +95,14 @@ public enum Action {
     CLONE_ENDS(true),
     /** A bit flips in synced data. */
     BIT_FLIP(true),
+    /** Clients write large values to one key at once, which merge into a record near or beyond the storage limit. */
+    WRITE_BURST(true),
+    /** All disks become small, and a client writes until they are full. */
+    FILL_DISKS(true),
+    /** That client deletes a third of its keys. */
+    FREE_DISKS(true),
+    /** One kind of work throws for one key, on every node. */
+    KEY_FAULT(true),
     /** An operator changes the ring or cancels a change. */
     RING_CHANGE(true),
     /** A machine is upgraded to the newest release and restarted. */
@@ -149,6 +157,11 @@ public enum Action {
         return this == INDEX_CHANGE || this == FIND;
     }
 
+    /** Whether this drives all replicas to a limit together. */
+    boolean reachesLimit() {
+        return compareTo(WRITE_BURST) >= 0 && compareTo(KEY_FAULT) <= 0;
+    }
+
     /** Whether this is a fault of the links between regions, or its end. */
     boolean affectsRegionLinks() {
         return compareTo(REGION_CUT) >= 0 && compareTo(WIDE_LINKS) <= 0;
@@ -186,7 +199,11 @@ public enum Action {
 
     /** Whether this may disturb the nodes of any region, regardless of its machine. */
     boolean affectsAllRegions() {
-        return this == PARTITION || this == ONE_WAY_PARTITION || this == BRIDGE || this == ROUGH_LINKS;
+        return this == PARTITION
+                || this == ONE_WAY_PARTITION
+                || this == BRIDGE
+                || this == ROUGH_LINKS
+                || reachesLimit();
     }
 
     /** Whether this is a client operation on one plain key or item. */

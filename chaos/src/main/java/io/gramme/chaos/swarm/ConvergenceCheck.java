@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -65,11 +66,16 @@ final class ConvergenceCheck {
 
     /** Runs until the cluster has converged. On timeout, reports a problem and returns {@code false}. */
     boolean awaitConvergence() {
+        return awaitConvergence(() -> false);
+    }
+
+    /** @param isResolving lets clients resolve the keys that cannot converge, and returns whether they are doing so */
+    boolean awaitConvergence(BooleanSupplier isResolving) {
         long deadlineNanos = cluster.simulation().loop().nowNanos() + timeout.toNanos();
         boolean extended = false;
         for (int polls = 1; true; polls++) {
             List<String> differences = differences();
-            if (differences.isEmpty()) {
+            if (!isResolving.getAsBoolean() && differences.isEmpty()) {
                 return true;
             }
             if (cluster.simulation().loop().nowNanos() >= deadlineNanos && !extended && onlyPurgesArePending()) {

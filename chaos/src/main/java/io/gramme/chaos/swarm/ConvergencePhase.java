@@ -34,10 +34,10 @@ final class ConvergencePhase {
                 .toList();
         ConvergenceCheck convergence = new ConvergenceCheck(cluster, oracle, otherKeys, run.faults, run.deadMachine());
         run.collectionChecks.awaitNameIndexBuilds(run.faults);
-        boolean converged = convergence.awaitConvergence();
+        boolean converged = convergence.awaitConvergence(run.limits::resolveReportedKeys);
         if (converged && plan.purges()) {
             cluster.run(PURGE_DURATION);
-            converged = convergence.awaitConvergence();
+            converged = convergence.awaitConvergence(run.limits::resolveReportedKeys);
         }
         if (converged && !convergence.anyWaitsForDeadMember()) {
             ReplicaInspector replicas = new ReplicaInspector(cluster);

@@ -10,6 +10,7 @@ import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.sim.Crash;
 import io.gramme.node.base.runtime.sim.ScriptedFaults;
+import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.cluster.transport.sim.Link;
 import io.gramme.node.cluster.transport.sim.SimNetwork;
 import java.io.IOException;
@@ -39,6 +40,7 @@ final class FaultInjector {
     private final BitSet switchedOff = new BitSet();
     private final Map<Integer, String> startFailures = new TreeMap<>();
     private boolean delaysNameIndexBuilds;
+    private long capacityBytes = Long.MAX_VALUE;
 
     FaultInjector(Cluster cluster, SwarmPlan plan, CoverageCollector coverage) {
         this.cluster = cluster;
@@ -95,8 +97,9 @@ final class FaultInjector {
             case HEALTHY_LINKS -> healLinks();
             case SLOW_DISK -> cluster.machine(step.machine()).disk(randomSlowDisk(random));
             case FAST_DISK -> cluster.machine(step.machine()).disk(DiskSpeed.FAST);
-            case FULL_DISK -> machine.disk().setCapacity(usedBytes(machine) + random.nextInt(200_000));
-            case ROOMY_DISK -> machine.disk().setCapacity(Long.MAX_VALUE);
+            case FULL_DISK ->
+                machine.disk().setCapacity(Math.min(capacityBytes, usedBytes(machine) + random.nextInt(200_000)));
+            case ROOMY_DISK -> machine.disk().setCapacity(capacityBytes);
             case FSYNC_ERROR, SHORT_APPEND -> machine.disk().inject(diskFault(step.action(), random));
             case BACKUP -> disks.takeBackup(step.machine());
             case CLONED_DISK -> disks.startClone(step.machine());
@@ -178,6 +181,8 @@ final class FaultInjector {
         paused.clear(index);
         lastDisruptedNanos[index] = cluster.simulation().loop().nowNanos();
         disks.beforeStart(index);
+        SimFiles disk = cluster.machine(index).disk();
+        disk.setCapacity(Math.min(capacityBytes, disk.space().totalBytes()));
         try {
             cluster.start(index);
             disks.recordNode(index, cluster.node(index).id());
@@ -277,7 +282,13 @@ final class FaultInjector {
         return faults;
     }
 
-    private static long usedBytes(SimNode<RunningNode> machine) {
+    /** Sets the size of all disks, which also applies after a fault has ended and to disks that replace them. */
+    void limitDisks(long bytes) {
+        capacityBytes = bytes;
+        cluster.machines().forEach(machine -> machine.disk().setCapacity(bytes));
+    }
+
+    static long usedBytes(SimNode<RunningNode> machine) {
         Files.Space space = machine.disk().space();
         return space.totalBytes() - space.freeBytes();
     }
@@ -346,6 +357,7 @@ final class FaultInjector {
     void heal(int deadMachine) {
         delaysNameIndexBuilds = false;
         network.heal();
+        network.keyFaults().heal();
         if (deadMachine >= 0) {
             coverage.report(CoverageDimension.DEAD_MEMBER);
         }
@@ -356,7 +368,7 @@ final class FaultInjector {
             machine.clock().correctWall();
             cluster.machine(i).disk(DiskSpeed.FAST);
             machine.disk().inject(new ScriptedFaults());
-            machine.disk().setCapacity(Long.MAX_VALUE);
+            machine.disk().setCapacity(capacityBytes);
             resume(i);
             upgrade(i);
             lastDisruptedNanos[i] = cluster.simulation().loop().nowNanos();

@@ -31,6 +31,7 @@ final class HealingPhase {
     void heal() {
         run.enterPhase("healing");
         run.workload.stopScans();
+        run.fullDisks.stop();
         run.documents.stop();
         run.indexes.stop();
         run.feeds.stopFaults();
@@ -44,6 +45,7 @@ final class HealingPhase {
         }
         cluster.run(Duration.ofMillis(Cluster.BUDGET_MILLIS + 500L));
         run.inFlightCalls.check();
+        run.fullDisks.checkRecovery();
         run.sdk.awaitCalls();
         settleRing();
     }
@@ -68,6 +70,7 @@ final class HealingPhase {
         boolean restarted = false;
         while (true) {
             run.ringMonitor.poll();
+            run.limits.resolveReportedKeys();
             List<String> pending = Stream.concat(
                             run.operators.pendingChanges().stream(), run.regionOperator.pendingChanges().stream())
                     .toList();

@@ -10,6 +10,7 @@ import io.gramme.chaos.oracle.Oracle;
 import io.gramme.chaos.oracle.RecordTap;
 import io.gramme.chaos.oracle.ResponderTracker;
 import io.gramme.chaos.reach.CoverageCollector;
+import io.gramme.chaos.reach.CoverageDimension;
 import io.gramme.chaos.regions.FindingsSink;
 import io.gramme.chaos.regions.RegionOracles;
 import io.gramme.chaos.sdk.SdkClients;
@@ -42,6 +43,8 @@ final class RunContext {
     final RegionOracles regionOracles;
     final RegionOperator regionOperator;
     final CoverageCollector coverage;
+    final LimitFaults limits;
+    final FullDisks fullDisks;
     private int deadMachine;
     private Object phase = "start";
 
@@ -52,6 +55,10 @@ final class RunContext {
         this.deadMachine = plan.deadMachine();
         this.simulation = new Simulation(plan.seed(), outputs.trace());
         this.loop = simulation.loop();
+        if (plan.hasTightLimits()) {
+            simulation.network().limitRecords(LimitFaults.MAX_RECORD_BYTES);
+            coverage.report(CoverageDimension.TIGHT_LIMITS);
+        }
         this.oracle = new Oracle(
                 Set.of(Cluster.LWW_BUCKET), new Oracle.Conditions(plan.purges(), plan.clocksAgree()), loop::nowNanos);
         this.cluster = Cluster.bootstrapped(simulation, plan.shape(), bootstrapped, metrics);
@@ -94,6 +101,8 @@ final class RunContext {
         this.regionOperator = new RegionOperator(
                 cluster, plan, new RegionOperator.Collaborators(faults, operators, strong, regionOracles, coverage));
         this.indexes = new IndexTraffic(this);
+        this.limits = new LimitFaults(this);
+        this.fullDisks = new FullDisks(this);
         this.cluster.tapMessages(coverage.tap(documents.tap(new RecordTap(oracle, SdkClients::owns)), cluster));
     }
 

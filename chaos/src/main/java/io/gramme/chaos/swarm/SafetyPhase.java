@@ -104,6 +104,8 @@ final class SafetyPhase {
             run.backup.start(step.randomness());
         } else if (step.action() == Action.DISTURB_BACKUP) {
             run.backup.injectFault(step.randomness());
+        } else if (step.action().reachesLimit()) {
+            reachLimit(step);
         } else if (step.action().isFault()) {
             run.ringMonitor.beforeFault(step.machine());
             run.collectionChecks.beforeFault(step);
@@ -111,6 +113,15 @@ final class SafetyPhase {
             run.ringMonitor.afterFault(step.machine());
         } else {
             run.workload.apply(step);
+        }
+    }
+
+    private void reachLimit(Step step) {
+        switch (step.action()) {
+            case WRITE_BURST -> run.limits.writeBurst(step.randomness());
+            case KEY_FAULT -> run.limits.failKey(step.randomness());
+            case FILL_DISKS -> run.fullDisks.fill(step.randomness());
+            default -> run.fullDisks.deleteSome(step.randomness());
         }
     }
 

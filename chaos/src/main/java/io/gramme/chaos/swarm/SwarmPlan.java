@@ -72,7 +72,7 @@ public record SwarmPlan(
         }
         plan = SettingSteps.maybeAddTo(plan);
         plan = plan.isShort() ? BackupSteps.maybeAddTo(plan) : plan;
-        return IndexSteps.maybeAddTo(plan);
+        return LimitSteps.maybeAddTo(IndexSteps.maybeAddTo(plan));
     }
 
     /** Consumers need a region that survives. */
@@ -175,6 +175,11 @@ public record SwarmPlan(
     /** Whether the run has secondary indexes, and therefore JSON values. */
     boolean usesIndexes() {
         return steps.stream().anyMatch(step -> step.action().isIndexOperation());
+    }
+
+    /** Whether the limits on records, messages and queues are scaled down. */
+    boolean hasTightLimits() {
+        return steps.stream().anyMatch(step -> step.action() == Action.WRITE_BURST);
     }
 
     /** Whether the plan includes bit rot. */

@@ -195,7 +195,11 @@ final class Workload {
 
     /** Writes a small value without a context and with the bucket's settings. The machine must be running. */
     Call<WriteResult> put(int machine, Key key) {
-        ValueBytes value = keys.value("w" + oracle.nextNumber(), false);
+        return put(machine, key, 0);
+    }
+
+    Call<WriteResult> put(int machine, Key key, int paddingBytes) {
+        ValueBytes value = keys.value("w" + oracle.nextNumber() + "-".repeat(paddingBytes), false);
         return put(
                 machine,
                 key,

@@ -1,0 +1,231 @@
+package io.gramme.chaos.swarm;
+
+import io.gramme.chaos.cluster.Cluster;
+import io.gramme.chaos.cluster.ClusterShape;
+import io.gramme.chaos.cluster.RunningNode;
+import io.gramme.chaos.oracle.ReplicaInspector;
+import io.gramme.chaos.reach.CoverageEvent;
+import io.gramme.chaos.sim.SimNode;
+import io.gramme.node.base.runtime.Files;
+import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.cluster.membership.WriteBlock;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.storage.KeySpace;
+import io.gramme.ring.Key;
+import io.gramme.ring.Ring;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Fills all disks with ordinary keys, and checks after healing that no disk stays full of data that is not needed:
+ * partitions that have moved away, and keys that have been deleted.
+ */
+final class FullDisks {
+    private static final long CAPACITY_BYTES = 10 << 20;
+    private static final int WATERMARK_PERCENT = 50;
+    private static final int SEGMENT_BYTES = 128 << 10;
+    private static final int MAX_KEYS = 200;
+    private static final int MAX_KEYS_AFTER_HEALING = 100;
+    private static final long WRITE_INTERVAL_NANOS = 10_000_000;
+    private static final int DELETE_ROUNDS = 30;
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(90);
+
+    private final RunContext run;
+    private final Cluster cluster;
+    private final List<Key> keys = new ArrayList<>();
+    private long capacityBytes;
+    private int nextKey;
+    private boolean stopped;
+
+    FullDisks(RunContext run) {
+        this.run = run;
+        this.cluster = run.cluster;
+    }
+
+    /** Gives the segments and the reserve the proportions that they have on a real volume. */
+    static ClusterShape scale(ClusterShape shape) {
+        return shape.with("storage.highWatermark", WATERMARK_PERCENT + "%")
+                .withStore(Math.min(shape.segmentBytes(), SEGMENT_BYTES), shape.deltaBytes());
+    }
+
+    void fill(Randomness random) {
+        if (capacityBytes == 0) {
+            capacityBytes = CAPACITY_BYTES;
+            cluster.machines()
+                    .forEach(machine ->
+                            capacityBytes = Math.max(capacityBytes, FaultInjector.usedBytes(machine) * 3 / 2));
+            run.faults.limitDisks(capacityBytes);
+        }
+        writeNext(random);
+    }
+
+    private void writeNext(Randomness random) {
+        if (!stopped && nextKey < MAX_KEYS && writeUnlessFull(random)) {
+            run.loop.schedule(WRITE_INTERVAL_NANOS, "client", () -> writeNext(random));
+        }
+    }
+
+    /** Returns {@code false} if most disks are full. */
+    private boolean writeUnlessFull(Randomness random) {
+        List<Integer> machines = LivenessCheck.servingMembers(cluster);
+        if (2
+                                * machines.stream()
+                                        .filter(machine -> isFull(cluster.node(machine)))
+                                        .count()
+                        > machines.size()
+                || machines.isEmpty()) {
+            return false;
+        }
+        Key key = Key.of("kv", "z" + nextKey++);
+        keys.add(key);
+        run.workload.put(machines.get(random.nextInt(machines.size())), key, 10_000 + random.nextInt(45_000));
+        return true;
+    }
+
+    void deleteSome(Randomness random) {
+        keys.stream().filter(key -> random.nextInt(3) == 0).forEach(key -> delete(key, random));
+    }
+
+    private void delete(Key key, Randomness random) {
+        List<Integer> machines = LivenessCheck.servingMembers(cluster);
+        if (!machines.isEmpty()) {
+            int machine = machines.get(random.nextInt(machines.size()));
+            run.workload.replace(new Step(0, 0, Action.DELETE, machine, random.nextLong()), key);
+        }
+    }
+
+    void stop() {
+        stopped = true;
+    }
+
+    /** Fills the small disks once more, checks that they recover, and then makes them large. */
+    void checkRecovery() {
+        if (capacityBytes == 0) {
+            return;
+        }
+        run.enterPhase("recovering from full disks");
+        Randomness random = run.simulation.fork("refill");
+        for (int i = 0; i < MAX_KEYS_AFTER_HEALING && writeUnlessFull(random); i++) {
+            cluster.run(Duration.ofNanos(WRITE_INTERVAL_NANOS));
+        }
+        if (awaitNoWaste("before the deletes")) {
+            boolean wasFull = cluster.running().stream().anyMatch(FullDisks::isFull);
+            deleteAll();
+            if (awaitNoWaste("after the deletes")
+                    && wasFull
+                    && cluster.running().stream().noneMatch(FullDisks::isFull)) {
+                run.coverage.count(CoverageEvent.FULL_DISKS_RECOVERED);
+            }
+        }
+        run.faults.limitDisks(Long.MAX_VALUE);
+    }
+
+    /** Deletes may fail for lack of a quorum. They must not fail where every owner is up and trusted. */
+    private void deleteAll() {
+        Randomness random = run.simulation.fork("deletes");
+        ReplicaInspector replicas = new ReplicaInspector(cluster);
+        for (int round = 0; round < DELETE_ROUNDS && !keys.isEmpty(); round++) {
+            keys.removeIf(key -> replicas.copiesOf(key).values().stream().allMatch(copy -> isDeleted(copy.record())));
+            for (Key key : keys) {
+                delete(key, random);
+                cluster.run(Duration.ofNanos(WRITE_INTERVAL_NANOS));
+            }
+            cluster.run(Duration.ofSeconds(keys.isEmpty() ? 0 : 2));
+        }
+        if (!keys.isEmpty() && hasIntactOwners() && cluster.running().stream().anyMatch(FullDisks::isFull)) {
+            run.oracle.reportProblem(keys.get(0) + " cannot be deleted from full disks: "
+                    + replicas.copiesOf(keys.get(0)) + "; "
+                    + cluster.machines().stream().map(FullDisks::describeDisk).toList());
+        }
+    }
+
+    private static String describeDisk(SimNode<RunningNode> machine) {
+        return machine.name() + " has a log of " + logBytes(machine.disk()) + " bytes and "
+                + machine.disk().space();
+    }
+
+    private static boolean isDeleted(@Nullable KeyRecord record) {
+        return record == null
+                || record.siblings().stream()
+                        .allMatch(sibling -> sibling.content().tombstone());
+    }
+
+    private boolean hasIntactOwners() {
+        return run.deadMachine() < 0
+                && !run.plan.losesData()
+                && run.plan
+                        .survivingRegions()
+                        .containsAll(run.plan.shape().topology().regions());
+    }
+
+    private boolean awaitNoWaste(String when) {
+        long deadlineNanos = run.loop.nowNanos() + RECOVERY_TIMEOUT.toNanos();
+        while (true) {
+            List<String> waste = IntStream.range(0, cluster.machines().size())
+                    .filter(machine -> cluster.machine(machine).isRunning()
+                            && !run.faults.disks().isDamaged(machine))
+                    .mapToObj(this::describeWaste)
+                    .filter(text -> !text.isEmpty())
+                    .toList();
+            if (waste.isEmpty()) {
+                return true;
+            } else if (run.loop.nowNanos() >= deadlineNanos) {
+                run.oracle.reportProblem(
+                        "disks are still full " + RECOVERY_TIMEOUT + " after healing, " + when + ": " + waste);
+                return false;
+            }
+            run.limits.resolveReportedKeys();
+            cluster.run(Duration.ofSeconds(1));
+        }
+    }
+
+    private static boolean isFull(RunningNode node) {
+        return node.node().publisher().writeBlocks().contains(WriteBlock.DISK_FULL);
+    }
+
+    /** Returns an empty string unless the machine's disk is full and holds moved partitions or much garbage. */
+    private String describeWaste(int machine) {
+        RunningNode node = cluster.node(machine);
+        Ring ring = node.ring();
+        if (ring == null || !isFull(node)) {
+            return "";
+        }
+        int self = node.node().views(0).current().selfIndex();
+        boolean canHandOff = hasIntactOwners() && !ring.members().hasDeparted(node.id());
+        long usedBytes = FaultInjector.usedBytes(cluster.machine(machine));
+        long movedBytes = 0;
+        long neededBytes = usedBytes - logBytes(cluster.machine(machine).disk());
+        for (int partition = 0; partition < ring.shape().partitions().count(); partition++) {
+            for (KeySpace space : KeySpace.values()) {
+                boolean hasMoved =
+                        space == KeySpace.RETIRED || (space == KeySpace.LIVE && !ring.isOwnerOrTarget(partition, self));
+                long bytes = node.inspector().logBytes(space, partition);
+                movedBytes += hasMoved && canHandOff ? bytes : 0;
+                neededBytes += hasMoved && canHandOff ? 0 : bytes;
+            }
+        }
+        // A full disk must free a tenth more than its limit. Compaction leaves a little in each segment, and the last.
+        long usableBytes = capacityBytes - capacityBytes * (100 - WATERMARK_PERCENT) * 11 / 1_000;
+        return movedBytes > 0 || neededBytes + neededBytes / 20 + 2 * SEGMENT_BYTES < usableBytes
+                ? node.machine() + " uses " + usedBytes + " bytes and needs " + neededBytes + ", with "
+                        + node.node().rebalancer().transfers()
+                : "";
+    }
+
+    private static long logBytes(Files disk) {
+        try {
+            long bytes = 0;
+            for (String segment : disk.list("log")) {
+                bytes += disk.size("log/" + segment);
+            }
+            return bytes;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package io.gramme.chaos.swarm;
+
+import io.gramme.chaos.cluster.Cluster;
+import io.gramme.chaos.cluster.RunningNode;
+import io.gramme.chaos.reach.CoverageEvent;
+import io.gramme.node.base.isolation.FailingKey;
+import io.gramme.node.base.isolation.Work;
+import io.gramme.node.base.runtime.Randomness;
+import io.gramme.ring.Key;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+/** Makes single keys too large or makes their work throw, and resolves the keys that the nodes report as too large. */
+final class LimitFaults {
+    /** The storage limit of a run with tight limits. Clients may write half of it. */
+    static final int MAX_RECORD_BYTES = 128 << 10;
+
+    private static final List<Work> FAILING_WORK = List.of(
+            Work.REQUEST, Work.MERGE, Work.HANDOFF, Work.TRANSFER, Work.REPAIR, Work.PURGE, Work.EXPIRY, Work.RESTORE);
+
+    /** The time for a read and a write. */
+    private static final long RESOLUTION_NANOS = 2L * Cluster.BUDGET_MILLIS * 1_000_000;
+
+    private final RunContext run;
+    private final Cluster cluster;
+    private final Randomness random;
+    private final Set<FailingKey> seenReports = new HashSet<>();
+    private long resolvingUntilNanos;
+
+    LimitFaults(RunContext run) {
+        this.run = run;
+        this.cluster = run.cluster;
+        this.random = run.simulation.fork("resolutions");
+    }
+
+    /** Sometimes resolves a key first, and then writes a large value to it through every node. */
+    void writeBurst(Randomness stepRandom) {
+        Key key = Key.of("kv", stepRandom.nextInt(4) == 0 ? "k0" : "large" + stepRandom.nextInt(3));
+        if (stepRandom.nextInt(3) == 0) {
+            replace(key, stepRandom);
+        }
+        int valueBytes = MAX_RECORD_BYTES / 8 + stepRandom.nextInt(MAX_RECORD_BYTES / 3);
+        for (int machine = 0; machine < cluster.machines().size(); machine++) {
+            if (cluster.machine(machine).isRunning()) {
+                run.workload.put(machine, key, valueBytes);
+            }
+        }
+    }
+
+    /** Replaces the previous failure. Only every third request fails, so that the key still changes. */
+    void failKey(Randomness stepRandom) {
+        Work failingWork = FAILING_WORK.get(stepRandom.nextInt(FAILING_WORK.size()));
+        Key failingKey = Key.of("kv", "k" + stepRandom.nextInt(2));
+        run.simulation.network().keyFaults().inject((work, key) -> {
+            boolean fails = work == failingWork
+                    && key.equals(failingKey)
+                    && (work != Work.REQUEST || stepRandom.nextInt(3) == 0);
+            if (fails) {
+                run.coverage.count(CoverageEvent.WORK_THREW);
+            }
+            return fails;
+        });
+    }
+
+    /** Does what the health report advises for each newly reported key. Returns whether that is still in progress. */
+    boolean resolveReportedKeys() {
+        if (run.loop.nowNanos() >= resolvingUntilNanos) {
+            Set<Key> keys = new LinkedHashSet<>();
+            for (RunningNode node : cluster.running()) {
+                node.inspector().failingKeys().stream()
+                        .filter(report -> report.work() == Work.SIZE && seenReports.add(report))
+                        .forEach(report -> keys.add(Objects.requireNonNull(report.key())));
+            }
+            for (Key key : keys) {
+                run.coverage.count(CoverageEvent.OVERSIZED_KEY_RESOLVED);
+                replace(key, random);
+                resolvingUntilNanos = run.loop.nowNanos() + RESOLUTION_NANOS;
+            }
+        }
+        return run.loop.nowNanos() < resolvingUntilNanos;
+    }
+
+    private void replace(Key key, Randomness choices) {
+        List<Integer> machines = LivenessCheck.servingMembers(cluster);
+        if (!machines.isEmpty()) {
+            Action action = choices.nextInt(4) == 0 ? Action.DELETE : Action.READ_MODIFY_WRITE;
+            int machine = machines.get(choices.nextInt(machines.size()));
+            run.workload.replace(new Step(0, 0, action, machine, choices.nextLong()), key);
+        }
+    }
+}
