@@ -44,9 +44,11 @@ public final class PastStates {
     /** Records which keys are unchanged since they were last sampled. */
     public void confirm() {
         if (isRegionInRing()) {
+            // Inspecting a slow disk advances the time, but no node runs meanwhile.
+            long startNanos = oracle.cluster.simulation().loop().eventStartNanos();
             newestBy(oracle.nowNanos()).values().stream()
                     .filter(sampler::isStillCurrent)
-                    .forEach(state -> currentUntilNanos.put(state, oracle.nowNanos()));
+                    .forEach(state -> currentUntilNanos.put(state, startNanos));
         }
     }
 

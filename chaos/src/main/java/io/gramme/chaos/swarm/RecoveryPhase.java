@@ -10,6 +10,8 @@ import io.gramme.node.app.SimSnapshots;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.sim.Crash;
 import io.gramme.node.base.runtime.sim.SimFiles;
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.membership.Condition;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
@@ -43,6 +45,7 @@ final class RecoveryPhase {
     private static final Duration OPERATOR_INTERVAL = Duration.ofSeconds(5);
     private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(8);
     private static final Duration REPAIR_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration FAILING_KEY_RETENTION = Duration.ofMinutes(16);
     private static final int MAX_REPORTED = 6;
     private static final String BUCKET = "recovery";
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
@@ -287,6 +290,9 @@ final class RecoveryPhase {
             strong.detectLostVotes(operator.ring().seenFromHome());
             recoverWithin(RECOVERY_TIMEOUT.dividedBy(2));
         }
+        // A node reports a key until some time after its last failure, even if that work never runs again.
+        cluster.runUntil(
+                FAILING_KEY_RETENTION, () -> operator.members().stream().allMatch(RecoveryPhase::knowsOfNoFailingKey));
         List<String> problems = awaitNoFindings("the recovery has not ended", Duration.ZERO, operator::pendingWork);
         problems.addAll(awaitNoFindings("a region was not refilled first", Duration.ZERO, refillCheck::problems));
         if (problems.isEmpty()) {
@@ -346,5 +352,11 @@ final class RecoveryPhase {
 
     private SimNode<RunningNode> machineOf(RunningNode node) {
         return cluster.machine(machineIndex(node));
+    }
+
+    private static boolean knowsOfNoFailingKey(RunningNode node) {
+        ClusterView view = node.node().views(0).current();
+        return Objects.requireNonNull(node.ring()).members().all().stream()
+                .noneMatch(member -> view.peer(member.index()).conditions().contains(Condition.FAILING_KEYS));
     }
 }
