@@ -120,7 +120,7 @@ class FullDiskSimTest {
                     assertThat(failure.reason()).isEqualTo(Reason.DISK_FULL);
                     assertThat(failure.detail())
                             .contains("no node that can coordinate this write has enough disk space")
-                            .containsPattern("4(09|10) MiB of 8192 MiB are free");
+                            .containsPattern("4(09|10)(\\.\\d)? MiB of 8192 MiB are free");
                     assertThat(failure.failed()).hasSize(3);
                 });
         assertThat(read(nodes.get(1), key)).isInstanceOf(ReadResult.Found.class);

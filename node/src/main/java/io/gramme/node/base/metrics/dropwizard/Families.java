@@ -375,6 +375,7 @@ final class Families {
             BACKGROUND_BUDGET,
             MEMBERS,
             MEMBER_PROBLEMS,
+            FAILING_KEYS,
             BACKUP_LAG,
             BACKUP_DAMAGED,
             PARTITIONS,

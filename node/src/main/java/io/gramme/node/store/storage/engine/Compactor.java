@@ -66,14 +66,14 @@ final class Compactor {
             relocation = new Relocation(context, shardCompactors, chosen, () -> onRelocationEnded(chosen.segment()));
         }
         context.diskPressure().tight = selector.isDiskTight();
-        context.diskPressure().reclaiming = relocation != null || selector.hasPendingDeletion();
+        context.diskPressure().reclaiming = relocation != null || selector.isFreeingSpace();
         if (relocation != null) {
             relocation.proceed();
         }
         if (surveyAgain) {
             surveyAgain = false;
             checkForWork();
-        } else if (relocation == null && !selector.hasPendingDeletion()) {
+        } else if (relocation == null && !selector.isFreeingSpace()) {
             completeRequests();
         }
     }

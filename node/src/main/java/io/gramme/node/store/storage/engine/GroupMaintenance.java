@@ -184,7 +184,7 @@ final class GroupMaintenance {
     private boolean hasSpaceToMerge() {
         DiskSpaceState diskSpace = log.diskSpace();
         return !diskSpace.isFull()
-                || diskSpace.space().bytesForNewFiles() / 2 > group.index().runBytes();
+                || diskSpace.space().bytesForNewFiles() / 5 * 4 > group.index().runBytes();
     }
 
     private void onBuilt(RunBuild build, @Nullable GroupState flushedState) {

@@ -52,6 +52,11 @@ final class MergeQueue {
         }
     }
 
+    /** Whether a merge that is not small is running. */
+    boolean isBusy() {
+        return queuesByClass.values().stream().anyMatch(queue -> !queue.isEmpty());
+    }
+
     private Deque<Runnable> queueOf(long entries) {
         int sizeClass = 0;
         for (long limit = maxSmallEntries; limit < entries; limit *= CLASS_RATIO) {

@@ -160,7 +160,12 @@ final class SegmentSelector {
                 .sum();
     }
 
-    boolean hasPendingDeletion() {
+    /** Whether work is about to free space. Moved records leave stale index entries, which only a merge removes. */
+    boolean isFreeingSpace() {
+        return hasPendingDeletion() || (isDiskFull() && context.merges().isBusy());
+    }
+
+    private boolean hasPendingDeletion() {
         return context.segments().all().stream().anyMatch(segment -> segment.deletableAfterPosition > 0);
     }
 
@@ -202,7 +207,7 @@ final class SegmentSelector {
     private SegmentCatalog.@Nullable Segment bestCandidate(List<SegmentCatalog.Segment> sealed) {
         SegmentCatalog.Segment best = null;
         boolean skipsRemovals = isOldestPendingDeletion() && !context.isCompactionUrgent();
-        boolean allowsCostly = !hasPendingDeletion();
+        boolean allowsCostly = !isFreeingSpace();
         double pressureRatio = liveRatioUnderPressure();
         long movableBytes = movableBytes();
         double bestRatio = 1;

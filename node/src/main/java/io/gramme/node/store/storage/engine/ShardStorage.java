@@ -346,7 +346,7 @@ final class ShardStorage implements Storage, MerkleTrees {
         }
         boolean waitsForCompaction = kind == WriteKind.ORDINARY
                 ? !allowance.tryAcquire(payloadBytes + TYPICAL_FRAME_OVERHEAD_BYTES)
-                : log.diskSpace().isInReserve() && pressure.reclaiming;
+                : log.diskSpace().yieldsToCompaction(kind) && pressure.reclaiming;
         if (waitsForCompaction) {
             metrics.refused(StorageMetrics.RefusalReason.COMPACTION_BEHIND);
             return new Refused(RefusalReason.OVERLOADED);

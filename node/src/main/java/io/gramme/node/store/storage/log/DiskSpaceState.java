@@ -50,7 +50,7 @@ public record DiskSpaceState(Level level, Files.Space space, long requiredBytes,
     public boolean accepts(WriteKind kind, long bytes) {
         long floorBytes = switch (kind) {
             case ORDINARY -> Long.MAX_VALUE;
-            case REPAIR -> (requiredBytes + reserveBytes) / 2;
+            case REPAIR -> repairFloorBytes();
             case RELIEF -> floorBytes(reserveBytes, 2);
             case RECLAIM -> floorBytes(reserveBytes, 8);
             case COMPACTION -> compactionFloorBytes(reserveBytes);
@@ -68,9 +68,16 @@ public record DiskSpaceState(Level level, Files.Space space, long requiredBytes,
         return flushBytes + (reserveBytes - flushBytes) / divisor;
     }
 
-    /** Whether writes would take space that compaction may need. */
-    public boolean isInReserve() {
-        return space.freeBytes() < reserveBytes;
+    private long repairFloorBytes() {
+        return (requiredBytes + reserveBytes) / 2;
+    }
+
+    /**
+     * Whether a write would take space that compaction and index merges may need. The delete of a small value frees
+     * nothing before both have run, so it gives way earlier.
+     */
+    public boolean yieldsToCompaction(WriteKind kind) {
+        return space.freeBytes() < (kind == WriteKind.RELIEF ? repairFloorBytes() : reserveBytes);
     }
 
     /** Whether ordinary writes are rejected. */
@@ -90,12 +97,13 @@ public record DiskSpaceState(Level level, Files.Space space, long requiredBytes,
             return "it has no free inodes (see df -i), although " + formatSize(space.freeBytes()) + " are free";
         }
         return formatSize(space.freeBytes()) + " of " + formatSize(space.totalBytes())
-                + " are free, but new values require " + formatSize(requiredBytes) + " (storage.highWatermark)";
+                + " are free, but new values require " + formatSize(requiredBytes) + " (storage.highWatermark)"
+                + (level == Level.NONE ? ", and deletes " + formatSize(floorBytes(reserveBytes, 2)) : "");
     }
 
     private static String formatSize(long bytes) {
         return bytes < 10 * 1024 * MIB
-                ? String.format(Locale.ROOT, "%.0f MiB", bytes / MIB)
-                : String.format(Locale.ROOT, "%.0f GiB", bytes / MIB / 1024);
+                ? String.format(Locale.ROOT, "%.1f MiB", bytes / MIB).replace(".0 ", " ")
+                : String.format(Locale.ROOT, "%.1f GiB", bytes / MIB / 1024).replace(".0 ", " ");
     }
 }

@@ -65,12 +65,13 @@ class PrometheusTextTest {
     @Test
     void aProblemIsExportedAsLongAsItLasts() {
         AtomicReference<ClusterHealthSample> health = new AtomicReference<>(new ClusterHealthSample(
-                1,
-                2,
-                3,
-                List.of(new ClusterHealthSample.MemberProblem("n2", "dead")),
-                60,
-                new ClusterHealthSample.Backup(12, 1)));
+                        1,
+                        2,
+                        3,
+                        List.of(new ClusterHealthSample.MemberProblem("n2", "dead")),
+                        60,
+                        new ClusterHealthSample.Backup(12, 1))
+                .with(List.of(new ClusterHealthSample.KeyFailures("b", "k", "size", 4))));
         metrics.setClusterHealthSource(health::get);
         ExpositionParser unhealthy = ExpositionParser.parse(metrics.prometheusText());
         assertThat(unhealthy.value("gramme_backup_lag_seconds", Map.of())).isEqualTo(12);
@@ -80,9 +81,11 @@ class PrometheusTextTest {
         assertThat(unhealthy.value("gramme_ring_partitions", Map.of("state", "without_quorum")))
                 .isEqualTo(3);
         assertThat(unhealthy.value("gramme_hints_oldest_seconds", Map.of())).isEqualTo(60);
+        assertThat(unhealthy.value("gramme_failing_key", Map.of("bucket", "b", "key", "k", "work", "size")))
+                .isEqualTo(4);
         health.set(new ClusterHealthSample(6, 0, 0, List.of(), 0, null));
         assertThat(metrics.prometheusText())
-                .doesNotContain("gramme_member_trouble", "gramme_backup")
+                .doesNotContain("gramme_member_trouble", "gramme_backup", "gramme_failing_key")
                 .contains("gramme_ring_partitions{state=\"whole\"} 6");
     }
 
@@ -150,12 +153,13 @@ class PrometheusTextTest {
     private void recordAll() {
         metrics.antiEntropy().regions().lag("us", 200, 1);
         metrics.setClusterHealthSource(() -> new ClusterHealthSample(
-                1,
-                2,
-                3,
-                List.of(new ClusterHealthSample.MemberProblem("n2", "dead")),
-                60,
-                new ClusterHealthSample.Backup(12, 1)));
+                        1,
+                        2,
+                        3,
+                        List.of(new ClusterHealthSample.MemberProblem("n2", "dead")),
+                        60,
+                        new ClusterHealthSample.Backup(12, 1))
+                .with(List.of(new ClusterHealthSample.KeyFailures("b", "k", "size", 4))));
         CoordinatorMetrics coordinator = metrics.coordinator();
         coordinator.finished(CoordinatorMetrics.Operation.GET, CoordinatorMetrics.Result.OK, 1_000_000);
         coordinator.finished(CoordinatorMetrics.Operation.GET, CoordinatorMetrics.Result.OK, 3_000_000);
