@@ -315,8 +315,7 @@ final class NodeShard {
         repair.onVoteLost(strong::onVoteLost);
         ShardServices parts = new ShardServices(
                 coordinator, repair.antiEntropy(), trust, horizon, this::hints, rebalancer::hasUnpushedData);
-        ShardRegions shardRegions =
-                RegionWiring.createShardRegions(config, node, shardIndex, this, parts, shardPartitions);
+        ShardRegions shardRegions = RegionWiring.createShardRegions(config, node, shardIndex, this, parts);
         regions = shardRegions;
         ExpiryService.Ports expiry = ExpiryWiring.ports(ports, loop.timers(), views, budget());
         services = List.of(
@@ -354,6 +353,10 @@ final class NodeShard {
                 new ShardPurge.Store(store.records(), store.trees(), store.reclaimSpace(), strong()::mayPurge),
                 rebalancer::hasUnpushedData,
                 shardPartitions);
+    }
+
+    int[] ownPartitions() {
+        return shardPartitions;
     }
 
     private void openRebalancer(OpenStore store, ShardRebalancer rebalancer) {

@@ -15,19 +15,14 @@ final class RegionWiring {
 
     /** Creates one shard's part, and registers its handlers. */
     static ShardRegions createShardRegions(
-            GrammeConfig config,
-            NodeShard.Shared node,
-            int shardIndex,
-            NodeShard shard,
-            ShardServices parts,
-            int[] shardPartitions) {
+            GrammeConfig config, NodeShard.Shared node, int shardIndex, NodeShard shard, ShardServices parts) {
         ShardRegions.Settings settings = ShardRegions.Settings.of(
                 config.regions().throttleBytesPerSecond(),
                 config.repair().interval(),
                 node.ports().shards().size(),
                 writeQuorum(config));
         RegionPorts ports = ports(node, shardIndex, shard.guardedLoop(), shard.transport(), "rounds " + shardIndex);
-        return new ShardRegions(ports, parts, settings, shardPartitions);
+        return new ShardRegions(ports, parts, settings, shard.ownPartitions());
     }
 
     /** Creates the node-wide part. The shards must be assembled. */

@@ -3,6 +3,7 @@ package io.gramme.node.base.isolation;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.ring.Key;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,12 @@ public interface KeyGuard {
      */
     default <T extends @Nullable Object> T attempt(Work work, Key key, Supplier<T> step, T ifFailed) {
         return step.get();
+    }
+
+    /** Like {@link #attempt}, with {@code null} for a failure. */
+    default <T> @Nullable T attemptOrNull(Work work, Key key, Supplier<? extends @Nullable T> step) {
+        return attempt(work, key, () -> Optional.<T>ofNullable(step.get()), Optional.<T>empty())
+                .orElse(null);
     }
 
     /** Like {@link #attempt}, for a step without a result. Returns whether it completed. */

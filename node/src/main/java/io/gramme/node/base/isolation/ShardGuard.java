@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -172,7 +173,8 @@ public final class ShardGuard implements KeyGuard {
 
     @Override
     public void onChanged(Key key) {
-        if (!entries.isEmpty() && entries.keySet().removeIf(id -> id.work != Work.TASK && key.equals(id.key))) {
+        if (!entries.isEmpty()
+                && entries.keySet().removeIf(id -> id.work != Work.TASK && Objects.equals(key, id.key))) {
             publish();
         }
     }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Cleans up the partitions that this node no longer owns, one at a time. Their records are retired from the live key
@@ -207,13 +208,14 @@ final class FormerOwnerCleanup {
     private void sweep(TransferStore store, int partition, LocalSweep.Kind kind, BooleanSupplier mayContinue) {
         State state = ownerships.of(partition).state();
         activePartition = partition;
-        LocalSweep.start(ports.pacing(), store.records(), partition, kind, mayContinue, succeeded -> {
+        Consumer<Boolean> onEnd = succeeded -> {
             if (endStep(partition, succeeded) && ownerships.of(partition).state() == state) {
                 hasDeletedRecords = true;
                 purgeChecked.remove(partition);
                 completeRole(partition);
             }
-        });
+        };
+        new LocalSweep(ports.pacing(), store.records(), partition, kind, onEnd).startWhile(mayContinue);
     }
 
     /** Checks retired data before reinstating it, because this node's ledger has missed the purges since the move. */
@@ -268,13 +270,13 @@ final class FormerOwnerCleanup {
             return isMajority;
         }
         activePartition = partition;
-        new FormerOwnerPush(next, store.records(), source.space, result -> {
-                    endStep(partition, result == FormerOwnerPush.Result.COMPLETE);
-                    if (result != FormerOwnerPush.Result.FAILED) {
-                        (result == FormerOwnerPush.Result.COMPLETE ? done.complete : done.refused).add(next.node());
-                    }
-                })
-                .offerNextBatch();
+        Consumer<FormerOwnerPush.Result> onEnd = result -> {
+            endStep(partition, result == FormerOwnerPush.Result.COMPLETE);
+            if (result != FormerOwnerPush.Result.FAILED) {
+                (result == FormerOwnerPush.Result.COMPLETE ? done.complete : done.refused).add(next.node());
+            }
+        };
+        new FormerOwnerPush(next, store.records(), source.space, onEnd).offerNextBatch();
         return false;
     }
 

@@ -28,7 +28,6 @@ final class LocalSweep {
     private final RecordStore records;
     private final int partition;
     private final Kind kind;
-    private final BooleanSupplier mayContinue;
     private final Consumer<Boolean> onEnd;
 
     /** The last key processed. Restarting from the beginning would rescan all removed entries for each batch. */
@@ -38,6 +37,7 @@ final class LocalSweep {
     private int outstanding;
 
     private boolean failed;
+    private BooleanSupplier mayContinue = () -> true;
 
     /** The operation that a sweep performs. */
     enum Kind {
@@ -57,30 +57,19 @@ final class LocalSweep {
         }
     }
 
-    private LocalSweep(
-            Pacing pacing,
-            RecordStore records,
-            int partition,
-            Kind kind,
-            BooleanSupplier mayContinue,
-            Consumer<Boolean> onEnd) {
+    /** @param onEnd called once on this event loop, with whether the sweep completed; if not, it must be restarted */
+    LocalSweep(Pacing pacing, RecordStore records, int partition, Kind kind, Consumer<Boolean> onEnd) {
         this.pacing = pacing;
         this.records = records;
         this.partition = partition;
         this.kind = kind;
-        this.mayContinue = mayContinue;
         this.onEnd = onEnd;
     }
 
-    /** @param onEnd called once on this event loop, with whether the sweep completed; if not, it must be restarted */
-    static void start(
-            Pacing pacing,
-            RecordStore records,
-            int partition,
-            Kind kind,
-            BooleanSupplier mayContinue,
-            Consumer<Boolean> onEnd) {
-        new LocalSweep(pacing, records, partition, kind, mayContinue, onEnd).scheduleNextBatch();
+    /** @param condition checked before each batch; the sweep fails if it no longer holds */
+    void startWhile(BooleanSupplier condition) {
+        mayContinue = condition;
+        scheduleNextBatch();
     }
 
     private void scheduleNextBatch() {

@@ -67,9 +67,7 @@ final class TransferBatch {
     }
 
     private void ingest(Key key, byte[] bytes, Predicate<KeyRecord> isIntact) {
-        KeyRecord record = records.storage()
-                .guard()
-                .<@Nullable KeyRecord>attempt(Work.TRANSFER, key, () -> decode(bytes, isIntact), null);
+        KeyRecord record = records.storage().guard().attemptOrNull(Work.TRANSFER, key, () -> decode(bytes, isIntact));
         if (record == null) {
             skipped = true;
         } else {

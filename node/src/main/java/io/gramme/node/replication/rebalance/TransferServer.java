@@ -205,8 +205,7 @@ final class TransferServer {
                 }
                 PageEntry item = request.kind() == PageKind.RECORDS
                         ? storage.guard()
-                                .<@Nullable PageEntry>attempt(
-                                        Work.TRANSFER, cursor.key(), () -> readItem(cursor, request.kind()), null)
+                                .attemptOrNull(Work.TRANSFER, cursor.key(), () -> readItem(cursor, request.kind()))
                         : readItem(cursor, request.kind());
                 if (item != null) {
                     items.add(item);

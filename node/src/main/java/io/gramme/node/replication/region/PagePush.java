@@ -140,8 +140,8 @@ final class PagePush {
         List<Candidate> offered = new ArrayList<>();
         List<KeyedRecord> outlines = new ArrayList<>();
         Consumer<Candidate> addOutline = candidate -> {
-            byte[] bytes = contents.guard()
-                    .<byte @Nullable []>attempt(Work.REPAIR, candidate.key(), () -> outlineOf(candidate.key()), null);
+            byte[] bytes =
+                    contents.guard().attemptOrNull(Work.REPAIR, candidate.key(), () -> outlineOf(candidate.key()));
             if (bytes == null || bytes.length > candidate.payloadBytes()) {
                 toSend.add(candidate);
             } else {

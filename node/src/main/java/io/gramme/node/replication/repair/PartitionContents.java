@@ -234,7 +234,7 @@ public final class PartitionContents {
     }
 
     private byte @Nullable [] encode(Key key, Storage.ReadOutcome outcome) {
-        return guard().<byte @Nullable []>attempt(Work.REPAIR, key, () -> readEncoded(outcome), null);
+        return guard().attemptOrNull(Work.REPAIR, key, () -> readEncoded(outcome));
     }
 
     /** See {@link Storage#batchBytes}. */

@@ -245,7 +245,7 @@ final class KeyProposer {
 
     /** Returns {@code null} if a step throws, so that the key's queue can be failed instead of waiting for ever. */
     private <T> @Nullable T attempt(Supplier<T> step) {
-        return dependencies.shard().ports.guard().<@Nullable T>attempt(Work.REQUEST, key, step::get, null);
+        return dependencies.shard().ports.guard().attemptOrNull(Work.REQUEST, key, step);
     }
 
     private StrongResult apply(ProposalBatch batch, Queued entry, KeyRecord baseRecord, long nowMillis) {

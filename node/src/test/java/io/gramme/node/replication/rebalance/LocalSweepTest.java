@@ -147,7 +147,7 @@ class LocalSweepTest {
             shard.execute(then);
             return true;
         };
-        LocalSweep.start(pacing, records, PARTITION, kind, () -> true, results::add);
+        new LocalSweep(pacing, records, PARTITION, kind, results::add).startWhile(() -> true);
         loop.runFor(Duration.ofSeconds(5));
         return results;
     }

@@ -56,14 +56,7 @@ final class HealthReasons {
                     add(reasons, member.name(), condition.text(), text, remedy(condition, member.name()));
                 }
             }
-            if (peer.conditions().contains(Condition.DISK_FULL) && isReceiving(ring, member)) {
-                add(
-                        reasons,
-                        member.name(),
-                        "move-paused",
-                        "cannot receive its new partitions, because its disk is full",
-                        "give it a larger disk, after which the move resumes; or cancel the move with gramme plan clear --cancel");
-            }
+            addPausedMove(reasons, ring, member, peer);
             for (PeerProblem problem : peer.problems()) {
                 add(
                         reasons,
@@ -83,6 +76,17 @@ final class HealthReasons {
                     "gramme plan join " + name + ", then gramme plan commit");
         }
         return reasons;
+    }
+
+    private static void addPausedMove(List<HealthReason> reasons, Ring ring, Member member, PeerView peer) {
+        if (peer.conditions().contains(Condition.DISK_FULL) && isReceiving(ring, member)) {
+            add(
+                    reasons,
+                    member.name(),
+                    "move-paused",
+                    "cannot receive its new partitions, because its disk is full",
+                    "give it a larger disk, after which the move resumes; or cancel the move with gramme plan clear --cancel");
+        }
     }
 
     private static boolean isReceiving(Ring ring, Member member) {

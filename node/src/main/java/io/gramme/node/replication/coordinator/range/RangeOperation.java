@@ -283,9 +283,7 @@ public final class RangeOperation implements RequestTimer.Timed {
         NamePage.Entry agreed = candidate.agreed();
         LiveView view = agreed == null
                 ? null
-                : shard.ports
-                        .guard()
-                        .<@Nullable LiveView>attempt(Work.REQUEST, key, () -> viewOf(agreed.record()), null);
+                : shard.ports.guard().attemptOrNull(Work.REQUEST, key, () -> viewOf(agreed.record()));
         if (agreed != null && view != null) {
             slot.listed = view.isNotFound() ? null : new ListedKey(key, view, agreed.bytes());
         } else if (agreed != null && agreed.visible() && request.detail() != Detail.VALUES) {

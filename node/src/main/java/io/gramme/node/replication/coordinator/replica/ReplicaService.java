@@ -211,8 +211,7 @@ public final class ReplicaService {
         if (!admit(write.partition(), replicaSetVersion, responder, () -> onWrite(write, responder)) || store == null) {
             return;
         }
-        KeyRecord record =
-                shard.ports.guard().<@Nullable KeyRecord>attempt(Work.MERGE, write.key(), () -> decode(write), null);
+        KeyRecord record = shard.ports.guard().attemptOrNull(Work.MERGE, write.key(), () -> decode(write));
         if (record == null) {
             refuse(responder, new NotServed(Refusal.Reason.MALFORMED));
             return;

@@ -5,6 +5,7 @@ import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.ring.Key;
 import java.util.LinkedHashSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -38,7 +39,7 @@ public final class InFlightRequests {
             return;
         }
         for (Tracked<?> request : requests) {
-            boolean hasFailed = request.key.equals(key);
+            boolean hasFailed = Objects.equals(request.key, key);
             if (hasFailed || !request.watched) {
                 request.watched = true;
                 timers.schedule(hasFailed ? 0 : request.budgetMillis + MARGIN_MILLIS, request::abort);
