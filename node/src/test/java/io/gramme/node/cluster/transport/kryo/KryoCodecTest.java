@@ -181,7 +181,7 @@ class KryoCodecTest {
         byte[] bytes = HexFormat.of().parseHex("60" + "ffffff07" + "00");
         assertThatThrownBy(() -> codec.decode(bytes, 0, bytes.length))
                 .isInstanceOf(MalformedMessage.class)
-                .hasRootCauseMessage("count 16777215 above 17825792 or beyond the message");
+                .hasRootCauseMessage("count 16777215 above 34603008 or beyond the message");
     }
 
     @Test
