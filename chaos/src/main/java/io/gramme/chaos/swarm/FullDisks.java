@@ -9,6 +9,7 @@ import io.gramme.chaos.sim.SimNode;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.cluster.membership.WriteBlock;
+import io.gramme.node.cluster.topology.PlanEdit;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.ring.Key;
@@ -32,7 +33,9 @@ final class FullDisks {
     private static final int MAX_KEYS = 200;
     private static final int MAX_KEYS_AFTER_HEALING = 100;
     private static final long WRITE_INTERVAL_NANOS = 10_000_000;
+    private static final int REFILL_ROUNDS = 3;
     private static final int DELETE_ROUNDS = 30;
+    private static final Duration JOIN_DURATION = Duration.ofSeconds(15);
     private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(90);
 
     private final RunContext run;
@@ -110,8 +113,10 @@ final class FullDisks {
         }
         run.enterPhase("recovering from full disks");
         Randomness random = run.simulation.fork("refill");
-        for (int i = 0; i < MAX_KEYS_AFTER_HEALING && writeUnlessFull(random); i++) {
-            cluster.run(Duration.ofNanos(WRITE_INTERVAL_NANOS));
+        refill(random);
+        if (run.plan.changesRing() && !run.plan.shape().hasRegions() && hasIntactOwners()) {
+            addNode(random);
+            refill(random);
         }
         if (awaitNoWaste("before the deletes")) {
             boolean wasFull = cluster.running().stream().anyMatch(FullDisks::isFull);
@@ -123,6 +128,32 @@ final class FullDisks {
             }
         }
         run.faults.limitDisks(Long.MAX_VALUE);
+    }
+
+    /** A full node first frees what it can, so it takes several rounds until it stays full. */
+    private void refill(Randomness random) {
+        for (int round = 0; round < REFILL_ROUNDS; round++) {
+            while (nextKey < MAX_KEYS + MAX_KEYS_AFTER_HEALING && writeUnlessFull(random)) {
+                cluster.run(Duration.ofNanos(WRITE_INTERVAL_NANOS));
+            }
+            cluster.run(Duration.ofSeconds(3));
+        }
+    }
+
+    /** Adds a spare, if there is one, as the runbook advises. Moves to other full disks do not end. */
+    private void addNode(Randomness random) {
+        RunningNode admin = run.operators.pickAdminNode(random);
+        Ring ring = admin == null ? null : admin.ring();
+        if (admin == null || ring == null) {
+            return;
+        }
+        if (run.operators.joinCandidates(ring).isEmpty() && run.operators.provision(ring, random)) {
+            cluster.run(Duration.ofSeconds(3));
+        }
+        run.operators.joinCandidates(ring).stream()
+                .findFirst()
+                .ifPresent(id -> run.operators.commit(admin, List.of(new PlanEdit.Join(id.toString()))));
+        cluster.run(JOIN_DURATION);
     }
 
     /** Deletes may fail for lack of a quorum. They must not fail where every owner is up and trusted. */

@@ -205,7 +205,7 @@ final class Operators {
         return candidates.isEmpty() ? null : candidates.get(random.nextInt(candidates.size()));
     }
 
-    private List<NodeId> joinCandidates(Ring ring) {
+    List<NodeId> joinCandidates(Ring ring) {
         return cluster.running().stream()
                 .filter(node -> willKeepRunning(node)
                         && node.region().equals(ring.region().name()))
@@ -220,7 +220,7 @@ final class Operators {
     }
 
     /** Provides a node that can join, by starting a spare or wiping a machine whose node was removed. */
-    private boolean provision(Ring ring, Randomness random) {
+    boolean provision(Ring ring, Randomness random) {
         List<Integer> idle = new ArrayList<>();
         for (int i = 0; i < cluster.machines().size(); i++) {
             SimNode<RunningNode> machine = cluster.machine(i);

@@ -18,12 +18,14 @@ final class SafetyPhase {
     private final SwarmPlan plan;
     private final Cluster cluster;
     private final Oracle oracle;
+    private final RestartCheck restartCheck;
 
     SafetyPhase(RunContext run) {
         this.run = run;
         this.plan = run.plan;
         this.cluster = run.cluster;
         this.oracle = run.oracle;
+        this.restartCheck = new RestartCheck(run);
     }
 
     void startCluster() {
@@ -67,6 +69,9 @@ final class SafetyPhase {
             run.simulation.trace().record("step", step.action().name(), step.number());
             onFault(step);
             apply(step);
+            if (step.action() == Action.START) {
+                restartCheck.afterStart(step, this::apply);
+            }
             Randomness random = step.randomness().fork("sdk");
             if (usesSdk && random.nextInt(STEPS_PER_SDK_CALL) == 0) {
                 run.sdk.startCalls(random);
