@@ -45,6 +45,13 @@ class SwarmSimTest {
         assertSeedsPass(new RecoveryScenario(DISKS), 1, RECOVERY_SEEDS);
     }
 
+    /** An exception while the owners of a key were compared left a backup's copy waiting for ever. */
+    @Test
+    @Tag("slow")
+    void anInitialCopyOutlastsAFailingKey() {
+        assertSeedsPass(swarm, 400_301, 400_301);
+    }
+
     @Test
     void strongKeysAreLinearizableOnTheFirstSeeds() {
         assertSeedsPass(new SwarmScenario(DISKS, Bias.STRONG), 1, LAST_QUICK_BIASED_SEED);

@@ -136,6 +136,16 @@ public final class OwnerComparison {
             return;
         }
         Key key = decoder.key(differing.next().name());
+        Consumer<Boolean> onFetched = shard.inFlight.track(
+                key,
+                shard.settings.replicaTimeoutMillis(),
+                completed -> {
+                    if (!completed) {
+                        failed.addAll(owners);
+                    }
+                    fetchNext(owners, differing, remainder);
+                },
+                () -> false);
         ScatterGather.<Integer, Boolean>queryEach(
                 owners,
                 (owner, onDone) -> fetch(owner, key, fetched -> {
@@ -144,7 +154,7 @@ public final class OwnerComparison {
                     }
                     onDone.accept(fetched);
                 }),
-                results -> fetchNext(owners, differing, remainder));
+                results -> onFetched.accept(true));
     }
 
     private void fetch(int owner, Key key, Consumer<Boolean> onDone) {

@@ -140,6 +140,7 @@ final class FullReads {
                 .filter(owner -> owner != route.preferences().self())
                 .boxed()
                 .toList();
+        Consumer<Boolean> onComplete = shard.inFlight.track(key, (int) budgetMillis, onEnd, () -> false);
         ReplicaRead read =
                 new ReplicaRead(route.partition(), ReplicaSetVersion.exactly(ring.epoch()), ReadMode.FULL, key);
         ScatterGather.<Integer, Boolean>queryEach(
@@ -155,7 +156,7 @@ final class FullReads {
                         onDone.accept(false);
                     }
                 }),
-                results -> onEnd.accept(!results.contains(false)));
+                results -> onComplete.accept(!results.contains(false)));
     }
 
     /** Returns whether the reply is an owner's, and the local copy now contains it. */
