@@ -181,7 +181,8 @@ final class ReportedLagCheck {
             if (missing
                     && !isOnlyOnDeadNode(write, untilNanos)
                     && !mayMiscalculateDowntime(region, write.nanos)
-                    && cluster.runningIn(region).stream().anyMatch(holder -> hasCopy(holder, write))) {
+                    && cluster.runningIn(region).stream()
+                            .anyMatch(holder -> hasCopy(holder, write) && !hasHandedOff(holder, write.key))) {
                 findings.reportProblem(node.machine() + " reports that the writes of region " + region + " until "
                         + untilNanos / 1_000_000 + " ms would survive its loss, but only it has " + describe(write));
             }
@@ -240,6 +241,15 @@ final class ReportedLagCheck {
     }
 
     /** A machine whose store is closed, or whose node is still starting, may have the write. */
+    /** The owners have such a former owner's copy too, unless the key has since been deleted and purged. */
+    private static boolean hasHandedOff(RunningNode node, Key key) {
+        Ring ring = node.ring();
+        return ring != null
+                && node.node().rebalancer().transfers().retired().stream()
+                        .anyMatch(retired -> retired.partition() == ring.partition(key)
+                                && retired.state().equals("pushed"));
+    }
+
     private boolean isMissingIn(String region, Write write) {
         return machinesIn(region)
                 .noneMatch(machine -> machine.isRunning()
