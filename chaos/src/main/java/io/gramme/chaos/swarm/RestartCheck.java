@@ -6,6 +6,7 @@ import io.gramme.chaos.oracle.AckCheck;
 import io.gramme.chaos.oracle.ReplicaInspector;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.storage.KeySpace;
+import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
 import java.time.Duration;
@@ -56,10 +57,10 @@ final class RestartCheck {
 
     private static boolean isOpen(RunningNode node) {
         return node.ring() != null
-                && IntStream.range(0, node.loops().size())
-                        .mapToObj(node::records)
-                        .allMatch(
-                                records -> records != null && !records.storage().isClosed());
+                && IntStream.range(0, node.loops().size()).allMatch(shard -> {
+                    RecordStore records = node.records(shard);
+                    return records != null && !records.storage().isClosed();
+                });
     }
 
     private Map<Key, KeyRecord> durableRecords(RunningNode node) {
