@@ -158,7 +158,7 @@ final class FullDisks {
 
     /** Deletes may fail for lack of a quorum. They must not fail where every owner is up and trusted. */
     private void deleteAll() {
-        Randomness random = run.simulation.fork("deletes");
+        Randomness random = run.simulation.fork("deletes on full disks");
         ReplicaInspector replicas = new ReplicaInspector(cluster);
         for (int round = 0; round < DELETE_ROUNDS && !keys.isEmpty(); round++) {
             keys.removeIf(key -> replicas.copiesOf(key).values().stream().allMatch(copy -> isDeleted(copy.record())));
