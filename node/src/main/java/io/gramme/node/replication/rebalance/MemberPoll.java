@@ -123,12 +123,7 @@ final class MemberPoll {
         }
     }
 
-    /** Queries one other member. {@code onState} receives {@code null} if it does not respond. */
-    void pollPeer(Ring ring, int node, Consumer<@Nullable MovesState> onState) {
-        pollPeer(ring, node, TIMEOUT_MILLIS, onState);
-    }
-
-    /** Like {@link #pollPeer}, for a node that need not be in the ring yet. */
+    /** Queries a node that need not be in the ring yet. {@code onState} receives {@code null} without a response. */
     void query(Member node, Consumer<@Nullable MovesState> onState) {
         ports.transport()
                 .request(
