@@ -1,6 +1,6 @@
 package io.gramme.node.replication.coordinator;
 
-import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.causality.RecordCodec;
 
 /**
  * A node's default quorums and replica timeouts.
@@ -36,6 +36,6 @@ public record CoordinatorSettings(
 
     /** The size to which a write may grow a record. Clients get half, so that concurrent writes can be merged. */
     public long maxWrittenBytes(WriteRequest.Options options) {
-        return Math.min(options.scaleLimit(maxRecordBytes / 2), maxRecordBytes - RecordStore.MARKER_BYTES);
+        return Math.min(options.scaleLimit(maxRecordBytes / 2), maxRecordBytes - RecordCodec.MARKER_BYTES);
     }
 }

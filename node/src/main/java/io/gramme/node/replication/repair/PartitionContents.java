@@ -13,7 +13,6 @@ import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.MerkleTrees;
 import io.gramme.node.store.storage.Prefetcher;
 import io.gramme.node.store.storage.Prefetcher.Part;
-import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Cursor;
 import io.gramme.node.store.storage.Storage.Found;
@@ -187,7 +186,7 @@ public final class PartitionContents {
             try (Cursor cursor = storage.scanFrom(KeySpace.LIVE, partition, keyHashes[i])) {
                 if (cursor.next() && cursor.key().hash() == keyHashes[i]) {
                     keys.add(cursor.key());
-                    bytes += Math.max(0, cursor.payloadBytes() - RecordStore.MARKER_BYTES);
+                    bytes += Math.max(0, cursor.payloadBytes() - RecordCodec.MARKER_BYTES);
                 }
             }
         }

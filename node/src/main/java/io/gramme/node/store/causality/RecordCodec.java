@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class RecordCodec {
+    /** The maximum number of bytes that a stored record adds to its wire format. */
+    public static final int MARKER_BYTES = 20;
+
     private static final int VERSION = 1;
     private static final int TOMBSTONE = 1;
     private static final int REQUEST = 2;

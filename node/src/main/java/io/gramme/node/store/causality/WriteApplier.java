@@ -27,8 +27,6 @@ public final class WriteApplier {
     /** Space for the siblings that a write replaces and retires, of which at most 8 are remembered. */
     private static final int RETIRED_BYTES = 64 * (KeyRecord.MAX_RETIRED + 1) + 64;
 
-    private static final int MARKER_BYTES = 20;
-
     private final ActorIdentity identity;
     private final ShardActorNumbers actorNumbers;
 
@@ -87,7 +85,7 @@ public final class WriteApplier {
                 after -= sibling.content().value().length();
             }
         }
-        long accepted = Math.max(before, write.maxRecordBytes()) + MARKER_BYTES;
+        long accepted = Math.max(before, write.maxRecordBytes()) + RecordCodec.MARKER_BYTES;
         return write.content().tombstone() ? after : Math.min(after, accepted);
     }
 

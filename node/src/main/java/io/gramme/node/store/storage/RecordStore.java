@@ -45,9 +45,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the shard's event loop.
  */
 public final class RecordStore {
-    /** The maximum number of bytes that a stored record adds to its wire format. */
-    public static final int MARKER_BYTES = 20;
-
     private static final int MERGE_BUFFER_BYTES = 16 << 10;
 
     private final EntryEncoder encoder;

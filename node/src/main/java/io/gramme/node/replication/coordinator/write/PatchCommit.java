@@ -36,7 +36,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class PatchCommit {
     private static final int RETRY_AFTER_MILLIS = 100;
-    private static final int MARKER_BYTES = 20;
     private static final int CHECK_RESULT_ONLY = Integer.MAX_VALUE;
     private static final String RECORD_TOO_LARGE = "with its removed elements and concurrent values, the document's"
             + " record would exceed 16 MiB; read the document and put it again, or split it";
@@ -360,7 +359,7 @@ final class PatchCommit {
         }
         Storage.WriteKind kind = record.hasOnlyTombstones() ? Storage.WriteKind.RELIEF : Storage.WriteKind.ORDINARY;
         LocalCopy.ReserveResult reserveResult =
-                copy.reserve(kind, (int) Math.min(sizeBound + MARKER_BYTES, Integer.MAX_VALUE));
+                copy.reserve(kind, (int) Math.min(sizeBound + RecordCodec.MARKER_BYTES, Integer.MAX_VALUE));
         Storage.Reservation reservation = reserveResult.reservation();
         if (reservation == null) {
             fail(VersionAssigner.storageFailure(
