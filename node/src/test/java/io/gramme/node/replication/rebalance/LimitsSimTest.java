@@ -100,12 +100,17 @@ class LimitsSimTest {
         return node.node.publisher().writeBlocks().contains(WriteBlock.DISK_FULL);
     }
 
-    private int fillDisks() {
-        int count = 0;
-        for (; !nodes.stream().allMatch(LimitsSimTest::isFull); count++) {
-            put(cluster, nodes.get(count % 3), Key.of("b", "k" + count), LARGE_VALUE, 1);
+    /** Returns the keys whose writes two nodes have acknowledged. */
+    private List<Key> fillDisks() {
+        List<Key> written = new ArrayList<>();
+        for (int i = 0; !nodes.stream().allMatch(LimitsSimTest::isFull); i++) {
+            Key key = Key.of("b", "k" + i);
+            if (put(cluster, nodes.get(i % 3), key, LARGE_VALUE, 2) instanceof WriteResult.Written) {
+                written.add(key);
+            }
         }
-        return count;
+        assertThat(written).hasSizeGreaterThan(400);
+        return written;
     }
 
     private void delete(Key key) {
@@ -187,29 +192,27 @@ class LimitsSimTest {
     @Test
     void aJoinMakesAFullClusterWritable() throws Exception {
         startThree(DISK_BYTES);
-        int count = fillDisks();
+        List<Key> keys = fillDisks();
         startFourth(DISK_BYTES);
 
         commitJoin();
 
         RingChangeFixture.awaitBalanced(cluster, nodes);
         cluster.runUntil(
-                "every node has freed a sixth of its disk",
+                "a quarter of every disk is free",
                 () -> nodes.stream().allMatch(node -> node.spec.files.space().freeBytes() > DISK_BYTES / 4));
         assertThat(put(cluster, nodes.get(0), Key.of("b", "new"), LARGE_VALUE, 3))
                 .isInstanceOf(WriteResult.Written.class);
-        for (int i = 0; i < count - 10; i++) {
-            assertThat(get(cluster, nodes.get(3), Key.of("b", "k" + i), null)).isInstanceOf(ReadResult.Found.class);
-        }
+        keys.forEach(key -> assertThat(get(cluster, nodes.get(3), key, null)).isInstanceOf(ReadResult.Found.class));
     }
 
     @Test
     void deletingATenthOfTheKeysMakesAFullClusterWritable() throws Exception {
         startThree(DISK_BYTES);
-        int count = fillDisks();
+        List<Key> keys = fillDisks();
 
-        for (int i = 0; i < count; i += 10) {
-            delete(Key.of("b", "k" + i));
+        for (int i = 0; i < keys.size(); i += 10) {
+            delete(keys.get(i));
         }
 
         cluster.runUntil("no disk is full", () -> nodes.stream().noneMatch(LimitsSimTest::isFull));

@@ -50,6 +50,7 @@ class SmallValuesOnAFullDiskTest {
         while (write(count, WriteKind.ORDINARY, 0, 140)) {
             count++;
         }
+        assertThat(count).isGreaterThan(300_000);
 
         for (int number = 0; number < count; number += 7) {
             assertThat(write(number, WriteKind.RELIEF, Header.TOMBSTONE, 70))
