@@ -8,7 +8,8 @@ import java.util.SortedMap;
 
 /**
  * Named byte arrays. Names are relative to the location, with {@code /} between their parts. Every call ends within a
- * bounded time, and a failure's message names the cause for an operator.
+ * bounded time, and a failure's message names the cause for an operator. An incomplete download or list is a failure,
+ * never a shorter result.
  */
 public interface ObjectStore extends Closeable {
     /** The object that identifies a backup. A directory without it may be an empty mount point, and refuses writes. */
@@ -17,7 +18,11 @@ public interface ObjectStore extends Closeable {
     /** The location as a user would give it, without credentials. */
     String location();
 
-    /** Stores an object durably and atomically, and replaces one of the same name. A failed put may still happen. */
+    /**
+     * Stores an object durably and atomically, and replaces one of the same name. A failed put may still happen.
+     *
+     * @throws StoreRefusedException also if a write-once store has other bytes under this name
+     */
     void put(String name, byte[] bytes) throws IOException;
 
     /** @throws NoSuchFileException only if the store certainly has no such object */

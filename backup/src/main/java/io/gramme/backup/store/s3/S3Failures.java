@@ -1,12 +1,14 @@
 package io.gramme.backup.store.s3;
 
 import java.io.IOException;
+import java.io.Serial;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertificateException;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 import software.amazon.awssdk.core.exception.SdkClientException;
@@ -16,9 +18,31 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 final class S3Failures {
     static final String NOT_S3 = "the response is not from an S3 service; check --s3-endpoint";
 
-    private static final Set<Integer> TRANSIENT_CLIENT_STATUSES = Set.of(408, 409, 429);
-    /** Faults of the network, which the service reports with 400. */
-    private static final Set<String> TRANSIENT_CODES = Set.of("RequestTimeout", "BadDigest", "IncompleteBody");
+    private static final Set<Integer> TRANSIENT_CLIENT_STATUSES = Set.of(408, 429);
+    /** Faults of the network, which the service reports with 400, and concurrent requests, which it reports with 409. */
+    private static final Set<String> TRANSIENT_CODES =
+            Set.of("RequestTimeout", "BadDigest", "IncompleteBody", "OperationAborted", "ConditionalRequestConflict");
+
+    /** A response that lacks some of its bytes. */
+    static final class CutResponse extends RuntimeException {
+        @Serial
+        private static final long serialVersionUID = 1;
+
+        CutResponse(String detail, @Nullable IOException cause) {
+            super("the response broke off (" + detail + "); check the service and the network", cause);
+        }
+    }
+
+    /** A page of a list that is not the last one, and does not lead to the next. */
+    static final class TruncatedList extends RuntimeException {
+        @Serial
+        private static final long serialVersionUID = 1;
+
+        TruncatedList() {
+            super("the service truncated the list without a new continuation token; use a service or an endpoint that"
+                    + " supports ListObjectsV2");
+        }
+    }
 
     private S3Failures() {}
 
@@ -38,12 +62,19 @@ final class S3Failures {
 
     /** Whether the service has refused the request, and would refuse a retry too. */
     static boolean isPermanent(RuntimeException failure) {
-        return failure instanceof S3Exception response
-                && (response.statusCode() / 100 == 3
-                        || response.statusCode() / 100 == 4
-                        || response.statusCode() == 507)
-                && !TRANSIENT_CLIENT_STATUSES.contains(response.statusCode())
-                && !TRANSIENT_CODES.contains(code(failure));
+        if (!(failure instanceof S3Exception response)) {
+            return failure instanceof TruncatedList;
+        }
+        int status = response.statusCode();
+        return (status / 100 == 3 || status / 100 == 4 || status == 507)
+                && !TRANSIENT_CLIENT_STATUSES.contains(status)
+                && !TRANSIENT_CODES.contains(code(failure))
+                && !response.isThrottlingException();
+    }
+
+    /** Whether an error response lacks the service's code: it is a gateway's, another server's, or incomplete. */
+    static boolean lacksCode(RuntimeException failure) {
+        return failure instanceof S3Exception && code(failure).isEmpty();
     }
 
     static String describe(RuntimeException failure, String service) {
@@ -65,7 +96,7 @@ final class S3Failures {
                         + "); for a private certificate authority, set AWS_CA_BUNDLE to its PEM file";
             }
         }
-        return root instanceof IOException
+        return root instanceof IOException && !(failure instanceof CutResponse)
                 ? "cannot reach " + service + " (" + root.getMessage() + "); check --s3-endpoint and the network"
                 : String.valueOf(failure.getMessage());
     }
@@ -82,6 +113,10 @@ final class S3Failures {
             case "ExpiredToken", "InvalidToken" -> "the session token is invalid or has expired; renew the credentials";
             case "AuthorizationHeaderMalformed", "PermanentRedirect", "IllegalLocationConstraintException" ->
                 "the region is wrong; give --s3-region " + region;
+            case "VirtualHostDomainRequired", "SecondLevelDomainForbidden", "PathStyleDomainForbidden" ->
+                "the service needs the bucket in the host name; give --s3-virtual-host";
+            case "RetentionPolicyNotMet", "ObjectLockedByBucketPolicy", "FileImmutable" ->
+                "the bucket's retention policy protects the object";
             case "RequestTimeTooSkewed" -> "this machine's clock differs too much from the service's; correct it";
             case "QuotaExceeded", "XMinioAdminBucketQuotaExceeded", "XMinioStorageFull" ->
                 "the store is full; raise its quota, or shorten --keep";

@@ -3,51 +3,39 @@ package io.gramme.backup.store.s3;
 import io.gramme.backup.store.ObjectStore;
 import io.gramme.backup.store.S3Settings;
 import io.gramme.backup.store.StoreRefusedException;
+import io.gramme.backup.store.Stores;
+import io.gramme.common.text.Units;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.HttpURLConnection;
-import java.net.URI;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
-import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
-import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
-import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
-import software.amazon.awssdk.core.exception.RetryableException;
-import software.amazon.awssdk.core.pagination.sync.SdkIterable;
 import software.amazon.awssdk.core.sync.RequestBody;
-import software.amazon.awssdk.http.AbortableInputStream;
-import software.amazon.awssdk.http.SdkHttpClient;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
-import software.amazon.awssdk.profiles.ProfileFile;
-import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.S3ClientBuilder;
-import software.amazon.awssdk.services.s3.model.CommonPrefix;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.S3Object;
-import software.amazon.awssdk.utils.FunctionalUtils;
 import software.amazon.awssdk.utils.Md5Utils;
 
 /** Stores objects under a prefix of a bucket, with only the requests that every S3-compatible service supports. */
 public final class S3Store implements ObjectStore {
     private static final Pattern LOCATION = Pattern.compile("(?i)s3://([\\w.-]+)(/.*)?");
     private static final Duration CALL_TIMEOUT = Duration.ofMinutes(3);
-    private static final Duration READ_TIMEOUT = Duration.ofSeconds(20);
 
     private final S3Client client;
+    private final S3Retries retries;
     private final Duration callTimeout;
     private final String service;
     private final String bucket;
@@ -56,10 +44,19 @@ public final class S3Store implements ObjectStore {
 
     /** @throws IllegalArgumentException if the location or the settings are invalid */
     public static ObjectStore open(String location, S3Settings settings) {
-        return new S3Store(location, settings, CALL_TIMEOUT);
+        return open(location, settings, Stores.DEFAULT_TIMEOUT, message -> {});
     }
 
-    S3Store(String location, S3Settings settings, Duration callTimeout) {
+    /**
+     * @param timeout how long a failed read is retried
+     * @throws IllegalArgumentException if the location or the settings are invalid
+     */
+    public static ObjectStore open(String location, S3Settings settings, Duration timeout, Consumer<String> onRetry) {
+        return new S3Store(location, settings, timeout, onRetry, CALL_TIMEOUT);
+    }
+
+    /** @param callTimeout the limit of one attempt, even if its transfer makes progress */
+    S3Store(String location, S3Settings settings, Duration timeout, Consumer<String> onRetry, Duration callTimeout) {
         Matcher parts = LOCATION.matcher(location);
         String path = parts.matches() ? (Objects.toString(parts.group(2), "") + "/").replaceAll("/+", "/") : "";
         if (path.isEmpty() || path.contains("/./") || path.contains("/../")) {
@@ -67,50 +64,14 @@ public final class S3Store implements ObjectStore {
         }
         bucket = parts.group(1);
         root = path.substring(1);
-        URI endpoint = settings.endpoint();
-        if (endpoint != null
-                && (endpoint.getHost() == null || !endpoint.toString().matches("(?i)https?://[^@?#]+"))) {
-            throw new IllegalArgumentException("--s3-endpoint must be a URL such as https://s3.example.com:9000");
-        }
-        service = endpoint == null ? "AWS S3" : endpoint.toString();
         this.callTimeout = callTimeout;
-        client = client(settings, callTimeout);
-    }
-
-    private static S3Client client(S3Settings settings, Duration callTimeout) {
-        String region = settings.variable("AWS_REGION", settings.variable("AWS_DEFAULT_REGION", "us-east-1"));
-        S3ClientBuilder builder = S3Client.builder()
-                .httpClient(http(settings))
-                .credentialsProvider(S3Credentials.provider(settings))
-                .region(Region.of(Objects.requireNonNullElse(settings.region(), region)))
-                // The mode "auto", which the environment could select, asks the cloud's metadata service.
-                .defaultsMode(DefaultsMode.STANDARD)
-                // Other services reject the SDK's checksums and chunks. Puts carry Content-MD5 instead.
-                .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
-                .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-                .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false).expectContinueEnabled(false))
-                .overrideConfiguration(all -> all.apiCallTimeout(callTimeout)
-                        .defaultProfileFile(ProfileFile.aggregator().build()));
-        if (settings.endpoint() != null) {
-            builder.endpointOverride(settings.endpoint()).forcePathStyle(true);
-        }
-        return builder.build();
-    }
-
-    private static SdkHttpClient http(S3Settings settings) {
-        // The JDK otherwise keeps five idle connections, and parallel reads would open a new one for most requests.
-        System.getProperties().putIfAbsent("http.maxConnections", "64");
-        TlsSockets sockets = new TlsSockets(settings.variable("AWS_CA_BUNDLE", ""));
-        return UrlConnectionHttpClient.create(uri -> {
-            HttpURLConnection connection = (HttpURLConnection)
-                    FunctionalUtils.invokeSafely(() -> uri.toURL().openConnection());
-            connection.setConnectTimeout(5_000);
-            connection.setReadTimeout((int) READ_TIMEOUT.toMillis());
-            if (connection instanceof HttpsURLConnection https) {
-                https.setSSLSocketFactory(sockets);
-            }
-            return connection;
-        });
+        S3Connections connections = new S3Connections(settings, bucket, timeout);
+        service = connections.describe();
+        client = connections.newClient(callTimeout);
+        retries = new S3Retries(
+                timeout,
+                cause -> onRetry.accept(failure("read", cause).getMessage() + "; retrying for up to "
+                        + Units.formatMillis(timeout.toMillis())));
     }
 
     @Override
@@ -124,18 +85,38 @@ public final class S3Store implements ObjectStore {
                 () -> new ByteArrayInputStream(bytes), bytes.length, "application/octet-stream");
         String md5 = Md5Utils.md5AsBase64(bytes);
         try {
-            client.putObject(put -> put.bucket(bucket).key(root + name).contentMD5(md5), body);
+            retries.briefly(() ->
+                    client.putObject(put -> put.bucket(bucket).key(root + name).contentMD5(md5), body));
         } catch (RuntimeException e) {
-            if (S3Failures.isBrokenConnection(e)) {
-                // A service may refuse an upload by closing the connection. A small request shows the reason.
-                list(name);
-                throw new IOException(
-                        "cannot write " + name + " in " + location() + ": " + service + " closed the connection;"
-                                + " check the permission to write, the quota and the network",
-                        e);
+            if (!S3Failures.isPermanent(e) && !S3Failures.isBrokenConnection(e)) {
+                throw failure("write " + name, e);
             }
-            throw failure("write " + name, e);
+            requireStored(name, bytes, e);
         }
+    }
+
+    /**
+     * A write-once bucket refuses the retry of an upload whose response was lost, so a refused upload is read back. If
+     * the service has refused it by closing the connection, this request also shows the reason.
+     */
+    private void requireStored(String name, byte[] bytes, RuntimeException refusal) throws IOException {
+        boolean exists = false;
+        try {
+            if (Arrays.equals(bytes, retries.briefly(() -> download(name, null)))) {
+                return;
+            }
+            exists = true;
+        } catch (RuntimeException e) {
+            if (!S3Failures.isPermanent(refusal) && !S3Failures.code(e).equals("NoSuchKey")) {
+                throw failure("write " + name, e);
+            }
+        }
+        if (S3Failures.isPermanent(refusal)) {
+            throw failure("write " + name, refusal);
+        }
+        String message = "cannot write " + name + " in " + location() + ": " + service + " closed the connection;"
+                + " check the permission to " + (exists ? "overwrite" : "write") + ", the quota and the network";
+        throw exists ? new StoreRefusedException(message, refusal) : new IOException(message, refusal);
     }
 
     @Override
@@ -145,20 +126,12 @@ public final class S3Store implements ObjectStore {
 
     @Override
     public byte[] get(String name, long offset, int length) throws IOException {
-        // HTTP has no empty range.
-        byte[] bytes = read(name, "bytes=" + offset + "-" + (offset + Math.max(1, length) - 1));
-        return bytes.length > length ? Arrays.copyOf(bytes, length) : bytes;
+        return read(name, new S3Download.Range(offset, length));
     }
 
-    private byte[] read(String name, @Nullable String range) throws IOException {
+    private byte[] read(String name, S3Download.@Nullable Range range) throws IOException {
         try {
-            long deadlineNanos = System.nanoTime() + callTimeout.toNanos();
-            return client.getObject(
-                    get -> get.bucket(bucket)
-                            .key(root + name)
-                            .range(range)
-                            .overrideConfiguration(call -> call.apiCallTimeout(callTimeout.plus(READ_TIMEOUT))),
-                    (response, body) -> readUntil(body, deadlineNanos));
+            return retries.untilTimeout(() -> download(name, range));
         } catch (RuntimeException e) {
             return switch (S3Failures.code(e)) {
                 case "InvalidRange" -> new byte[0];
@@ -168,56 +141,39 @@ public final class S3Store implements ObjectStore {
         }
     }
 
-    /**
-     * The SDK's timeout cannot end a body that trickles, because closing it needs a lock that the reader holds. It must
-     * not even be waiting for that lock when this deadline passes: the JDK then drains the body, and blocks the SDK.
-     */
-    private byte[] readUntil(AbortableInputStream body, long deadlineNanos) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        byte[] buffer = new byte[1 << 16];
-        try {
-            for (int count = body.read(buffer); count >= 0; count = body.read(buffer)) {
-                bytes.write(buffer, 0, count);
-                if (System.nanoTime() - deadlineNanos > 0) {
-                    body.abort();
-                    throw ApiCallTimeoutException.create(callTimeout.toMillis());
-                }
-            }
-        } catch (IOException e) {
-            throw RetryableException.create("the response broke off", e);
-        }
-        return bytes.toByteArray();
+    private byte[] download(String name, S3Download.@Nullable Range range) {
+        return new S3Download(range, callTimeout).run(client, bucket, root + name);
     }
 
     @Override
     public SortedMap<String, Long> list(String prefix) throws IOException {
         SortedMap<String, Long> objects = new TreeMap<>();
-        forEachPage(
-                prefix,
-                page -> page.contents().stream()
-                        .filter(S3Store::isObject)
-                        .forEach(object -> objects.put(object.key().substring(root.length()), object.size())));
+        visitPages(ListObjectsV2Request.builder().prefix(root + prefix).delimiter("/"), page -> {
+            page.contents().stream()
+                    .filter(S3Store::isObject)
+                    .forEach(object -> objects.put(object.key().substring(root.length()), object.size()));
+            return false;
+        });
         return objects;
     }
 
     @Override
     public List<String> directories() throws IOException {
+        List<String> prefixes = new ArrayList<>();
+        visitPages(ListObjectsV2Request.builder().prefix(root).delimiter("/"), page -> {
+            page.commonPrefixes().forEach(directory -> prefixes.add(directory.prefix()));
+            return false;
+        });
         List<String> names = new ArrayList<>();
-        forEachPage(
-                "",
-                page -> page.commonPrefixes().stream()
-                        .map(CommonPrefix::prefix)
-                        .filter(this::hasObjects)
-                        .forEach(name -> names.add(name.substring(root.length(), name.length() - 1))));
+        for (String prefix : prefixes) {
+            // SeaweedFS lists a directory for minutes after its last object was deleted.
+            if (visitPages(
+                    ListObjectsV2Request.builder().prefix(prefix).maxKeys(10),
+                    page -> page.contents().stream().anyMatch(S3Store::isObject))) {
+                names.add(prefix.substring(root.length(), prefix.length() - 1));
+            }
+        }
         return names;
-    }
-
-    /** SeaweedFS lists a directory for minutes after its last object was deleted. */
-    private boolean hasObjects(String directory) {
-        SdkIterable<S3Object> objects = client.listObjectsV2Paginator(
-                        list -> list.bucket(bucket).prefix(directory).maxKeys(10))
-                .contents();
-        return objects.stream().anyMatch(S3Store::isObject);
     }
 
     /** Web consoles represent a folder by an empty object. */
@@ -225,26 +181,42 @@ public final class S3Store implements ObjectStore {
         return !object.key().endsWith("/");
     }
 
-    private void forEachPage(String prefix, Consumer<ListObjectsV2Response> action) throws IOException {
+    /** Visits the pages of a list until one is sufficient, and returns whether one was. */
+    private boolean visitPages(ListObjectsV2Request.Builder request, Predicate<ListObjectsV2Response> isSufficient)
+            throws IOException {
+        Set<String> tokens = new HashSet<>();
         try {
-            client.listObjectsV2Paginator(
-                            list -> list.bucket(bucket).prefix(root + prefix).delimiter("/"))
-                    .forEach(page -> {
-                        // The SDK parses any well-formed page, such as a web console's, as an empty list.
-                        if (page.name() == null && page.isTruncated() == null) {
-                            throw new IllegalStateException(S3Failures.NOT_S3);
-                        }
-                        action.accept(page);
-                    });
+            while (true) {
+                ListObjectsV2Response page = retries.untilTimeout(() -> fetchPage(request));
+                String token = Objects.requireNonNullElse(page.nextContinuationToken(), "");
+                if (isSufficient.test(page)) {
+                    return true;
+                } else if (!Objects.requireNonNullElse(page.isTruncated(), !token.isEmpty())) {
+                    return false;
+                } else if (token.isEmpty() || !tokens.add(token)) {
+                    throw new S3Failures.TruncatedList();
+                }
+                request.continuationToken(token);
+            }
         } catch (RuntimeException e) {
             throw failure("list the objects", e);
         }
     }
 
+    private ListObjectsV2Response fetchPage(ListObjectsV2Request.Builder request) {
+        ListObjectsV2Response page = client.listObjectsV2(request.bucket(bucket).build());
+        // The SDK parses any well-formed page, such as a web console's, as an empty list.
+        if (page.name() == null && page.isTruncated() == null) {
+            throw new IllegalStateException(S3Failures.NOT_S3);
+        }
+        return page;
+    }
+
     @Override
     public void delete(String name) throws IOException {
         try {
-            client.deleteObject(delete -> delete.bucket(bucket).key(root + name));
+            retries.briefly(
+                    () -> client.deleteObject(delete -> delete.bucket(bucket).key(root + name)));
         } catch (RuntimeException e) {
             if (!S3Failures.code(e).equals("NoSuchKey")) {
                 throw failure("delete " + name, e);

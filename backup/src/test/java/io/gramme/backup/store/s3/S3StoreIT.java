@@ -114,7 +114,7 @@ class S3StoreIT {
     }
 
     private ObjectStore open(Duration callTimeout) {
-        return new S3Store("s3://acme/prod", settings(), callTimeout);
+        return new S3Store("s3://acme/prod", settings(), callTimeout, message -> {}, callTimeout);
     }
 
     @AfterEach
@@ -166,7 +166,7 @@ class S3StoreIT {
     void aFailureThatARetryMayCureIsNoRefusal(int status, String code) throws IOException {
         serve("http", exchange -> respond(exchange, status, "<Error><Code>" + code + "</Code></Error>"));
         try (ObjectStore store = open(UNREACHED)) {
-            assertThatThrownBy(() -> store.get("a"))
+            assertThatThrownBy(() -> store.delete("a"))
                     .isExactlyInstanceOf(IOException.class)
                     .hasMessageContaining(code);
         }
@@ -186,7 +186,7 @@ class S3StoreIT {
             if (exchange.getRequestMethod().equals("PUT")) {
                 throw new IOException("closes the connection");
             }
-            respond(exchange, 200, "<ListBucketResult><Name>acme</Name></ListBucketResult>");
+            respond(exchange, 404, "<Error><Code>NoSuchKey</Code></Error>");
         });
         try (ObjectStore store = open(UNREACHED)) {
             assertThatThrownBy(() -> store.put("a", LARGE)).hasMessageContaining("check the permission to write");
