@@ -21,8 +21,9 @@ public final class ProcessStatus {
      */
     public static boolean isRunning(ProcessHandle process) {
         // The state is that of the main thread. Other threads may still be working, or keep files and ports open.
+        // A zombie is in state X while its parent collects it.
         boolean isZombie =
-                field(process, STATE).equals("Z") && field(process, THREADS).equals("1");
+                field(process, STATE).matches("[ZX]") && field(process, THREADS).equals("1");
         return !isZombie && process.isAlive();
     }
 

@@ -12,6 +12,7 @@ import io.gramme.cli.InProcessCli;
 import io.gramme.cli.InProcessCli.Result;
 import io.gramme.cli.api.Credentials;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.command.ProcessStatus;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -80,7 +81,8 @@ class NodeProcessIT {
         Process process = startNode(directory);
         Files.writeString(directory.resolve("pid"), process.pid() + ANOTHER_START_TIME);
         assertThat(run("node", "stop").err()).contains("n1 has stopped");
-        assertThat(process.toHandle().isAlive()).isFalse();
+        // The process is a zombie, and alive for Java, until a thread of this JVM has waited for it.
+        assertThat(ProcessStatus.isRunning(process.toHandle())).isFalse();
     }
 
     @Test
