@@ -250,7 +250,7 @@ final class DiskScenarios {
         }
         fixture.put(fixture.owner(0), "the last one").w(3).mustSucceed();
         fixture.kill(fixture.owner(0));
-        flipBits(fixture.machine(fixture.owner(0)).disk(), "v0-xxx");
+        corruptLog(fixture, fixture.owner(0), "v0-xxx");
         fixture.start(fixture.owner(0));
         fixture.eventually("all nodes are serving", Duration.ofMinutes(1), fixture.cluster()::allServing);
         Storage storage = java.util.Objects.requireNonNull(
@@ -269,24 +269,6 @@ final class DiskScenarios {
     }
 
     private static void corruptLog(ScenarioFixture fixture, int machine, String text) throws IOException {
-        flipBits(fixture.machine(machine).disk(), text);
-    }
-
-    /** Flips one bit in every occurrence of a string in the log. */
-    private static void flipBits(SimFiles disk, String text) throws IOException {
-        byte[] pattern = text.getBytes(java.nio.charset.StandardCharsets.UTF_8);
-        for (String name : disk.list("log")) {
-            String path = "log/" + name;
-            java.nio.ByteBuffer bytes = java.nio.ByteBuffer.allocate((int) disk.size(path));
-            try (io.gramme.node.base.runtime.Files.ReadFile file = disk.open(path)) {
-                file.read(0, bytes);
-            }
-            byte[] content = bytes.array();
-            for (int offset = 0; offset + pattern.length <= content.length; offset++) {
-                if (java.util.Arrays.equals(content, offset, offset + pattern.length, pattern, 0, pattern.length)) {
-                    disk.flipBit(path, offset, 0);
-                }
-            }
-        }
+        fixture.machine(machine).disk().flipBitsInLog(text);
     }
 }

@@ -181,6 +181,7 @@ final class NodeShard {
                         ports.metrics().antiEntropy()),
                 shardPartitions);
         this.repair = newRepair(randomness.fork("repair"));
+        guard.onDamage((key, reason) -> repair.onDamage(partitions.of(key.hash()), key, reason));
         this.handoff = newHandoff();
         coordinator.setLastRepairSource(repair::lastExchangeMillis);
     }

@@ -166,6 +166,21 @@ class ClusterRestoreSimTest {
         joinAnotherNode(restored);
     }
 
+    /** The owner of the damaged record needs the other copies, and their owners need an exchange with it. */
+    @Test
+    void restoredNodesServeEveryKeyIfTheNewestCopyOfOneIsDamaged() throws Exception {
+        List<Process> nodes = startCluster(3);
+        List<SimFiles> disks = new ArrayList<>(List.of(diskFromSnapshot(nodes.get(0)), diskFromSnapshot(nodes.get(1))));
+        assertThat(RingChangeFixture.put(cluster, nodes.get(2), key(7), "only in the last snapshot", 3))
+                .isInstanceOf(WriteResult.Written.class);
+        // Recovery would find the damage in a record that it has to replay.
+        Objects.requireNonNull(nodes.get(2).node.store()).engine().flush();
+        cluster.run(Duration.ofSeconds(2));
+        disks.add(diskFromSnapshot(nodes.get(2)));
+        disks.get(2).flipBitsInLog("only in the last snapshot");
+        awaitAllKeys(restart(nodes, disks, 0, 1, 2));
+    }
+
     @Test
     void sixRestoredNodesWithThreeSeedsServeEveryKeyAndChangeTheirRing() throws Exception {
         List<Process> restored = restore(startCluster(6), 0, 1, 2, 3, 4, 5);

@@ -54,6 +54,9 @@ public interface KeyGuard {
     /** Reports a failure that is an expected outcome and not an exception. */
     default void report(Work work, Key key, String cause) {}
 
+    /** Reports that the stored bytes of a live record cannot be read, so that the record is repaired. */
+    default void reportDamage(Key key, String reason) {}
+
     /** Forgets a key's failures, because it has a new record. */
     default void onChanged(Key key) {}
 

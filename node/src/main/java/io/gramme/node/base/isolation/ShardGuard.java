@@ -39,6 +39,7 @@ public final class ShardGuard implements KeyGuard {
     private final Map<Id, Entry> entries = new LinkedHashMap<>();
     private final List<BiConsumer<Work, @Nullable Key>> listeners = new ArrayList<>();
     private Runnable onEmptinessChanged = () -> {};
+    private BiConsumer<Key, String> onDamage = (key, reason) -> {};
     private volatile List<FailingKey> published = List.of();
     private boolean sweepScheduled;
     private int alarms;
@@ -72,6 +73,16 @@ public final class ShardGuard implements KeyGuard {
     /** Sets the listener for the first failing key and for the end of the last. */
     public void onEmptinessChanged(Runnable listener) {
         onEmptinessChanged = listener;
+    }
+
+    /** Sets the listener for damaged records. It is called in the middle of a read, and must not use the store. */
+    public void onDamage(BiConsumer<Key, String> listener) {
+        onDamage = listener;
+    }
+
+    @Override
+    public void reportDamage(Key key, String reason) {
+        onDamage.accept(key, reason);
     }
 
     @Override

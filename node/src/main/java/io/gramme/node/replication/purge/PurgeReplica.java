@@ -280,9 +280,21 @@ final class PurgeReplica {
                 return checkKnown(item);
             }
         } else if (isStored) {
-            return PurgeCheckResult.NOT_NOW;
+            return checkUnreadable(partition, item);
         }
         return checkUnknown(partition, item);
+    }
+
+    /**
+     * The repair of a corrupt record may wait for the sender's copy, so the check must not wait for that repair. The
+     * record may have covered the item, so only the ledger, and not the horizon, is evidence of a purge.
+     */
+    private PurgeCheckResult checkUnreadable(int partition, PurgeCheckItem item) {
+        if (records.storage().read(KeySpace.LIVE, item.key()) instanceof Unreadable failed && failed.corrupt()) {
+            PurgeCheckResult result = checkUnknown(partition, item);
+            return result == PurgeCheckResult.BEHIND_HORIZON ? PurgeCheckResult.NEW : result;
+        }
+        return PurgeCheckResult.NOT_NOW;
     }
 
     /**

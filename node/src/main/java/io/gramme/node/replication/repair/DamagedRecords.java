@@ -1,5 +1,6 @@
 package io.gramme.node.replication.repair;
 
+import io.gramme.common.time.Backoff;
 import io.gramme.node.replication.repair.RecordRepair.Result;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.ring.Key;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DamagedRecords {
     static final int MAX_PENDING = 10_000;
-    private static final long RETRY_MILLIS = 30_000;
+    private static final Backoff BACKOFF_MILLIS = new Backoff(1_000, 30_000);
 
     private final ExchangePorts ports;
     private final Listener listener;
@@ -25,6 +26,7 @@ public final class DamagedRecords {
     private IntConsumer onVoteLost = partition -> {};
     private boolean busy;
     private boolean backingOff;
+    private int retries;
 
     /** Receives the result of repairing a damaged record. */
     public interface Listener {
@@ -63,7 +65,8 @@ public final class DamagedRecords {
         }
         ports.metrics().corruptRecordFound();
         pending.put(key, partition);
-        repairNext();
+        // The caller may be in the middle of a read.
+        ports.timers().schedule(0, this::repairNext);
         return true;
     }
 
@@ -81,7 +84,6 @@ public final class DamagedRecords {
         Map.Entry<Key, Integer> first = pending.entrySet().iterator().next();
         Key key = first.getKey();
         int partition = first.getValue();
-        pending.remove(key);
         Consumer<Result> onEnd = result -> {
             if (result == Result.REPAIRED_WITH_LOSS && key.isStrong()) {
                 onVoteLost.accept(partition);
@@ -95,15 +97,17 @@ public final class DamagedRecords {
 
     private void onRepairEnded(Key key, int partition, Result result) {
         busy = false;
+        pending.remove(key);
         if (result == Result.WAITING) {
             pending.put(key, partition);
             backingOff = true;
-            ports.timers().schedule(RETRY_MILLIS, () -> {
+            ports.timers().schedule(BACKOFF_MILLIS.delay(retries++), () -> {
                 backingOff = false;
                 repairNext();
             });
             return;
         }
+        retries = 0;
         if (result != Result.NOT_OWNED) {
             listener.onRepaired(partition, result == Result.REPAIRED);
         }

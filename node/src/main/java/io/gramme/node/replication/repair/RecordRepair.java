@@ -1,9 +1,12 @@
 package io.gramme.node.replication.repair;
 
+import io.gramme.node.cluster.transport.AntiEntropyMessage.RecordList;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.RecordsRequest;
 import io.gramme.node.cluster.transport.PeerOutcome;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadAbsent;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadMode;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadRecord;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReadUnreadable;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaRead;
 import io.gramme.node.cluster.transport.ReplicaSetVersion;
 import io.gramme.node.store.causality.KeyRecord;
@@ -80,24 +83,44 @@ final class RecordRepair {
                 outstanding++;
                 ReplicaRead read =
                         new ReplicaRead(partition, ReplicaSetVersion.of(ring, partition), ReadMode.FULL, key);
-                ports.transport().request(member.id(), read, TIMEOUT_MILLIS, this::onReply);
+                ports.transport().request(member.id(), read, TIMEOUT_MILLIS, reply -> onRead(ring, member, reply));
             }
         }
         countDown();
     }
 
-    private void onReply(PeerOutcome outcome) {
+    private void onRead(Ring ring, Member owner, PeerOutcome outcome) {
+        if (outcome instanceof ReadUnreadable) {
+            // An untrusted copy refuses reads until it has completed an exchange with this node, and the damaged record
+            // may fail that exchange. Such a copy still responds to the requests of anti-entropy.
+            RecordsRequest request = new RecordsRequest(partition, ring.epoch(), new long[] {key.hash()});
+            ports.transport().request(owner.id(), request, TIMEOUT_MILLIS, this::onRecords);
+            return;
+        }
         if (outcome instanceof ReadRecord found && !found.fromHint()) {
-            try {
-                KeyRecord record = RecordCodec.decode(found.record());
-                merged = merged == null ? record : KeyRecord.merge(merged, record);
-            } catch (MalformedRecordException e) {
-                allReplied = false;
-            }
+            merge(found.record());
         } else if (!(outcome instanceof ReadAbsent)) {
             allReplied = false;
         }
         countDown();
+    }
+
+    private void onRecords(PeerOutcome outcome) {
+        if (outcome instanceof RecordList list && list.unreadable() == 0) {
+            list.records().stream().filter(found -> found.key().equals(key)).forEach(found -> merge(found.record()));
+        } else {
+            allReplied = false;
+        }
+        countDown();
+    }
+
+    private void merge(byte[] encoded) {
+        try {
+            KeyRecord record = RecordCodec.decode(encoded);
+            merged = merged == null ? record : KeyRecord.merge(merged, record);
+        } catch (MalformedRecordException e) {
+            allReplied = false;
+        }
     }
 
     private void countDown() {

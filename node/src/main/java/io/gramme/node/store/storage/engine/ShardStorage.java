@@ -294,8 +294,11 @@ final class ShardStorage implements Storage, MerkleTrees {
             return Absent.ABSENT;
         }
         ReadOutcome outcome = readRecord(indexKey, hit.entry(), space, key, into);
-        if (outcome instanceof Unreadable) {
+        if (outcome instanceof Unreadable unreadable) {
             metrics.unreadable();
+            if (space == KeySpace.LIVE) {
+                guard.reportDamage(key, unreadable.reason());
+            }
         }
         return outcome;
     }

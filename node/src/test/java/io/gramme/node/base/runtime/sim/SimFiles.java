@@ -7,6 +7,7 @@ import io.gramme.node.base.runtime.sim.FileSystemEntry.Inode;
 import io.gramme.node.base.runtime.sim.FileSystemEntry.Unsynced;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.NotDirectoryException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -171,6 +172,21 @@ public final class SimFiles implements Files {
         Inode inode = disk.file(path);
         disk.flipBit(inode, offset, bit);
         record(new DiskOperation.FlipBit(inode.id, offset, bit));
+    }
+
+    /** Flips one bit in every occurrence of a text in the log. */
+    public void flipBitsInLog(String text) throws IOException {
+        for (String name : list("log")) {
+            String path = "log/" + name;
+            ByteBuffer bytes = ByteBuffer.allocate((int) size(path));
+            try (ReadFile file = open(path)) {
+                file.read(0, bytes);
+            }
+            String content = new String(bytes.array(), StandardCharsets.ISO_8859_1);
+            for (int offset = content.indexOf(text); offset >= 0; offset = content.indexOf(text, offset + 1)) {
+                flipBit(path, offset, 0);
+            }
+        }
     }
 
     /** Sets the space that other programs' files use on the volume, in bytes. */
