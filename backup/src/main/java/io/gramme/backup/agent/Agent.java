@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.gramme.backup.format.BackupException;
 import io.gramme.backup.format.Repository;
+import io.gramme.backup.format.StoreId;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,8 @@ public final class Agent {
     private @Nullable Session session;
     private long pollDueMillis;
     private long reportDueMillis;
+    private long lookupDueMillis;
+    private String lookedUp = "";
     private boolean polling;
     private boolean takingOver;
     private boolean stopping;
@@ -27,6 +30,7 @@ public final class Agent {
         this.context = new AgentContext(ports, repository, settings);
         this.pollDueMillis = context.now();
         this.reportDueMillis = pollDueMillis;
+        this.lookupDueMillis = pollDueMillis;
     }
 
     public void tick() {
@@ -57,6 +61,19 @@ public final class Agent {
         return stopping && (session == null || session.hasEnded());
     }
 
+    /** Ends a {@link #stop} that takes too long. Returns what the backup lacks, or {@code null} if it has finished. */
+    public @Nullable String abandon() {
+        return session == null || session.hasEnded() ? null : session.abandon();
+    }
+
+    /** @param problem why the key file could not restore what the agent writes, or {@code null} once it can again */
+    public void onKeyFileChecked(@Nullable String problem) {
+        context.setKeyProblem(problem);
+        if (session != null && !session.hasEnded()) {
+            session.report(session.isCommitting());
+        }
+    }
+
     private void endPoll() {
         polling = false;
         pollDueMillis = context.now() + context.settings().pollMillis();
@@ -74,6 +91,8 @@ public final class Agent {
         }
         if (!context.accepts(source.home())) {
             logState("Ignoring a node whose ring is older than the backup's.");
+            return;
+        } else if (!isStoreKnown(source.requiredLocation())) {
             return;
         }
         boolean hasRival = source.agent() != null
@@ -95,14 +114,43 @@ public final class Agent {
         }
     }
 
-    private @Nullable String idleReason(Source source) {
+    /** Looks for the id of the required location in the store. Returns false until the first result. */
+    private boolean isStoreKnown(@Nullable String required) {
         String location = context.repository().location();
+        if (required == null || required.equals(location)) {
+            context.setRecordedLocation(location);
+            return true;
+        } else if (required.equals(context.recordedLocation())
+                || !StoreId.locationOf(required).equals(location)) {
+            return true;
+        } else if (context.now() >= lookupDueMillis
+                || (lookupDueMillis != Long.MAX_VALUE && !required.equals(lookedUp))) {
+            lookupDueMillis = Long.MAX_VALUE;
+            context.ports()
+                    .run(
+                            () -> context.repository().isAt(required),
+                            isOwn -> onLookedUp(required, isOwn),
+                            failure -> onLookedUp(required, false));
+        }
+        return required.equals(lookedUp);
+    }
+
+    private void onLookedUp(String required, boolean isOwn) {
+        lookedUp = required;
+        lookupDueMillis = context.now() + context.settings().commitMillis();
+        if (isOwn) {
+            context.setRecordedLocation(required);
+            pollDueMillis = context.now();
+        }
+    }
+
+    private @Nullable String idleReason(Source source) {
+        String required = source.requiredLocation();
         if (source.stopped()) {
             return "backups are stopped; gramme backup start resumes them";
-        } else if (source.requiredLocation() != null
-                && !source.requiredLocation().equals(location)) {
-            return "the cluster's backup is at " + source.requiredLocation() + "; to use " + location
-                    + " instead, run gramme backup start --no-agent with that location";
+        } else if (required != null && !required.equals(context.recordedLocation())) {
+            return "the cluster's backup is at " + required + "; to use this agent's store instead,"
+                    + " run gramme backup stop, then gramme backup start --no-agent with its location and options";
         }
         return null;
     }
@@ -142,11 +190,7 @@ public final class Agent {
     private void onTakeoverFailed(String problem) {
         logState("Not backing up: " + problem);
         if (isReportDue()) {
-            context.ports()
-                    .reportProgress(JsonNodeFactory.instance
-                            .objectNode()
-                            .put("location", context.repository().location())
-                            .put("problem", problem));
+            context.report(JsonNodeFactory.instance.objectNode().put("problem", problem));
         }
     }
 

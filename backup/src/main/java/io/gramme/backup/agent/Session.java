@@ -9,6 +9,7 @@ import io.gramme.backup.format.Commit;
 import io.gramme.backup.format.Names;
 import io.gramme.backup.format.Repository;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -38,6 +39,7 @@ final class Session {
     private Source source;
     private @Nullable String newestGeneration;
     private @Nullable Commit lastRestorable;
+    private long completeMillis;
     private long highestToken;
     private long activeMillis;
     private long nextGenerationMillis;
@@ -50,6 +52,7 @@ final class Session {
      */
     record Takeover(List<Commit> heads, @Nullable String newestGeneration, long highestToken, Home home) {
         static Takeover read(Repository repository) throws IOException {
+            repository.requireNewestKey();
             repository.repairMarker();
             NavigableSet<String> generations = repository.generations();
             List<Commit> heads = new ArrayList<>();
@@ -82,6 +85,7 @@ final class Session {
         this.nextInspectionMillis = activeMillis + context.settings().inspectionMillis();
         for (Commit head : takeover.heads) {
             context.ports().log("Continuing from " + head.name());
+            completeMillis = head.hasMarks() ? head.lastMark().complete() : completeMillis;
             writers.add(new GenerationWriter(context, this, head.generation(), head));
         }
     }
@@ -126,6 +130,7 @@ final class Session {
         if (stopping) {
             if (writers.isEmpty() && !ended) {
                 ended = true;
+                context.ports().log("The backup " + describeEnd() + ".");
                 report(false);
             }
             return;
@@ -172,6 +177,21 @@ final class Session {
         }
     }
 
+    /** Gives up the last commit, and returns what the backup lacks. */
+    String abandon() {
+        String problem = "the agent stopped before its last commit, so the backup " + describeEnd();
+        ended = true;
+        writers.forEach(GenerationWriter::abort);
+        context.report(progress().put("problem", problem));
+        return problem;
+    }
+
+    private String describeEnd() {
+        return completeMillis == 0
+                ? "has no complete copy"
+                : "is complete until " + Instant.ofEpochMilli(completeMillis) + ", and lacks later changes";
+    }
+
     void onDamaged(String generation) {
         writers.stream().filter(writer -> writer.name().equals(generation)).forEach(GenerationWriter::abort);
     }
@@ -183,6 +203,7 @@ final class Session {
         maintainer.onCommitted(commit.generation(), ranges, completesCopy);
         if (commit.hasMarks()) {
             lastRestorable = commit;
+            completeMillis = commit.lastMark().complete();
         }
         if (completesCopy) {
             context.ports().log("The generation " + commit.generation() + " is restorable.");
@@ -195,11 +216,11 @@ final class Session {
 
     /** @param active whether other agents should keep waiting */
     void report(boolean active) {
+        context.report(active ? progress().put("agent", id) : progress());
+    }
+
+    private ObjectNode progress() {
         ObjectNode progress = JsonNodeFactory.instance.objectNode();
-        progress.put("location", context.repository().location());
-        if (active) {
-            progress.put("agent", id);
-        }
         if (lastRestorable != null) {
             progress.put("generation", lastRestorable.generation());
             progress.put("complete", lastRestorable.lastMark().complete());
@@ -223,7 +244,7 @@ final class Session {
                 .filter(Objects::nonNull)
                 .findFirst()
                 .ifPresent(problem -> progress.put("problem", problem));
-        context.ports().reportProgress(progress);
+        return progress;
     }
 
     private record Inspection(NavigableSet<String> generations, Set<String> objects, boolean suspectsDamage) {}

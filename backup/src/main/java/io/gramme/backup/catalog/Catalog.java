@@ -3,6 +3,7 @@ package io.gramme.backup.catalog;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.backup.format.BackupException;
 import io.gramme.backup.format.Commit;
+import io.gramme.backup.format.DamagedObjectException;
 import io.gramme.backup.format.Repository;
 import java.io.IOException;
 import java.time.Instant;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the restorable states of a backup. Each call reads the store again, one generation at a time. */
 public final class Catalog {
@@ -190,24 +192,45 @@ public final class Catalog {
         return new Commit.Mark(0, 0);
     }
 
-    /** The highest fence or fencing token anywhere in the backup. */
+    /**
+     * The highest fence or fencing token anywhere in the backup. A complete copy has all fences that still exist, so
+     * only the generations before it may have an unreadable end.
+     *
+     * @throws BackupException if an unreadable commit may have a higher one
+     */
     public long highestToken() throws IOException {
         long highest = 0;
-        for (String name : repository.generations()) {
-            Commit commit = repository.newestCommit(name);
+        boolean hasCopy = false;
+        for (String name : newestFirst()) {
+            Commit commit = hasCopy ? repository.newestCommit(name) : lastCommit(name, "fences");
             highest = Math.max(highest, commit == null ? 0 : commit.highestToken());
+            hasCopy |= commit != null && commit.hasMarks();
         }
         return highest;
     }
 
-    /** The access tokens of the newest commit, so that every recorded revocation holds. */
+    /**
+     * The access tokens of the newest commit, so that every recorded revocation holds.
+     *
+     * @throws BackupException if that commit is unreadable
+     */
     public JsonNode readTokens() throws IOException {
         for (String name : newestFirst()) {
-            Commit commit = repository.newestCommit(name);
+            Commit commit = lastCommit(name, "revocations of tokens");
             if (commit != null) {
                 return repository.readMetadata(commit.metadata()).path("tokens");
             }
         }
         throw new BackupException("the backup at " + repository.location() + " has no commit yet");
+    }
+
+    private @Nullable Commit lastCommit(String generation, String needed) throws IOException {
+        try {
+            return repository.lastCommit(generation);
+        } catch (DamagedObjectException e) {
+            throw new BackupException("the newest " + needed + " are unknown, because " + e.getMessage()
+                    + "; pass the newest key file, or move the unreadable commits out of the backup to do without their "
+                    + needed);
+        }
     }
 }

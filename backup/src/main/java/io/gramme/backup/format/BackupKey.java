@@ -97,6 +97,16 @@ public final class BackupKey {
         }
     }
 
+    /** Whether this keyset has the key with which another one encrypts. */
+    public boolean opensObjectsOf(BackupKey other) {
+        try {
+            decrypt(other.encrypt(new byte[0], ""), "", "");
+            return true;
+        } catch (DamagedObjectException e) {
+            return false;
+        }
+    }
+
     private boolean namesAnotherKey(byte[] ciphertext) {
         if (ciphertext.length < PREFIX_BYTES || ciphertext[0] != 1) {
             return false;

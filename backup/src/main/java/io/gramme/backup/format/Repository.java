@@ -25,6 +25,7 @@ public final class Repository {
     private final ObjectStore store;
     private final Executor downloads;
     private volatile BackupKey key;
+    private @Nullable BackupKey lastUsedKey;
     private String cluster = "";
 
     private Repository(ObjectStore store, BackupKey key, Executor downloads) {
@@ -116,10 +117,40 @@ public final class Repository {
         return true;
     }
 
-    /** Switches to a rotated key, unless it does not open this backup. */
+    /** Switches to a rotated key, unless it lacks one that this or another agent has used. */
     public void useKey(BackupKey rotated) throws IOException {
-        open(store, rotated, downloads);
-        key = rotated;
+        open(store, rotated, downloads).requireNewestKey();
+        synchronized (this) {
+            if (lastUsedKey != null && !rotated.opensObjectsOf(lastUsedKey)) {
+                throw lacksKey("the agent's newest objects");
+            }
+            key = rotated;
+        }
+    }
+
+    /** Refuses a key file from before a rotation, or from a separate one. The marker tests only the first key. */
+    public void requireNewestKey() throws IOException {
+        try {
+            for (String generation : generations().descendingSet()) {
+                if (lastCommit(generation) != null) {
+                    return;
+                }
+            }
+        } catch (DamagedObjectException e) {
+            if (e.fault().equals(BackupKey.UNKNOWN_KEY)) {
+                throw lacksKey(e.object());
+            }
+        }
+    }
+
+    private BackupException lacksKey(String objects) {
+        return new BackupException("the key file lacks a key that the backup at " + location() + " uses for " + objects
+                + "; put back the rotated file that has it, or else start a backup in a new location");
+    }
+
+    private synchronized BackupKey keyForWriting() {
+        lastUsedKey = key;
+        return key;
     }
 
     /** The id of the cluster whose backup this is. */
@@ -129,6 +160,11 @@ public final class Repository {
 
     public String location() {
         return store.location();
+    }
+
+    /** Whether this is the store that a cluster's recorded location means; see {@link StoreId}. */
+    public boolean isAt(String recorded) throws IOException {
+        return StoreId.matches(recorded, store);
     }
 
     public Executor downloads() {
@@ -158,7 +194,9 @@ public final class Repository {
     }
 
     public void putCommit(Commit commit) throws IOException {
-        store.put(commit.name(), Encoding.encode(key, Encoding.JSON.writeValueAsBytes(commit), commit.name(), 0));
+        store.put(
+                commit.name(),
+                Encoding.encode(keyForWriting(), Encoding.JSON.writeValueAsBytes(commit), commit.name(), 0));
     }
 
     public Commit readCommit(String name) throws IOException {
@@ -171,7 +209,13 @@ public final class Repository {
         return names.isEmpty() ? null : tryCommit(names.firstKey());
     }
 
-    /** A generation's newest commit that can be read, whatever the state of its chain. */
+    /** A generation's last commit, if it has any. Unlike {@link #newestCommit}, it fails if that is unreadable. */
+    public @Nullable Commit lastCommit(String generation) throws IOException {
+        NavigableMap<String, Long> names = commits(generation);
+        return names.isEmpty() ? null : readCommit(names.lastKey());
+    }
+
+    /** A generation's newest commit that can be read. It is only a lower bound, because it skips unreadable ones. */
     public @Nullable Commit newestCommit(String generation) throws IOException {
         for (String name : commits(generation).descendingKeySet()) {
             Commit commit = tryCommit(name);
@@ -192,7 +236,7 @@ public final class Repository {
 
     /** Stores bucket settings, index definitions and tokens. A repeated call stores an equivalent object. */
     public DataObject putMetadata(String name, JsonNode metadata) throws IOException {
-        byte[] block = Encoding.encode(key, Encoding.JSON.writeValueAsBytes(metadata), name, 0);
+        byte[] block = Encoding.encode(keyForWriting(), Encoding.JSON.writeValueAsBytes(metadata), name, 0);
         store.put(name, block);
         return new DataObject(name, 1, new int[] {block.length});
     }
@@ -208,7 +252,7 @@ public final class Repository {
         int[] lengths = new int[buffer.blocks().size()];
         long slots = 0;
         for (Map.Entry<Integer, ByteArrayOutputStream> slot : buffer.blocks().entrySet()) {
-            byte[] block = Encoding.encode(key, slot.getValue().toByteArray(), name, bytes.size());
+            byte[] block = Encoding.encode(keyForWriting(), slot.getValue().toByteArray(), name, bytes.size());
             bytes.writeBytes(block);
             lengths[Long.bitCount(slots)] = block.length;
             slots |= 1L << slot.getKey();
