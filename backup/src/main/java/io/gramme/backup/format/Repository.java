@@ -2,6 +2,7 @@ package io.gramme.backup.format;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.backup.store.ObjectStore;
+import io.gramme.backup.store.StoreRefusedException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -113,8 +114,16 @@ public final class Repository {
             return false;
         }
         open(store, key, downloads).requireCluster(cluster);
-        Marker.write(store, key, cluster);
-        return true;
+        try {
+            Marker.write(store, key, cluster);
+            return true;
+        } catch (StoreRefusedException e) {
+            // A write-once store keeps a damaged marker. The commits identify the backup without it.
+            if (store.list(ObjectStore.MARKER).isEmpty()) {
+                throw e;
+            }
+            return false;
+        }
     }
 
     /** Switches to a rotated key, unless it lacks one that this or another agent has used. */
@@ -194,9 +203,8 @@ public final class Repository {
     }
 
     public void putCommit(Commit commit) throws IOException {
-        store.put(
-                commit.name(),
-                Encoding.encode(keyForWriting(), Encoding.JSON.writeValueAsBytes(commit), commit.name(), 0));
+        byte[] block = Encoding.encode(keyForWriting(), Encoding.JSON.writeValueAsBytes(commit), commit.name(), 0);
+        WriteOnce.put(store, commit.name(), block, () -> readCommit(commit.name()));
     }
 
     public Commit readCommit(String name) throws IOException {
@@ -237,8 +245,9 @@ public final class Repository {
     /** Stores bucket settings, index definitions and tokens. A repeated call stores an equivalent object. */
     public DataObject putMetadata(String name, JsonNode metadata) throws IOException {
         byte[] block = Encoding.encode(keyForWriting(), Encoding.JSON.writeValueAsBytes(metadata), name, 0);
-        store.put(name, block);
-        return new DataObject(name, 1, new int[] {block.length});
+        DataObject object = new DataObject(name, 1, new int[] {block.length});
+        WriteOnce.put(store, name, block, () -> readMetadata(object));
+        return object;
     }
 
     /** Returns an object with the members {@code buckets} and {@code tokens}, as the cluster reported them. */
@@ -257,8 +266,10 @@ public final class Repository {
             lengths[Long.bitCount(slots)] = block.length;
             slots |= 1L << slot.getKey();
         }
-        store.put(name, bytes.toByteArray());
-        return new DataObject(name, slots, lengths);
+        DataObject object = new DataObject(name, slots, lengths);
+        byte[] data = bytes.toByteArray();
+        WriteOnce.put(store, name, data, () -> download(object, null).read(0, entry -> {}));
+        return object;
     }
 
     /** Blocks that have been downloaded, and not yet decrypted. */
