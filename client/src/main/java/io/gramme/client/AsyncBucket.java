@@ -270,12 +270,12 @@ public final class AsyncBucket<K, V> {
 
     /**
      * Performs a read-modify-write: reads the key, resolves its siblings, applies {@code change} and writes the result
-     * with the context of the read.
+     * if the key is unchanged. Otherwise it starts again after a random pause, up to 100 tries, so that a healthy
+     * cluster applies all concurrent updates. The request timeout applies separately to each read and each write.
      *
-     * <p>A concurrent writer creates a sibling, which the next reader resolves, so no update is lost as long as the
-     * resolver preserves it. If the server rejects the write because of a conflict or too many siblings, the update
-     * starts again, up to five tries in total. The request timeout applies separately to each read and each write.
-     * Because concurrent updates all succeed, an update cannot implement a counter; use {@link Counters}.
+     * <p>During a failure, concurrent updates may become siblings. So does an update that cannot start again, because
+     * it has no tries left or an attempt of its write got no response; in a last-writer-wins bucket, it fails with
+     * {@link PreconditionFailedException}. For a counter that stays exact through failures, use {@link Counters}.
      *
      * <p>The update keeps the parts of the stored value that {@code change} cannot see: its metadata, the JSON fields
      * that the class of a {@linkplain Codec#json(Class) JSON codec} lacks, and its expiry time, unless the options set
@@ -481,9 +481,6 @@ public final class AsyncBucket<K, V> {
     }
 
     static <T> byte[] encodeKey(T key, Codec<T> codec) {
-        if (key instanceof String text && codec.getClass() == Codec.utf8().getClass()) {
-            return Paths.nameBytes(text);
-        }
         return codec instanceof StructuredCodec<T> structured ? structured.encodeKey(key) : codec.encode(key);
     }
 }

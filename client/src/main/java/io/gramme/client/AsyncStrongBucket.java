@@ -12,7 +12,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Asynchronous, typed access to the strong keys of one bucket. Immutable and thread-safe.
@@ -30,9 +29,6 @@ import org.jspecify.annotations.Nullable;
  * @param <V> the value type
  */
 public final class AsyncStrongBucket<K, V> {
-    static final int MAX_UPDATE_TRIES = 100;
-
-    private static final Backoff UPDATE_BACKOFF = new Backoff(Duration.ofMillis(2), Duration.ofMillis(200));
 
     private final CallExecutor calls;
     private final byte[] bucket;
@@ -228,16 +224,18 @@ public final class AsyncStrongBucket<K, V> {
         requireNonNull(initial, "initial is null");
         requireNonNull(change, "change is null");
         Update update = new Update(fullKey(key), initial, change, options);
-        update.attempt(1);
-        return update.result;
+        return UpdateLoop.run(
+                calls,
+                update,
+                failure -> Bucket.cause(failure) instanceof PreconditionFailedException refusal
+                        && refusal.outcome() == Outcome.NONE);
     }
 
     /** The value of a key at the start of a try, and what its replacement inherits. */
     private record Read<V>(Optional<StrongValue<V>> current, ReplacedVersions replaced) {}
 
-    /** One update, which starts no further try once its future is cancelled. */
-    private final class Update {
-        private final CompletableFuture<V> result = new CompletableFuture<>();
+    /** The tries of one update. */
+    private final class Update implements UpdateLoop.Try<V> {
         private final RequestDispatcher requests = calls.requests();
         private final Key key;
         private final Supplier<V> initial;
@@ -251,33 +249,22 @@ public final class AsyncStrongBucket<K, V> {
             this.options = options;
         }
 
-        void attempt(int tryNumber) {
-            if (result.isDone()) {
-                return;
-            }
-            read(
+        @Override
+        public CompletableFuture<CompletableFuture<V>> start(boolean isLast) {
+            return read(
                             key,
                             response -> new Read<>(
                                     parseValue(response),
                                     ReplacedVersions.of(
                                             response, requests.wire().nanos())))
-                    // The inner future separates an exception of the change function from a rejection of this write.
-                    .thenAccept(read ->
-                            replace(read).whenComplete((written, failure) -> onWriteEnded(tryNumber, written, failure)))
-                    .whenComplete((ignored, failure) -> {
-                        if (failure != null) {
-                            result.completeExceptionally(failure);
-                        }
-                    });
+                    .thenApply(read -> replace(read).thenApply(StrongValue::value));
         }
 
         private CompletableFuture<StrongValue<V>> replace(Read<V> read) {
             V newValue = requireNonNull(
                     change.apply(read.current.map(StrongValue::value).orElseGet(initial)),
                     "the change function returned null: to remove the value, delete the key");
-            byte[] body = values instanceof StructuredCodec<V> structured
-                    ? structured.encodeReplacing(newValue, read.replaced.values())
-                    : values.encode(newValue);
+            byte[] body = read.replaced.encode(values, newValue);
             KvCall call = call(key);
             read.replaced.metadataHeaders().forEach(call::header);
             Duration remainingTtl = read.replaced.ttlAt(requests.wire().nanos());
@@ -291,20 +278,6 @@ public final class AsyncStrongBucket<K, V> {
                             newValue,
                             body,
                             withIfMatch(read.current.get(), withExpiry));
-        }
-
-        private void onWriteEnded(int tryNumber, StrongValue<V> written, @Nullable Throwable failure) {
-            if (failure == null) {
-                result.complete(written.value());
-            } else if (Bucket.cause(failure) instanceof PreconditionFailedException rejection
-                    && rejection.outcome() == Outcome.NONE
-                    && tryNumber < MAX_UPDATE_TRIES) {
-                Duration pause =
-                        UPDATE_BACKOFF.delayBefore(tryNumber, requests.wire().random());
-                calls.onUserExecutor(requests.completeAfter(pause)).thenRun(() -> attempt(tryNumber + 1));
-            } else {
-                result.completeExceptionally(failure);
-            }
         }
     }
 

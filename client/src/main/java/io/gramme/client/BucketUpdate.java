@@ -2,7 +2,6 @@ package io.gramme.client;
 
 import static java.util.Objects.requireNonNull;
 
-import io.gramme.ring.Key;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -10,11 +9,9 @@ import java.util.function.UnaryOperator;
 
 /**
  * One {@linkplain AsyncBucket#update(Object, Supplier, UnaryOperator, WriteOptions) read-modify-write} of a plain key
- * or item. If the read shows a merge bucket, a {@link DocumentUpdate} takes over.
+ * or item. If the read shows a merge bucket, a {@link DocumentUpdate} writes.
  */
 final class BucketUpdate<K, V> {
-    private static final int MAX_TRIES = 5;
-
     private final AsyncBucket<K, V> bucket;
     private final K key;
     private final Supplier<V> initial;
@@ -42,13 +39,14 @@ final class BucketUpdate<K, V> {
 
     /** Returns the value that was written. */
     CompletableFuture<V> start() {
-        return attempt(1);
+        return UpdateLoop.run(bucket.callExecutor(), this::attempt, UpdateLoop::isDefiniteRefusal);
     }
 
-    private CompletableFuture<V> attempt(int tryNumber) {
-        return bucket.read(key, ReadOptions.defaults(), (siblings, response) -> new Read<>(siblings, response))
-                .thenCompose(read -> read.response.raw().header("gramme-document") == null
-                        ? replace(read.siblings, read.response, tryNumber)
+    private CompletableFuture<CompletableFuture<V>> attempt(boolean isLast) {
+        return bucket.read(
+                        key, UpdateLoop.readOptionsFor(options), (siblings, response) -> new Read<>(siblings, response))
+                .thenApply(read -> read.response.raw().header("gramme-document") == null
+                        ? replace(read.siblings, read.response, isLast)
                         : updateDocument(read.siblings, read.response));
     }
 
@@ -56,37 +54,69 @@ final class BucketUpdate<K, V> {
         // Each write has a condition, which takes the place of rejectingSiblings.
         WriteOptions conditional = new WriteOptions(options.w(), options.pw(), options.ttl(), false, options.extras());
         return new DocumentUpdate<>(new AsyncDocuments<>(bucket), key, initial, change, conditional)
-                .startInPlaceOfPut(siblings, response)
+                .writeInPlaceOfPut(siblings, response)
                 .thenApply(Optional::orElseThrow);
     }
 
-    private CompletableFuture<V> replace(Siblings<V> siblings, FinalResponse response, int tryNumber) {
+    private CompletableFuture<V> replace(Siblings<V> siblings, FinalResponse response, boolean isLast) {
         ReplacedVersions replaced = ReplacedVersions.of(response, bucket.nowNanos());
         V oldValue = bucket.resolve(siblings).map(Versioned::value).orElseGet(initial);
         V newValue = requireNonNull(
                 change.apply(oldValue), "the change function returned null: to remove the value, delete the key");
-        return put(bucket, key, newValue, replaced, options)
-                .thenApply(written -> newValue)
-                .exceptionallyCompose(failure -> Bucket.cause(failure) instanceof ConflictException conflict
-                                && conflict.outcome() == Outcome.NONE
-                                && tryNumber < MAX_TRIES
-                        ? attempt(tryNumber + 1)
-                        : CompletableFuture.failedFuture(Bucket.cause(failure)));
+        Call put = putCall(bucket, key, newValue, replaced, options);
+        Call conditionalPut = siblings.isEmpty()
+                ? put.withHeader("If-None-Match", "*")
+                : siblings.etag().isEmpty() ? put : put.withHeader("If-Match", siblings.etag());
+        return send(conditionalPut)
+                .exceptionallyCompose(failure -> Bucket.cause(failure) instanceof PreconditionFailedException refusal
+                                && (isLast || !UpdateLoop.isDefiniteRefusal(refusal))
+                        ? putAsSibling(put, refusal)
+                        : CompletableFuture.failedFuture(failure))
+                .thenApply(written -> newValue);
     }
 
-    /** Writes a whole value, which inherits the unknown fields, metadata and expiry time of the replaced versions. */
-    static <K, V> CompletableFuture<WriteResult> put(
+    /** Sends a write that cannot start again without its condition, unless it would overwrite a concurrent value. */
+    private CompletableFuture<WriteResult> putAsSibling(Call put, PreconditionFailedException refusal) {
+        Outcome earlier = UpdateLoop.isDefiniteRefusal(refusal) ? Outcome.NONE : refusal.outcome();
+        return keepsSiblings().thenCompose(keepsSiblings -> {
+            if (!keepsSiblings) {
+                throw refusal;
+            }
+            return send(earlier == Outcome.NONE ? put : put.asRepeat("true"))
+                    .exceptionallyCompose(failure -> CompletableFuture.failedFuture(atLeast(earlier, failure)));
+        });
+    }
+
+    private static Throwable atLeast(Outcome earlier, Throwable failure) {
+        return Bucket.cause(failure) instanceof GrammeException last
+                        && last.outcome().leastCertain(earlier) != last.outcome()
+                ? RequestDispatcher.withOutcome(last, earlier)
+                : failure;
+    }
+
+    /** Returns false if the bucket is last-writer-wins, or if its settings cannot be read. */
+    private CompletableFuture<Boolean> keepsSiblings() {
+        CallExecutor calls = bucket.callExecutor();
+        Call get = calls.jsonCall("GET", Paths.BUCKETS + Paths.encodeBytes(bucket.name()), "", null);
+        return calls.send("bucket-settings", bucket.name(), get, FinalResponse::requireSuccess)
+                .thenApply(response ->
+                        !ValueDecoder.json(response).at("siblings").text("").equals("lww"))
+                .exceptionally(unreadable -> false);
+    }
+
+    private CompletableFuture<WriteResult> send(Call put) {
+        return bucket.write("put", requireNonNull(put.key()), put);
+    }
+
+    /** Builds the put of a value that inherits the unknown fields, metadata and expiry time of the replaced versions. */
+    static <K, V> Call putCall(
             AsyncBucket<K, V> bucket, K key, V value, ReplacedVersions replaced, WriteOptions options) {
         Codec<V> codec = bucket.values();
-        byte[] body = codec instanceof StructuredCodec<V> structured
-                ? structured.encodeReplacing(value, replaced.values())
-                : codec.encode(value);
-        Key fullKey = bucket.fullKey(key);
-        KvCall call = bucket.call(fullKey)
+        byte[] body = replaced.encode(codec, value);
+        KvCall call = bucket.call(bucket.fullKey(key))
                 .context("Gramme-Context", replaced.context())
                 .options(options, bucket.newRequestId());
         replaced.metadataHeaders().forEach(call::header);
-        WriteOptions withExpiry = replaced.withRemainingTtl(options, bucket.nowNanos());
-        return bucket.write("put", fullKey, call.put(body, codec.contentType(), withExpiry));
+        return call.put(body, codec.contentType(), replaced.withRemainingTtl(options, bucket.nowNanos()));
     }
 }

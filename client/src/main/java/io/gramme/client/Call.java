@@ -45,9 +45,13 @@ public record Call(
 
     /** Returns a copy with a {@code Gramme-Repeat} header. */
     Call asRepeat(String repeatHeader) {
-        Map<String, String> repeatHeaders = new HashMap<>(headers);
-        repeatHeaders.put(REPEAT_HEADER, repeatHeader);
-        return new Call(method, path, query, repeatHeaders, body, key);
+        return withHeader(REPEAT_HEADER, repeatHeader);
+    }
+
+    Call withHeader(String name, String value) {
+        Map<String, String> newHeaders = new HashMap<>(headers);
+        newHeaders.put(name, value);
+        return new Call(method, path, query, newHeaders, body, key);
     }
 
     /** Whether this is a step of a clear or a count, which a healthy node may work on for much of the timeout. */
@@ -72,7 +76,10 @@ public record Call(
 
     /** Whether this is a write with a precondition, which the key's first owner evaluates. */
     boolean isConditionalWrite() {
-        return !isRead() && (headers.containsKey("If-None-Match") || query.contains("siblings=reject"));
+        return !isRead()
+                && (headers.containsKey("If-Match")
+                        || headers.containsKey("If-None-Match")
+                        || query.contains("siblings=reject"));
     }
 
     /**
@@ -81,8 +88,8 @@ public record Call(
      * @param extraHeaders additional headers for this attempt
      */
     RawRequest toRequest(long timeoutMillis, Map<String, String> extraHeaders) {
-        // The routes of index definitions take no parameters.
-        String target = path.startsWith(Paths.INDEXES)
+        // The routes of index definitions and bucket settings take no parameters.
+        String target = path.startsWith(Paths.INDEXES) || path.startsWith(Paths.BUCKETS)
                 ? path
                 : path + "?" + (query.isEmpty() ? "" : query + "&") + "timeout="
                         + Math.min(MAX_TIMEOUT_MILLIS, timeoutMillis);

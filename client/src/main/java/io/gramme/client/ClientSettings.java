@@ -2,10 +2,9 @@ package io.gramme.client;
 
 import java.net.URI;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * The validated settings of a client.
@@ -16,7 +15,7 @@ import java.util.Map;
  * @param maxInFlightPerNode the limit on requests in flight to one node
  * @param maxPending the limit on unfinished logical requests; further requests fail immediately
  * @param hedging whether slow reads are also sent to another node
- * @param commonHeaders headers sent with every request, such as the access token
+ * @param headerSource supplies the headers sent with every request, such as the access token
  * @param regions the client's own region, then those for failover in order; empty if no region is configured
  */
 record ClientSettings(
@@ -27,12 +26,11 @@ record ClientSettings(
         int maxInFlightPerNode,
         int maxPending,
         boolean hedging,
-        Map<String, String> commonHeaders,
+        Supplier<Map<String, String>> headerSource,
         List<String> regions) {
     ClientSettings {
         endpoints = List.copyOf(endpoints);
         regions = List.copyOf(regions);
-        commonHeaders = Collections.unmodifiableMap(new LinkedHashMap<>(commonHeaders));
         if (endpoints.isEmpty()) {
             throw new IllegalArgumentException(
                     "no endpoint: set a node's data address, as in endpoint(\"http://127.0.0.1:7070\")");
@@ -42,6 +40,10 @@ record ClientSettings(
         require(maxAttempts >= 1 && maxAttempts <= 10, "maxAttempts must be 1..10");
         require(maxInFlightPerNode >= 1, "maxInFlightPerNode must be above zero");
         require(maxPending >= 1, "maxPending must be above zero");
+    }
+
+    Map<String, String> commonHeaders() {
+        return headerSource.get();
     }
 
     private static boolean isPositive(Duration duration) {

@@ -24,24 +24,12 @@ public interface Codec<T> {
     /** Returns the content type to store with encoded values. */
     String contentType();
 
-    /** Returns a codec for UTF-8 text. */
+    /**
+     * Returns a codec for UTF-8 text. It rejects a string with half of a surrogate pair. Bytes that are not UTF-8 are
+     * read as U+FFFD, which an update refuses to write back.
+     */
     static Codec<String> utf8() {
-        return new Codec<>() {
-            @Override
-            public byte[] encode(String value) {
-                return value.getBytes(StandardCharsets.UTF_8);
-            }
-
-            @Override
-            public String decode(byte[] bytes, String contentType) {
-                return new String(bytes, StandardCharsets.UTF_8);
-            }
-
-            @Override
-            public String contentType() {
-                return "text/plain; charset=utf-8";
-            }
-        };
+        return new Utf8Codec();
     }
 
     /** Returns a codec for numbers as decimal text, the form in which {@link StrongBucket#add} stores them. */
@@ -91,6 +79,8 @@ public interface Codec<T> {
      * {@link java.io.UncheckedIOException} if a value cannot be encoded or decoded. {@code java.time} values are
      * written as ISO 8601 text if {@code jackson-datatype-jsr310} is on the class path, and rejected otherwise. They
      * keep their offset, and a {@code ZonedDateTime} keeps its zone: {@code 2027-03-01T00:30:00+01:00[Europe/Berlin]}.
+     *
+     * <p>Map keys, NaN and the infinities are written as strings. A map whose keys have the same text is rejected.
      *
      * <p>Fields that the class lacks are ignored, so older and newer versions of a class can share a bucket. An
      * {@linkplain Bucket#update update} keeps such fields, except inside an array element that it changes; a put

@@ -2,7 +2,6 @@ package io.gramme.client;
 
 import static java.util.Objects.requireNonNull;
 
-import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -15,20 +14,14 @@ import org.jspecify.annotations.Nullable;
  * and starts again only if that write has certainly had no effect.
  */
 final class DocumentUpdate<K, V> {
-    static final int MAX_TRIES = 100;
     private static final Set<String> UNSUPPORTED_PATCH =
             Set.of("invalid-patch", "older-members", "wrong-type", "value-too-large");
-    private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(2), Duration.ofMillis(200));
 
-    private final CompletableFuture<Optional<V>> result = new CompletableFuture<>();
     private final AsyncDocuments<K, V> documents;
     private final K key;
     private final @Nullable Supplier<V> initial;
     private final UnaryOperator<V> change;
     private final WriteOptions options;
-
-    /** Whether the update must restart TTLs and accept values as a put does. Set before the first request. */
-    private volatile boolean replacesPut;
 
     private record Read<V>(Optional<Versioned<V>> document, FinalResponse response, long nanos) {}
 
@@ -51,15 +44,17 @@ final class DocumentUpdate<K, V> {
 
     /** Returns the changed value, or empty if the document stays absent. */
     CompletableFuture<Optional<V>> start() {
-        attempt(1);
-        return result;
+        AsyncBucket<K, V> bucket = documents.bucket();
+        return UpdateLoop.run(
+                bucket.callExecutor(),
+                isLast -> bucket.read(key, UpdateLoop.readOptionsFor(options), this::readOf)
+                        .thenApply(read -> write(read, false)),
+                UpdateLoop::isDefiniteRefusal);
     }
 
-    /** Continues a {@link BucketUpdate} after its read. */
-    CompletableFuture<Optional<V>> startInPlaceOfPut(Siblings<V> siblings, FinalResponse response) {
-        replacesPut = true;
-        write(readOf(siblings, response)).whenComplete((value, failure) -> onWriteEnded(1, value, failure));
-        return result;
+    /** Performs the write of one try of a {@link BucketUpdate}. */
+    CompletableFuture<Optional<V>> writeInPlaceOfPut(Siblings<V> siblings, FinalResponse response) {
+        return write(readOf(siblings, response), true);
     }
 
     private Read<V> readOf(Siblings<V> siblings, FinalResponse response) {
@@ -67,26 +62,8 @@ final class DocumentUpdate<K, V> {
                 documents.resolve(siblings), response, documents.bucket().nowNanos());
     }
 
-    private void attempt(int tryNumber) {
-        if (result.isDone()) {
-            return;
-        }
-        // The condition is checked in the regions of the write.
-        RegionQuorum regions = options.regions();
-        failOnError(documents
-                .bucket()
-                .read(
-                        key,
-                        regions == null
-                                ? ReadOptions.defaults()
-                                : ReadOptions.defaults().withRegions(regions),
-                        this::readOf)
-                // The inner future separates an exception of the change function from a rejection of the write.
-                .thenAccept(
-                        read -> write(read).whenComplete((value, failure) -> onWriteEnded(tryNumber, value, failure))));
-    }
-
-    private CompletableFuture<Optional<V>> write(Read<V> read) {
+    /** @param replacesPut whether the write must restart TTLs and accept values as a put does */
+    private CompletableFuture<Optional<V>> write(Read<V> read, boolean replacesPut) {
         if (read.document.isEmpty()) {
             if (initial == null) {
                 return CompletableFuture.completedFuture(Optional.empty());
@@ -126,9 +103,10 @@ final class DocumentUpdate<K, V> {
      */
     private CompletableFuture<Void> patchOrPut(Read<V> read, byte[] before, V changed, WriteOptions conditional) {
         ReplacedVersions replaced = ReplacedVersions.of(read.response, read.nanos);
-        Supplier<CompletableFuture<Void>> put =
-                () -> BucketUpdate.put(documents.bucket(), key, changed, replaced, conditional)
-                        .thenAccept(written -> {});
+        AsyncBucket<K, V> bucket = documents.bucket();
+        Supplier<CompletableFuture<Void>> put = () -> bucket.write(
+                        "put", bucket.fullKey(key), BucketUpdate.putCall(bucket, key, changed, replaced, conditional))
+                .thenAccept(written -> {});
         EncodedPatch patch;
         try {
             patch = diff(read, before, changed);
@@ -150,30 +128,5 @@ final class DocumentUpdate<K, V> {
     private V apply(V value) {
         return requireNonNull(
                 change.apply(value), "the change function returned null: to remove the document, delete it");
-    }
-
-    private void onWriteEnded(int tryNumber, Optional<V> value, @Nullable Throwable failure) {
-        if (failure == null) {
-            result.complete(value);
-        } else if (Bucket.cause(failure) instanceof GrammeException rejection
-                && (rejection instanceof PreconditionFailedException || rejection instanceof ConflictException)
-                && rejection.outcome() == Outcome.NONE
-                && tryNumber < MAX_TRIES) {
-            CallExecutor calls = documents.bucket().callExecutor();
-            Duration pause =
-                    BACKOFF.delayBefore(tryNumber, calls.requests().wire().random());
-            failOnError(
-                    calls.onUserExecutor(calls.requests().completeAfter(pause)).thenRun(() -> attempt(tryNumber + 1)));
-        } else {
-            result.completeExceptionally(failure);
-        }
-    }
-
-    private void failOnError(CompletableFuture<?> step) {
-        step.whenComplete((ignored, failure) -> {
-            if (failure != null) {
-                result.completeExceptionally(failure);
-            }
-        });
     }
 }

@@ -87,6 +87,9 @@ final class ErrorMapper {
     /** Maps an error response to an exception; {@code earlierOutcome} is the possible effect of earlier attempts. */
     static GrammeException exception(URI node, RawAnswer response, Outcome earlierOutcome) {
         Failure failure = parseFailure(response).withNode(node);
+        if (response.status() == 412 && failure.outcome() == Outcome.UNKNOWN && earlierOutcome == Outcome.NONE) {
+            failure = failure.asUncertainOnlyForCopies();
+        }
         failure = failure.withOutcome(failure.outcome().leastCertain(earlierOutcome));
         return switch (response.status()) {
             case 401, 403 -> new AuthException(failure);

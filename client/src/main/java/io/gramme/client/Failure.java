@@ -32,6 +32,7 @@ public record Failure(
         @Nullable Context context,
         Extras extras) {
     private static final String NODE = "node";
+    private static final String ONLY_FOR_COPIES = "onlyForCopies";
 
     /** Creates a failure without a node. */
     public Failure(
@@ -74,6 +75,16 @@ public record Failure(
 
     Failure withNode(@Nullable URI node) {
         return with(outcome, extras.with(NODE, node));
+    }
+
+    /** Records that the client sent no other attempt that may have had an effect. */
+    Failure asUncertainOnlyForCopies() {
+        return with(outcome, extras.with(ONLY_FOR_COPIES, true));
+    }
+
+    /** Whether the node reported an unknown outcome only because a proxy may have sent a copy of the request. */
+    boolean isUncertainOnlyForCopies() {
+        return extras.get(ONLY_FOR_COPIES, Boolean.class) != null;
     }
 
     private Failure with(Outcome newOutcome, Extras newExtras) {

@@ -206,8 +206,8 @@ final class FeedReader<K, V> {
         return !ended;
     }
 
-    private RawRequest buildRequest() {
-        Map<String, String> headers = new HashMap<>(requests.settings().commonHeaders());
+    private RawRequest buildRequest(Map<String, String> credentials) {
+        Map<String, String> headers = new HashMap<>(credentials);
         headers.put("Accept", "application/x-ndjson");
         return RawRequest.of("GET", path + "?" + position.toQueryString() + "&" + options.toQueryString(), headers);
     }
@@ -265,7 +265,9 @@ final class FeedReader<K, V> {
         boolean hasExceededTimeout = nowNanos - failingSinceNanos
                 >= requests.settings().requestTimeout().toNanos();
         int status = failure.failure().status();
-        boolean rejected = status > 0 && status < 500 && status != ErrorMapper.RATE_LIMITED;
+        boolean hasNewToken =
+                status == 401 && !attempt.credentials.equals(requests.settings().commonHeaders());
+        boolean rejected = status > 0 && status < 500 && status != ErrorMapper.RATE_LIMITED && !hasNewToken;
         if (rejected || (!started && hasExceededTimeout && failures >= nodes.nodeCount())) {
             end(failure);
             return;
@@ -296,6 +298,7 @@ final class FeedReader<K, V> {
     private final class Attempt implements ResponseStream.Listener, FeedParser.Listener<K, V> {
         final Node node;
         final ResponseStream stream;
+        final Map<String, String> credentials = requests.settings().commonHeaders();
         final long startNanos = wire.nanos();
         volatile long receivedNanos = startNanos;
         boolean hasDelivered;
@@ -305,7 +308,7 @@ final class FeedReader<K, V> {
 
         Attempt(Node node) {
             this.node = node;
-            this.stream = wire.stream(node.address(), buildRequest(), this);
+            this.stream = wire.stream(node.address(), buildRequest(credentials), this);
         }
 
         @Override

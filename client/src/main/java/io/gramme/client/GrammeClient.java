@@ -9,14 +9,11 @@ import io.gramme.client.transport.RawAnswer;
 import io.gramme.client.transport.RawRequest;
 import io.gramme.client.transport.SocketWire;
 import io.gramme.client.transport.Wire;
-import io.gramme.common.text.AccessTokenText;
 import io.gramme.common.text.FileErrors;
 import io.gramme.common.text.Redaction;
-import io.gramme.common.text.TextDecoding;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,6 +24,7 @@ import java.util.Optional;
 import java.util.StringTokenizer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -212,6 +210,7 @@ public final class GrammeClient implements AutoCloseable {
         private int maxPending = 4096;
         private boolean hedging = true;
         private Map<String, String> headers = Map.of();
+        private @Nullable Path tokenFile;
         private final List<ClientListener> listeners = new ArrayList<>();
         private ClientTls tls = ClientTls.USUAL;
         private @Nullable ClientTracer tracer;
@@ -368,20 +367,23 @@ public final class GrammeClient implements AutoCloseable {
          *     directly
          */
         public Builder token(@Nullable String secret) {
-            String token = secret == null ? "" : AccessTokenText.normalize(secret, false);
-            headers = token.isEmpty() ? Map.of() : Map.of("Authorization", "Bearer " + token);
+            headers = TokenFile.headersOf(secret);
+            tokenFile = null;
             return this;
         }
 
         /**
-         * Reads the access token from a file.
+         * Reads the access token from a file. The client follows a change of the file within a second, and keeps the
+         * last token while the file is missing or empty.
          *
          * @param file the file, which is read immediately
          * @throws UncheckedIOException if the file cannot be read
          */
         public Builder tokenFile(Path file) {
             try {
-                return token(TextDecoding.decode(Files.readAllBytes(file)));
+                headers = TokenFile.read(file);
+                tokenFile = file;
+                return this;
             } catch (IOException e) {
                 IOException redacted = FileErrors.ofSecretFile(file.toString(), e);
                 throw new UncheckedIOException(
@@ -455,7 +457,7 @@ public final class GrammeClient implements AutoCloseable {
          * @throws IllegalArgumentException if a setting is out of range or no endpoint is configured
          */
         public GrammeClient build() {
-            ClientSettings settings = settings();
+            ClientSettings settings = settings(System::nanoTime);
             Wire wire = new SocketWire(maxInFlightPerNode, tls);
             RequestDispatcher requests = new RequestDispatcher(settings, wire, QueuedListener.of(listeners), tracer);
             requests.preconnect();
@@ -466,12 +468,13 @@ public final class GrammeClient implements AutoCloseable {
         GrammeClient build(Wire wire) {
             Executor userExecutor = executor == null ? Runnable::run : new CallbackExecutor(executor);
             return new GrammeClient(
-                    new RequestDispatcher(settings(), wire, QueuedListener.of(listeners), tracer),
+                    new RequestDispatcher(settings(wire::nanos), wire, QueuedListener.of(listeners), tracer),
                     userExecutor,
                     Runnable::run);
         }
 
-        private ClientSettings settings() {
+        private ClientSettings settings(LongSupplier clockNanos) {
+            Map<String, String> fixedHeaders = headers;
             List<URI> addresses = new ArrayList<>();
             for (String endpoint : endpoints) {
                 addresses.add(parseAddress(endpoint));
@@ -484,7 +487,7 @@ public final class GrammeClient implements AutoCloseable {
                     maxInFlightPerNode,
                     maxPending,
                     hedging,
-                    headers,
+                    tokenFile == null ? () -> fixedHeaders : new TokenFile(tokenFile, headers, clockNanos),
                     RegionPreference.of(region, failover));
         }
     }

@@ -1,8 +1,10 @@
 package io.gramme.client;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.json.JsonGeneratorImpl;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
@@ -14,6 +16,7 @@ import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Type;
@@ -152,8 +155,14 @@ final class JsonCodec<T> implements StructuredCodec<T> {
     }
 
     private static byte[] write(ObjectWriter objectWriter, Object value, String typeName) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {
-            return objectWriter.writeValueAsBytes(value);
+            try (JsonGenerator generator = objectWriter.createGenerator(bytes)) {
+                // The serializers of another format, such as XML, may need their own class of generator.
+                boolean isJson = generator instanceof JsonGeneratorImpl;
+                objectWriter.writeValue(isJson ? new DistinctKeysGenerator(generator) : generator, value);
+            }
+            return bytes.toByteArray();
         } catch (IOException e) {
             throw new UncheckedIOException(typeName + " cannot be written as JSON: " + describe(e), e);
         }
@@ -185,15 +194,30 @@ final class JsonCodec<T> implements StructuredCodec<T> {
     }
 
     private JsonNode readTree(byte[] bytes) throws IOException {
-        return mapper.reader(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-                .without(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
-                .readTree(bytes);
+        ObjectReader treeReader = mapper.readerFor(JsonNode.class)
+                .with(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+                .without(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES);
+        return (JsonNode) read(treeReader, bytes);
+    }
+
+    private static Object read(ObjectReader objectReader, byte[] bytes) throws IOException {
+        try {
+            return objectReader.readValue(bytes);
+        } catch (JsonProcessingException e) {
+            try (JsonParser parser = SurrogateNamesParser.open(objectReader, bytes)) {
+                if (parser == null) {
+                    throw e;
+                }
+                return objectReader.readValue(parser);
+            }
+        }
     }
 
     @Override
     public T decode(byte[] bytes, String contentType) {
         try {
-            T value = reader.readValue(bytes);
+            @SuppressWarnings("unchecked") // The reader is for the type T.
+            T value = (T) read(reader, bytes);
             if (value == null) {
                 throw new IOException("it is null");
             }

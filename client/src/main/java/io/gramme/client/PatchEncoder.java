@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PatchEncoder {
     private static final String NULL = "null";
+    private static final Pattern LONE_SURROGATE = Pattern.compile("\\p{Cs}");
 
     private final Function<Object, byte[]> toJson;
     private final Map<String, Set<String>> removed = new LinkedHashMap<>();
@@ -93,7 +95,7 @@ final class PatchEncoder {
         JsonObject json() {
             return new JsonObject()
                     .putJson("merge", merge)
-                    .putJson("unset", unset.isEmpty() ? null : unset.toString())
+                    .putJson("unset", unset.isEmpty() ? null : escapeLoneSurrogates(unset.toString()))
                     .putJson("replace", objectJson(replace, json -> json))
                     .putJson("set", objectJson(set, json -> json));
         }
@@ -154,7 +156,14 @@ final class PatchEncoder {
     void merge(String json) {
         String text = json.startsWith("\uFEFF") ? json.substring(1) : json;
         JsonCodec.checkSyntax("the merge patch", text);
-        apply(changeAt(""), "", parse(text.getBytes(StandardCharsets.UTF_8)));
+        apply(changeAt(""), "", parse(escapeLoneSurrogates(text).getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /** UTF-8 would turn them into question marks. */
+    private static String escapeLoneSurrogates(String json) {
+        return LONE_SURROGATE
+                .matcher(json)
+                .replaceAll(half -> "\\\\u" + Integer.toHexString(half.group().charAt(0)));
     }
 
     private static Json parse(byte[] json) {

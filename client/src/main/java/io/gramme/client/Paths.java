@@ -8,6 +8,7 @@ final class Paths {
     static final String KV = "/v1/kv/";
     static final String ITEMS = "/v1/items/";
     static final String FIND = "/v1/find/";
+    static final String BUCKETS = "/v1/buckets/";
     static final String INDEXES = "/v1/indexes/";
     static final String CLEAR = "/v1/clear/";
     static final String COUNT = "/v1/count/";
@@ -45,13 +46,7 @@ final class Paths {
 
     /** Returns the UTF-8 bytes of a name. A lone surrogate would become {@code ?}, and so select another name. */
     static byte[] nameBytes(String name) {
-        for (int i = 0; i < name.length(); i++) {
-            if (Character.isSurrogate(name.charAt(i)) && !Character.isSupplementaryCodePoint(name.codePointAt(i++))) {
-                throw new IllegalArgumentException("the name has half of a surrogate pair at index " + (i - 1)
-                        + ", which UTF-8 cannot encode; do not split a string within a character");
-            }
-        }
-        return name.getBytes(StandardCharsets.UTF_8);
+        return Utf8Codec.exactBytes("the name", name);
     }
 
     private static void append(StringBuilder path, byte[] segment) {

@@ -70,6 +70,13 @@ record ReplacedVersions(
         });
     }
 
+    /** Encodes the new value, with the parts of the replaced ones that decoding dropped. */
+    <V> byte[] encode(Codec<V> codec, V value) {
+        return codec instanceof StructuredCodec<V> structured
+                ? structured.encodeReplacing(value, values)
+                : codec.encode(value);
+    }
+
     /** Returns the options with the TTL that keeps the expiry time, unless they have their own. */
     WriteOptions withRemainingTtl(WriteOptions options, long nowNanos) {
         Duration remainingTtl = ttlAt(nowNanos);

@@ -197,13 +197,13 @@ class DocumentUpdateTest {
 
     @Test
     void givesUpAfterTheLastTry() {
-        ScriptedResult[] script = new ScriptedResult[2 * DocumentUpdate.MAX_TRIES];
+        ScriptedResult[] script = new ScriptedResult[2 * UpdateLoop.MAX_TRIES];
         for (int i = 0; i < script.length; i++) {
             script[i] = i % 2 == 0 ? stored("e", "{}") : CHANGED;
         }
 
         assertThatThrownBy(() -> update(script)).isInstanceOf(PreconditionFailedException.class);
-        assertThat(calls).hasValue(DocumentUpdate.MAX_TRIES);
+        assertThat(calls).hasValue(UpdateLoop.MAX_TRIES);
     }
 
     @Test

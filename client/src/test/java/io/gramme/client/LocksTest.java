@@ -256,6 +256,14 @@ class LocksTest {
     }
 
     @Test
+    void completesAReleaseThatWasCancelled() {
+        respond(granted(7), ScriptedResult.refused(), written(9));
+        acquire(Duration.ZERO).release().cancel(true);
+        advance(cluster, 1000);
+        assertThat(cluster.requests()).containsExactly(ACQUIRE, RELEASE, RELEASE);
+    }
+
+    @Test
     void sendsANewRequestAfterAFailedRelease() {
         respond(granted(7), ScriptedResult.refused(), written(9));
         Lease lease = acquire(Duration.ZERO);

@@ -88,7 +88,7 @@ class SecretsInMessagesTest {
                                         1,
                                         1,
                                         true,
-                                        headers,
+                                        () -> headers,
                                         List.of()))
                         .toString())
                 .doesNotContain("canary");

@@ -139,11 +139,11 @@ class StrongBucketTest {
 
     @Test
     void anUpdateGivesUpAfterItsLastTry() {
-        for (int i = 0; i < AsyncStrongBucket.MAX_UPDATE_TRIES; i++) {
+        for (int i = 0; i < UpdateLoop.MAX_TRIES; i++) {
             respond(value(5, "10"), preconditionFailed());
         }
         assertThat(failure(cluster, increment())).isInstanceOf(PreconditionFailedException.class);
-        assertThat(functionCalls).hasValue(AsyncStrongBucket.MAX_UPDATE_TRIES);
+        assertThat(functionCalls).hasValue(UpdateLoop.MAX_TRIES);
     }
 
     @Test

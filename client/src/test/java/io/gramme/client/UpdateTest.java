@@ -110,6 +110,12 @@ class UpdateTest {
     }
 
     @Test
+    void keepsAnUnknownFieldWithLoneSurrogates() {
+        assertThat(updated("{\"\\udc00\":\"\\ud83d\",\"item\":\"a\"}", Line.class, old -> new Line("b")))
+                .isEqualTo("{\"\\uDC00\":\"\\uD83D\",\"item\":\"b\"}");
+    }
+
+    @Test
     void keepsTheUnknownFieldsOfUnchangedArrayElements() {
         String stored = "{\"lines\":[{\"item\":\"a\",\"n\":1},{\"item\":\"b\",\"n\":2}]}";
         assertThat(updated(
