@@ -148,6 +148,18 @@
     - {http: "DELETE /v1/locks/<id>/job?token=<holder.json.token>"}
     - {call: lock.acquire, handle: b, key: job, ttlMillis: 600000, waitMillis: 40000}
 
+- name: cancelled-release
+  rule: 10
+  needs: cancel
+  client: {attemptTimeoutMillis: 1000}
+  steps:
+    - {call: lock.acquire, handle: a, key: job, ttlMillis: 600000, waitMillis: 0}
+    - {fault: hold-request, to: ^DELETE /v1/locks, as: request}
+    - {start: lock.release, handle: a, as: releasing}
+    - {fired: request}
+    - {cancel: releasing}
+    - {http: "GET /v1/locks/<id>/job", until: {status: 404}}
+
 - name: grant-after-cancellation
   rule: 10
   needs: cancel

@@ -67,6 +67,34 @@
       expect: {values: &values {$unordered: ['{ "n" : 1.0, "m":9007199254740993 } ', "\0\xFF\r\n", ""]}}
     - {call: item.range, key: k, expect: [{sort: s, values: *values}]}
 
+# The runner's HTTP client sends only ASCII headers, so a restore stores the metadata, and the proxy's record shows it.
+- name: foreign-values
+  rule: 2
+  steps:
+    - http: POST /v1/batch
+      json:
+        operations:
+          - &put
+            op: put
+            restore: true
+            bucket: <id>
+            key: k
+            text: '{"cut":"\ud83d","n":1}'
+            metadata: {latin: "Li\xE8ge", utf8: "voil\xC3\xA0"}
+    - {call: json.update, key: k, fields: {n: 2}}
+    - {requests: ^PUT, each: {gramme-meta-latin: "Li\xE8ge", gramme-meta-utf8: "voil\xC3\xA0"}}
+    - {call: json.get, key: k, expect: {cut: "\ud83d", n: 2}}
+    - {http: POST /v1/batch, json: {operations: [{<<: *put, key: two}]}}
+    - {http: POST /v1/batch, json: {operations: [{<<: *put, key: two}]}}
+    - {call: update, key: two, append: "!", resolve: true}
+    - {requests: ^PUT /v1/kv/\w+/two, each: {gramme-meta-latin: "Li\xE8ge", gramme-meta-utf8: "voil\xC3\xA0"}}
+    - {http: "PUT /v1/kv/<id>/name", body: '{"\udc00":true,"n":1}'}
+    - {call: json.update, key: name, fields: {n: 2}}
+    - {requests: ^PUT /v1/kv/\w+/name, each: {body: {$regex: '(?i)"\\udc00":true'}}}
+    - {http: "PUT /v1/kv/documents/<id>", body: '{"cut":"\ud83d","n":1}'}
+    - {call: doc.update, key: <id>, fields: {n: 2, other: "\udc00"}}
+    - {call: doc.get, key: <id>, expect: {cut: "\ud83d", n: 2, other: "\udc00"}}
+
 - name: siblings
   rule: 3
   steps:

@@ -111,6 +111,20 @@
     - {call: put, key: k, value: v, error: {type: unauthorized, outcome: none}}
     - {call: strong.get, key: k, error: {type: unauthorized}}
 
+# The first poll ends when the client sends the wrong token. An empty file is one that is being replaced.
+- name: token-rotation
+  rule: 4
+  tokenFile: true
+  steps:
+    - {call: put, key: k, value: v}
+    - {tokenFile: "not-the-token-of-this-cluster\n"}
+    - {call: get, key: k, until: never, error: {type: unauthorized}}
+    - {tokenFile: "<token>\r\n"}
+    - {call: get, key: k, despite: unauthorized, expect: v}
+    - {tokenFile: ""}
+    - {sleepMillis: 1200}
+    - {call: get, key: k, expect: v}
+
 - name: nothing-sent
   rule: 5
   refusing: 3

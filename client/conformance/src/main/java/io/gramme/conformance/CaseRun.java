@@ -10,6 +10,8 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.gramme.testkit.Await;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,11 +32,13 @@ final class CaseRun {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private static final int CLIENT_TIMEOUT_MILLIS = 45_000;
-    private static final List<String> RUNNER_FIELDS = List.of("call", "start", "as", "expect", "error", "until");
+    private static final List<String> RUNNER_FIELDS =
+            List.of("call", "start", "as", "expect", "error", "until", "despite");
 
     private final Case testCase;
     private final Driver driver;
     private final FaultProxy proxy;
+    private final Path tokenFile;
     private final String id = "c" + UUID.randomUUID().toString().substring(24);
     private final Variables variables = new Variables();
     private final Map<String, List<Driver.Call>> startedCalls = new HashMap<>();
@@ -42,7 +46,8 @@ final class CaseRun {
     private final Map<String, ObjectNode> feeds = new HashMap<>();
     private long lastFaultNanos;
 
-    private CaseRun(Case testCase, Driver driver, FaultProxy proxy) {
+    private CaseRun(Case testCase, Driver driver, FaultProxy proxy, Path tokenFile) {
+        this.tokenFile = tokenFile;
         this.testCase = testCase;
         this.driver = driver;
         this.proxy = proxy;
@@ -56,24 +61,31 @@ final class CaseRun {
         ServerSocketFactory listeners = definition.has("tls")
                 ? certificates.listeners(definition.path("tls").asText())
                 : ServerSocketFactory.getDefault();
+        Path tokenFile = Files.writeString(Files.createTempFile("conformance", ".token"), Nodes.TOKEN);
         try (FaultProxy proxy =
                 new FaultProxy(nodes, listeners, definition.path("refusing").asInt())) {
-            CaseRun run = new CaseRun(testCase, driver, proxy);
+            CaseRun run = new CaseRun(testCase, driver, proxy, tokenFile);
             run.open(certificates);
             try {
                 run.runSteps();
             } finally {
                 driver.send("close", Messages.object().put("client", run.id));
             }
+        } finally {
+            Files.delete(tokenFile);
         }
     }
 
     private void open(Certificates certificates) throws InterruptedException {
         ObjectNode settings = Messages.object()
                 .put("client", id)
-                .put("token", Nodes.TOKEN)
                 .put("timeoutMillis", CLIENT_TIMEOUT_MILLIS)
                 .put("attemptTimeoutMillis", CLIENT_TIMEOUT_MILLIS);
+        if (testCase.definition().has("tokenFile")) {
+            settings.put("tokenFile", tokenFile.toString());
+        } else {
+            settings.put("token", Nodes.TOKEN);
+        }
         boolean hasTls = testCase.definition().has("tls");
         if (hasTls) {
             settings.put("ca", certificates.authority().toString());
@@ -89,7 +101,7 @@ final class CaseRun {
         check(Messages.object(), await(driver.send("open", settings)));
     }
 
-    private void runSteps() throws InterruptedException {
+    private void runSteps() throws IOException, InterruptedException {
         int number = 0;
         for (JsonNode step : testCase.definition().path("steps")) {
             number++;
@@ -111,7 +123,7 @@ final class CaseRun {
         }
     }
 
-    private void execute(ObjectNode step) throws InterruptedException {
+    private void execute(ObjectNode step) throws IOException, InterruptedException {
         step.remove(List.of("if", "unless", "times"));
         String kind = step.fieldNames().next();
         String subject = step.path(kind).asText();
@@ -144,6 +156,7 @@ final class CaseRun {
                 Await.until("the node has not responded", PATIENCE, () -> fault.isActive() ? subject : "");
             }
             case "requests" -> checkRequests(subject, step);
+            case "tokenFile" -> Files.writeString(tokenFile, subject);
             case "sleepMillis" -> Thread.sleep(step.path(kind).asLong());
             case "notBeforeMillis" -> {
                 long elapsedMillis = (System.nanoTime() - lastFaultNanos) / 1_000_000;
@@ -168,13 +181,13 @@ final class CaseRun {
         JsonNode response() throws InterruptedException;
     }
 
-    /** Repeats an attempt until it fails or its result matches {@code until}, and checks the last response. */
+    /** Repeats an attempt as {@code until} and {@code despite} require, and checks the last response. */
     private void poll(JsonNode step, Attempt attempt) throws InterruptedException {
         long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
         JsonNode response = attempt.response();
-        while (step.has("until")
-                && response.has("ok")
-                && !Expectation.matches(step.path("until"), response.path("ok"))) {
+        while (response.has("ok")
+                ? step.has("until") && !Expectation.matches(step.path("until"), response.path("ok"))
+                : step.has("despite") && step.path("despite").equals(response.at("/error/type"))) {
             require(System.nanoTime() - deadlineNanos < 0, "the last result was " + Messages.abbreviate(response));
             Thread.sleep(20);
             response = attempt.response();
@@ -221,7 +234,7 @@ final class CaseRun {
             headers.putIfAbsent("content-type", "application/json");
         }
         String body = step.has("json")
-                ? step.path("json").toString()
+                ? Messages.asciiJson(step.path("json"))
                 : step.path("body").asText();
         JsonNode result = proxy.nodes.exchange(parts[0], parts[1], headers, body);
         if (!step.has("expect") && !step.has("until") && result.path("status").asInt() > 300) {

@@ -330,7 +330,7 @@ final class JavaCalls {
                 lease.onLost(() -> lost.complete(true));
                 yield nothing(lost.join());
             }
-            case "lock.release" -> nothing(lease.release().join());
+            case "lock.release" -> nothing(await(lease.release(), cancellation));
             default -> throw new UnsupportedOperationException(op);
         };
     }

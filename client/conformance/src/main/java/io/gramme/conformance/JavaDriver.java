@@ -90,6 +90,9 @@ public final class JavaDriver {
                 // A hedged read would evade a fault that holds the first request.
                 .hedging(false);
         call.path("endpoints").forEach(endpoint -> builder.endpoint(endpoint.asText()));
+        if (call.has("tokenFile")) {
+            builder.tokenFile(Path.of(call.path("tokenFile").asText()));
+        }
         if (call.has("ca")) {
             builder.trust(Path.of(call.path("ca").asText()));
         }

@@ -30,8 +30,12 @@ final class Messages {
     }
 
     static String encode(JsonNode message) {
+        return asciiJson(tag(message));
+    }
+
+    static String asciiJson(JsonNode value) {
         try {
-            return JSON.writeValueAsString(tag(message));
+            return JSON.writeValueAsString(value);
         } catch (JsonProcessingException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,0 +1,60 @@
+# A client whose library may resend requests can start again only while the key remembers all competing writes.
+- name: concurrent-updates
+  rule: 7
+  steps:
+    - {start: update, key: k, append: x, as: updates, times: 8}
+    - {if: unsent, start: update, key: k, append: x, as: updates, times: 12}
+    - {await: updates}
+    - {if: unsent, http: "GET /v1/kv/<id>/k", expect: {status: 200, body: {$repeat: x, times: 20}}}
+    - {unless: unsent, http: "GET /v1/kv/<id>/k", expect: {status: 200, body: {$repeat: x, times: 8}}}
+
+- name: concurrent-updates-in-lww
+  rule: 7
+  steps:
+    - {http: "PUT /v1/buckets/<id>", json: {siblings: lww}}
+    - {http: "PUT /v1/kv/<id>/k", body: x}
+    - {start: update, key: k, append: x, as: updates, times: 8}
+    - {if: unsent, start: update, key: k, append: x, as: updates, times: 12}
+    - {await: updates}
+    - {if: unsent, http: "GET /v1/kv/<id>/k", expect: {status: 200, body: {$repeat: x, times: 21}}}
+    - {unless: unsent, http: "GET /v1/kv/<id>/k", expect: {status: 200, body: {$repeat: x, times: 9}}}
+
+# The key forgets the ids of so many writes, and its refusal has the outcome unknown.
+- name: update-of-a-busy-key
+  rule: 7
+  steps:
+    - {http: "PUT /v1/kv/<id>/k", body: first, as: written}
+    - {fault: hold-request, to: ^PUT, as: write}
+    - {start: update, key: k, append: "!", as: update}
+    - {fired: write}
+    - {http: "PUT /v1/kv/<id>/k", body: other, headers: {gramme-context: <written.gramme-context>}, as: written, times: 12}
+    - {release: write}
+    - {await: update}
+    - {if: unsent, http: "GET /v1/kv/<id>/k", expect: {status: 200, body: other!}}
+    - {unless: unsent, call: siblings, key: k, expect: {values: {$unordered: [other, first!]}}}
+
+- name: update-keeps-a-sibling-after-a-lost-request
+  rule: 7
+  steps:
+    - {fault: drop-request, to: ^PUT}
+    - {fault: hold-request, to: ^PUT, as: retry}
+    - {start: update, key: k, append: a, as: update}
+    - {fired: retry}
+    - {http: "PUT /v1/kv/<id>/k", body: b}
+    - {release: retry}
+    - {await: update, expect: a}
+    - {requests: ^PUT, same: [id, body], later: {gramme-repeat: "true"}, last: {if-none-match: null}}
+    - {call: siblings, key: k, expect: {values: {$unordered: [a, b]}}}
+
+- name: update-overwrites-nothing-in-lww
+  rule: 7
+  steps:
+    - {http: "PUT /v1/buckets/<id>", json: {siblings: lww}}
+    - {fault: drop-request, to: ^PUT}
+    - {fault: hold-request, to: ^PUT, as: retry}
+    - {start: update, key: k, append: a, as: update}
+    - {fired: retry}
+    - {http: "PUT /v1/kv/<id>/k", body: b}
+    - {release: retry}
+    - {await: update, error: {type: precondition-failed, outcome: unknown}}
+    - {http: "GET /v1/kv/<id>/k", expect: {status: 200, body: b}}
