@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.backup.catalog.GenerationSummary;
 import io.gramme.backup.catalog.Maintenance;
 import io.gramme.backup.catalog.Ranges;
+import io.gramme.common.time.Backoff;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -39,6 +40,7 @@ final class Maintainer {
     private final SortedMap<String, String> unreported = new TreeMap<>();
     private long dueMillis;
     private long reportDueMillis;
+    private int roundsWithFailedDelete;
     private boolean running;
     private boolean hasExamined;
     private @Nullable String problem;
@@ -118,6 +120,7 @@ final class Maintainer {
                             unverifiedGenerations.removeAll(readBack);
                             onReport(report);
                             onEnded(clockProblem == null ? report.deleteFailure() : clockProblem);
+                            roundsWithFailedDelete = report.deleteFailure() == null ? 0 : roundsWithFailedDelete + 1;
                         },
                         failure -> onEnded("cannot check the backup: " + failure.getMessage()));
     }
@@ -125,9 +128,12 @@ final class Maintainer {
     private void onEnded(@Nullable String failure) {
         running = false;
         if (failure != null) {
-            // A round reads every commit, so it is repeated much less often than an upload.
-            dueMillis =
-                    Math.min(dueMillis, context.now() + 10 * context.settings().inspectionMillis());
+            // A round reads every commit, so it is repeated much less often than an upload. Before a delete, it also
+            // reads a whole generation back, and a write-once store may refuse that delete for weeks.
+            Backoff retry = new Backoff(
+                    10 * context.settings().inspectionMillis(),
+                    context.settings().maintenanceMillis());
+            dueMillis = Math.min(dueMillis, context.now() + retry.delay(roundsWithFailedDelete));
             if (!failure.equals(problem)) {
                 context.ports().log("Maintenance is incomplete: " + failure);
             }

@@ -2,6 +2,7 @@ package io.gramme.backup.catalog;
 
 import io.gramme.backup.format.Names;
 import io.gramme.backup.format.Repository;
+import io.gramme.backup.store.StoreRefusedException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,8 +32,7 @@ public record Maintenance(Set<String> readBack, Set<String> inUse, OptionalLong 
 
     public Report run(Repository repository) throws IOException {
         Catalog catalog = new Catalog(repository);
-        List<GenerationSummary> generations = new ArrayList<>(
-                catalog.examine(object -> readBack.contains(object) || readBack.contains(Names.generationOf(object))));
+        List<GenerationSummary> generations = new ArrayList<>(catalog.examine(this::readsBack));
         List<String> obsolete = keepFromMillis.isEmpty() ? List.of() : findObsolete(catalog, generations);
         // A volume that was unmounted meanwhile looks like damage, or like an empty backup.
         repository.repairMarker();
@@ -41,13 +41,20 @@ public record Maintenance(Set<String> readBack, Set<String> inUse, OptionalLong 
             try {
                 repository.delete(name);
             } catch (IOException e) {
-                generations.replaceAll(generation -> generation.name().equals(name) ? partlyDeleted(name) : generation);
+                // After a refusal, the list shows what remains. Any other failed delete may still happen.
+                GenerationSummary rest =
+                        e instanceof StoreRefusedException ? remainderOf(catalog, name) : partlyDeleted(name);
+                generations.replaceAll(generation -> generation.name().equals(name) ? rest : generation);
                 return new Report(generations, deleted, "cannot delete the generation " + name + ": " + e.getMessage());
             }
             generations.removeIf(generation -> generation.name().equals(name));
             deleted.add(name);
         }
         return new Report(generations, deleted, null);
+    }
+
+    private boolean readsBack(String object) {
+        return readBack.contains(object) || readBack.contains(Names.generationOf(object));
     }
 
     /** Replaces the successor's summary with the result of reading it back. */
@@ -68,6 +75,11 @@ public record Maintenance(Set<String> readBack, Set<String> inUse, OptionalLong 
             }
         }
         return List.of();
+    }
+
+    private GenerationSummary remainderOf(Catalog catalog, String name) throws IOException {
+        GenerationSummary rest = catalog.examine(name, this::readsBack);
+        return rest.isDamaged() ? partlyDeleted(name) : rest;
     }
 
     private static GenerationSummary partlyDeleted(String name) {

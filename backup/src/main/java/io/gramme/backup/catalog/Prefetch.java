@@ -50,7 +50,17 @@ final class Prefetch {
         Pending oldest = pending.remove();
         pendingBytes -= oldest.bytes;
         try {
-            oldest.download.get().run();
+            await(oldest.download).run();
+        } catch (IOException e) {
+            // Otherwise each of them would be retried for minutes, on threads that the agent's next round needs.
+            pending.forEach(other -> other.download.cancel(true));
+            throw e;
+        }
+    }
+
+    private static Step await(FutureTask<Step> download) throws IOException {
+        try {
+            return download.get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the download was interrupted");

@@ -3,6 +3,7 @@ package io.gramme.backup.store;
 import io.gramme.common.text.Units;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +24,7 @@ import java.util.concurrent.TimeoutException;
  */
 final class BoundedDirectory implements ObjectStore {
     /** Bounds the threads and the memory of blocked calls: each takes one permit, and one more for each MiB it writes. */
-    static final int PERMITS = 64;
+    private static final int PERMITS = 64;
 
     private final Semaphore permits = new Semaphore(PERMITS);
     private final Executor threads = Executors.newCachedThreadPool(task -> {
@@ -35,14 +36,18 @@ final class BoundedDirectory implements ObjectStore {
     private final Duration timeout;
     private final ObjectStore files;
 
-    static ObjectStore open(Path root, Duration timeout) throws IOException {
-        return new BoundedDirectory(root, timeout, () -> new DirectoryStore(root));
-    }
-
-    BoundedDirectory(Path root, Duration timeout, Callable<ObjectStore> opener) throws IOException {
+    BoundedDirectory(Path root, Duration timeout, ObjectStore files) {
         this.root = root;
         this.timeout = timeout;
-        this.files = call("open the backup", 0, opener);
+        this.files = files;
+    }
+
+    static ObjectStore open(Path root, Duration timeout) throws IOException {
+        BoundedDirectory store = new BoundedDirectory(root, timeout, new DirectoryStore(root));
+        if (store.call("open the backup", 0, () -> Files.exists(root) && !Files.isDirectory(root))) {
+            throw new IOException(root + " is not a directory; give a directory or s3://BUCKET/PREFIX");
+        }
+        return store;
     }
 
     @Override

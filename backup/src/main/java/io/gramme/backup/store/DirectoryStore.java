@@ -36,9 +36,6 @@ public final class DirectoryStore implements ObjectStore {
 
     public DirectoryStore(Path root) throws IOException {
         this.root = root.toAbsolutePath().normalize();
-        if (Files.exists(this.root) && !Files.isDirectory(this.root)) {
-            throw new IOException(this.root + " is not a directory; give a directory or s3://BUCKET/PREFIX");
-        }
     }
 
     @Override
