@@ -94,6 +94,10 @@
             <AWS_CONFIG_FILE>/dev/null</AWS_CONFIG_FILE>
             <AWS_SHARED_CREDENTIALS_FILE>/dev/null</AWS_SHARED_CREDENTIALS_FILE>
           </environmentVariables>
+          <!-- As the CLI sets it, so that the JDK sends a password to a proxy. -->
+          <systemPropertyVariables>
+            <jdk.http.auth.tunneling.disabledSchemes>none</jdk.http.auth.tunneling.disabledSchemes>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
     </plugins>

@@ -71,7 +71,7 @@ class S3StoreIT {
     static void createCertificate() throws Exception {
         List<String> keytool = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/keytool"));
         keytool.addAll(List.of(
-                "-genkeypair -alias s3 -keyalg EC -dname CN=s3 -ext san=ip:127.0.0.1 -keystore keys -storepass secret"
+                "-genkeypair -alias s3 -keyalg EC -dname CN=s3 -ext san=ip:127.0.0.1,dns:acme.s3.localhost -keystore keys -storepass secret"
                         .split(" ")));
         assertThat(new ProcessBuilder(keytool)
                         .directory(directory.toFile())
@@ -145,6 +145,7 @@ class S3StoreIT {
         "400, AuthorizationHeaderMalformed, give --s3-region eu-north-1",
         "403, RequestTimeTooSkewed, clock differs",
         "403, QuotaExceeded, the store is full",
+        "403, VirtualHostDomainRequired, give --s3-virtual-host",
         "404, , not from an S3 service"
     })
     void namesTheCauseAndNeverReportsItAsAMissingObject(int status, String code, String cause) throws IOException {
@@ -248,6 +249,62 @@ class S3StoreIT {
         environment.remove("AWS_CA_BUNDLE");
         try (ObjectStore store = open(UNREACHED)) {
             assertThatThrownBy(() -> store.get("a")).hasMessageContaining("set AWS_CA_BUNDLE");
+        }
+    }
+
+    @Test
+    void connectsThroughTheProxyUnlessTheHostIsExempt() throws IOException {
+        serve("https", exchange -> respond(exchange, 200, "x"));
+        try (TunnelProxy proxy = new TunnelProxy(endpoint.getPort(), "me:p@ss+word")) {
+            environment.put("https_proxy", "http://me:p%40ss+word@" + proxy.address());
+            environment.put("NO_PROXY", "127.0.0.1");
+            try (ObjectStore store = open(UNREACHED)) {
+                store.get("a");
+            }
+            assertThat(proxy.targets).isEmpty();
+
+            environment.remove("NO_PROXY");
+            try (ObjectStore store = open(UNREACHED)) {
+                store.put("a", new byte[1]);
+                assertThat(store.get("a")).containsExactly('x');
+            }
+            assertThat(proxy.targets).contains(endpoint.getAuthority());
+        }
+    }
+
+    @Test
+    void namesAProxyThatRefusesButNotItsPassword() throws IOException {
+        serve("https", exchange -> respond(exchange, 200, "x"));
+        try (TunnelProxy proxy = new TunnelProxy(endpoint.getPort(), "me:other")) {
+            environment.put("HTTPS_PROXY", "me:hunter2@" + proxy.address());
+            try (ObjectStore store = open(UNREACHED)) {
+                for (ThrowingCallable call : everyCall(store, new byte[1])) {
+                    assertThatThrownBy(call)
+                            .hasMessageContainingAll("HTTPS_PROXY " + proxy.address(), "407")
+                            .hasMessageNotContaining("hunter2");
+                }
+            }
+        }
+    }
+
+    /** The proxy spares the test a name lookup. */
+    @Test
+    void putsTheBucketIntoTheHostNameOnRequest() throws IOException {
+        serve("https", exchange -> {
+            String host = exchange.getRequestHeaders().getFirst("Host");
+            respond(exchange, 200, host + exchange.getRequestURI().getPath());
+        });
+        try (TunnelProxy proxy = new TunnelProxy(endpoint.getPort(), null)) {
+            environment.put("HTTPS_PROXY", proxy.address());
+            String service = "s3.localhost:" + endpoint.getPort();
+            S3Settings named = new S3Settings(URI.create("https://" + service), "test", null, false, true, environment);
+            S3Settings numeric = new S3Settings(endpoint, "test", null, false, true, environment);
+
+            try (ObjectStore store = Stores.open("s3://acme/prod", named)) {
+                assertThat(store.get("a")).asString(UTF_8).isEqualTo("acme." + service + "/prod/a");
+            }
+            assertThatThrownBy(() -> Stores.open("s3://a.b_c", named)).hasMessageContaining("--s3-virtual-host needs");
+            assertThatThrownBy(() -> Stores.open("s3://acme", numeric)).hasMessageContaining("--s3-virtual-host needs");
         }
     }
 
