@@ -5,6 +5,7 @@ import io.gramme.node.api.http.HttpAssembly;
 import io.gramme.node.api.http.admin.AdminServices;
 import io.gramme.node.api.http.admin.OperatorRoutes;
 import io.gramme.node.api.http.exchange.HttpSettings;
+import io.gramme.node.app.sim.KeyFaults;
 import io.gramme.node.base.admission.ReadMemory;
 import io.gramme.node.base.config.ConfigLoader;
 import io.gramme.node.base.config.ConfigResult;
@@ -187,6 +188,10 @@ public final class SimNodes {
                 ports.clock(),
                 ports.randomness().fork("http"));
         return new HttpInputs(source, services, ports.control().timers());
+    }
+
+    public KeyFaults keyFaults() {
+        return cluster.net.keyFaults();
     }
 
     public Node node(int node) {

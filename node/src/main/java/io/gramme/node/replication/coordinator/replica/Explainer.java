@@ -200,34 +200,37 @@ public final class Explainer {
         }
         int timeoutMillis = Math.min(budgetMillis, shard.settings.replicaTimeoutMillis());
         shard.prefetcher()
-                .whenCached(key, Part.RECORD, 0, () -> new ExplainQuery(route, key, onExplained).start(timeoutMillis));
+                .whenCached(
+                        key, Part.RECORD, 0, () -> new ExplainQuery(route, key, timeoutMillis, onExplained).start());
     }
 
     /** One query in flight. Every node responds or fails within the time budget. */
     private final class ExplainQuery {
         private final Route route;
         private final Key key;
-        private final Consumer<@Nullable Explanation> onExplained;
-        private final List<@Nullable Replica> replies = new ArrayList<>();
+        private final int budgetMillis;
+        private final Consumer<Explanation> onEnd;
+        private final List<Replica> replies = new ArrayList<>();
         private int pending;
         private int notQueried;
 
-        ExplainQuery(Route route, Key key, Consumer<@Nullable Explanation> onExplained) {
+        ExplainQuery(Route route, Key key, int budgetMillis, Consumer<@Nullable Explanation> onExplained) {
             this.route = route;
             this.key = key;
-            this.onExplained = onExplained;
+            this.budgetMillis = budgetMillis;
+            this.onEnd = shard.inFlight.track(key, budgetMillis, onExplained::accept, this::explanation);
         }
 
-        void start(int budgetMillis) {
+        void start() {
             int[] candidates = candidates();
             int[] nodes = Arrays.copyOf(candidates, Math.min(candidates.length, MAX_QUERIED));
             notQueried = candidates.length - nodes.length;
             pending = nodes.length;
-            for (int i = 0; i < nodes.length; i++) {
-                replies.add(null);
+            for (int node : nodes) {
+                replies.add(replica(node, null, "interrupted by a failure; see the node's log"));
             }
             for (int i = 0; i < nodes.length; i++) {
-                query(i, nodes[i], budgetMillis);
+                query(i, nodes[i]);
             }
         }
 
@@ -247,7 +250,7 @@ public final class Explainer {
             return IntStream.concat(owners, fallbacks).distinct().toArray();
         }
 
-        private void query(int index, int node, int budgetMillis) {
+        private void query(int index, int node) {
             if (node == route.preferences().self()) {
                 addReplica(index, node, replicaState(route.partition(), key), "not ready");
                 return;
@@ -287,17 +290,23 @@ public final class Explainer {
         }
 
         private void addReplica(int index, int node, @Nullable KeyReplicaState state, String failure) {
+            replies.set(index, replica(node, state, failure));
+            if (--pending == 0) {
+                onEnd.accept(explanation());
+            }
+        }
+
+        private Explanation explanation() {
+            return new Explanation(route.epoch(), route.partition(), List.copyOf(replies), notQueried);
+        }
+
+        private Replica replica(int node, @Nullable KeyReplicaState state, String failure) {
             Region region = regionOf(node);
             Role role = region.current(route.partition()).contains(node)
                     ? Role.OWNER
                     : region.target(route.partition()).contains(node) ? Role.TARGET : Role.FALLBACK;
             String regionName = route.ring().regions().isMultiRegion() ? region.name() : "";
-            replies.set(index, new Replica(node, regionName, role, state, state == null ? failure : ""));
-            if (--pending == 0) {
-                List<Replica> all = new ArrayList<>();
-                replies.forEach(all::add);
-                onExplained.accept(new Explanation(route.epoch(), route.partition(), all, notQueried));
-            }
+            return new Replica(node, regionName, role, state, state == null ? failure : "");
         }
     }
 }
