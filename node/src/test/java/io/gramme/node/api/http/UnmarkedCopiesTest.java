@@ -196,6 +196,7 @@ class UnmarkedCopiesTest {
 
         assertProblem(documents.send(key, patch, ID), 409, "wrong-type", "unknown");
         assertProblem(documents.send(key, patch, "Via", "1.1 proxy"), 409, "wrong-type", "unknown");
+        documents.expectRejected(409, "wrong-type", key, patch, "Gramme-Sequence", "a:1");
         documents.expectRejected(409, "wrong-type", key, patch, "Idempotency-Key", "a", "Gramme-Repeat", "false");
 
         client.expect(201, "PUT /v1/buckets/posts {\"siblings\":\"lww\"}");

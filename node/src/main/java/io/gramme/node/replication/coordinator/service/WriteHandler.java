@@ -103,10 +103,10 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
                 : "this bucket has another permanent value, so choose a new bucket";
         String detail = "only a bucket with the setting siblings=merge accepts patches; " + remedy + ", or use PUT";
         RequestFailure refusal = Failures.refused(Reason.WRONG_TYPE, detail, 0, route);
-        // A node that already has the setting may have applied another copy.
-        return siblings == null && request.options().retryStatus() == WriteRequest.RetryStatus.POSSIBLE_COPY
-                ? refusal.withOutcome(Outcome.UNKNOWN)
-                : refusal;
+        // A node that already has the setting may have applied another copy. The client of a sender rules copies out.
+        boolean mayBeCopy =
+                request.options().retryStatus() == WriteRequest.RetryStatus.POSSIBLE_COPY && !patch.sequenced();
+        return siblings == null && mayBeCopy ? refusal.withOutcome(Outcome.UNKNOWN) : refusal;
     }
 
     /** Coordinates a write that another node forwarded. It is never forwarded again. */
