@@ -8,6 +8,7 @@ import io.gramme.node.base.runtime.sim.SimFiles;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class SnapshotTest {
@@ -31,6 +32,34 @@ class SnapshotTest {
         for (int i = 0; i < 120; i++) {
             fixture.put("k" + i, "a value long enough to fill segments, round " + round + " of key " + i);
         }
+    }
+
+    /** A copy of a linked segment's live records would take space and free none. */
+    @Test
+    void compactionOnAFullDiskLeavesTheSegmentsOfASnapshotAlone() throws IOException {
+        int diskBytes = 32 << 20;
+        SimFiles files = SimFiles.empty();
+        files.setCapacity(diskBytes);
+        EngineSettings small = EngineFixture.settings(1);
+        EngineFixture fixture = new EngineFixture(
+                files,
+                1,
+                EngineSettings.of(small.partitions(), small.treeKey(), 1).scaledToVolume(diskBytes));
+        IntStream.range(0, 200).forEach(i -> fixture.put("k" + i, "v".repeat(100_000)));
+        List<String> results = takeSnapshot(fixture, "first");
+        fixture.flush();
+        assertThat(results).containsExactly("snapshots/first");
+        IntStream.range(0, 200).filter(i -> i % 3 == 0).forEach(i -> fixture.remove("k" + i));
+        fixture.flush();
+
+        files.setOtherUsageBytes(files.space().freeBytes() - diskBytes / 11);
+        long freeBytes = files.space().freeBytes();
+        fixture.loops.advance(120_000);
+
+        assertThat(files.space().freeBytes()).isGreaterThan(freeBytes - 100_000);
+        fixture.engine.deleteSnapshot("first", () -> {}, failure -> results.add(failure.toString()));
+        fixture.loops.advance(120_000);
+        assertThat(files.space().freeBytes()).isGreaterThan(freeBytes + 2_000_000);
     }
 
     @Test
