@@ -40,6 +40,8 @@ class Handler(BaseHTTPRequestHandler):
 class FakeNode(ThreadingHTTPServer):
     """Records requests. `respond` returns the status, headers and JSON, or `None` to close the connection."""
 
+    request_queue_size = 256
+
     def __init__(self):
         super().__init__(("127.0.0.1", 0), Handler)
         self.address = f"127.0.0.1:{self.server_port}"

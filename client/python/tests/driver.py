@@ -12,6 +12,7 @@ import sys
 import threading
 import traceback
 from pathlib import Path
+from unittest import mock
 
 sys.path.insert(0, str(Path(__file__).parents[1] / "src"))
 import gramme
@@ -19,7 +20,7 @@ import gramme
 ASYNCIO = "--asyncio" in sys.argv
 LATIN_1 = gramme.Codec(lambda text: text.encode("latin-1"), lambda data: data.decode("latin-1"))
 OPERATIONS, clients, sessions, handles, tasks = {}, {}, {}, {}, {}
-output = threading.Lock()
+output, environment = threading.Lock(), threading.Lock()
 
 
 def serves(*names):
@@ -82,9 +83,13 @@ class Call(dict):
 @serves("open")
 async def open_client(c):
     timeouts = {"timeout": c.seconds("timeoutMillis"), "attempt_timeout": c.seconds("attemptTimeoutMillis")}
-    clients[c.client] = (gramme.AsyncClient if ASYNCIO else gramme.Client)(
-        c.endpoints, token=c.token, ca=c.ca, behind_proxy="--behind-proxy" in sys.argv, **timeouts
-    )
+    kind = gramme.AsyncClient if ASYNCIO else gramme.Client
+    options = {"ca": c.ca, "behind_proxy": "--behind-proxy" in sys.argv, **timeouts}
+    if c.tokenFile:
+        with environment, mock.patch.dict(os.environ, GRAMME_TOKEN="", GRAMME_TOKEN_FILE=c.tokenFile):
+            clients[c.client] = kind.from_env(c.endpoints, **options)
+    else:
+        clients[c.client] = kind(c.endpoints, token=c.token, **options)
     sessions[c.client] = gramme.Session()
 
 

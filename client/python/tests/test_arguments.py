@@ -55,6 +55,17 @@ def test_version_is_that_of_the_release():
         (lambda db: db.bucket("b").patch("k", add={"/tags": "new"}), "must be a list"),
         (lambda db: db.bucket("b").patch("k", increment={}), "unknown argument 'increment'"),
         (lambda db: db.strong("b").add("k", 1.5), "amount must be an int"),
+        (lambda db: db.bucket("b").get("k", regions="all"), "regions is 'all'"),
+        (lambda db: db.bucket("b").get("k", timeout=0), "timeout is 0"),
+        (lambda db: db.bucket("b").keys(limit=0), "limit is 0"),
+        (lambda db: db.bucket("b").put("k", [{1: 0, "1": 0}]), "same name in JSON"),
+        (lambda db: db.bucket("b").patch("k", set={"/a": {1: 0, "1": 0}}), "same name in JSON"),
+        (lambda db: db.bucket("b").put("k", 1, metadata={"a": "€"}), "Latin-1"),
+        (lambda db: db.bucket("b", gramme.model_codec(gramme.Count)).put("k", {}), "stores Count, not dict"),
+        (lambda db: db.batch().get(db.strong("b"), "k", regions="each"), "takes no regions"),
+        (lambda db: gramme.model_codec(dict), "needs the class of a dataclass"),
+        (lambda db: gramme.path("items", None), "must be str or int"),
+        (lambda db: gramme.Client("host", max_connections=0), "max_connections is 0"),
         (lambda db: db.lock("b", "job", ttl=0.5), "ttl is 0.5"),
         (lambda db: db.batch().get(gramme.Client("host").bucket("b"), "k"), "another client"),
         (lambda db: sortkeys.encode(datetime(2026, 1, 1)), "no time zone"),  # noqa: DTZ001
@@ -194,3 +205,49 @@ def test_batch_resends_skipped_gets_while_it_makes_progress(node):
         results = [batch.get(db.bucket("b"), key) for key in "abc"]
         batch.send(raise_on_error=False)
     assert [result.error and result.error.type for result in results] == [None, None, "response-too-large"]
+
+
+def test_timeout_and_regions_apply_to_every_request_of_one_call(node):
+    body = {"deleted": 0, "keys": [], "rows": [], "items": [], "results": [{"status": 204}]}
+    node.respond = lambda request: (200, {"ETag": "e"}, body)
+    with node.client(timeout=55, attempt_timeout=55) as db:
+        bucket, batch, options = db.bucket("b"), db.batch(), {"timeout": 40, "regions": "each"}
+        for keys in (bucket, bucket.items("c")):
+            keys.get("k", **options)
+            keys.put("k", 1, **options)
+            keys.delete("k", force=True, **options)
+            keys.update("k", dict, **options)
+            keys.patch("k", inc={"/n": 1}, **options)
+            keys.patch_and_get("k", inc={"/n": 1}, **options)
+            keys.clear(**options)
+        assert all("regions=each" in request.target for request in node.requests)
+        batch.put(bucket, "k", 1, regions="each")
+        batch.send(timeout=40)
+        assert b'"regions":"each"' in node.requests[-1].body
+        for select in (bucket.keys, bucket.items("c").range, bucket.index("i").find):
+            list(select(timeout=40))
+        db.strong("b").update("k", dict, timeout=40)
+        db.strong("b").delete("k", timeout=40)
+        bucket.get("k")
+    *limited, last = [int(re.search(r"timeout=(\d+)", each.target)[1]) for each in node.requests if "?" in each.target]
+    assert max(limited) <= 40_000 < last
+    assert "regions" not in node.requests[-1].target
+
+
+def test_page_continues_after_short_responses_and_requests_only_its_rest(node):
+    pages = iter([(["a"], "1"), ([], "2"), (["b", "c"], "3")])
+
+    def respond(request):
+        keys, cursor = next(pages)
+        return 200, {}, {"keys": [{"key": key} for key in keys], "next": cursor}
+
+    node.respond = respond
+    with node.client() as db:
+        assert db.bucket("b").keys(limit=3).page() == gramme.Page(["a", "b", "c"], "3")
+    assert [re.search(r"limit=(\d+)", request.target)[1] for request in node.requests] == ["3", "2", "2"]
+
+
+def test_health_counts_the_live_members(node):
+    node.respond = lambda request: (200, {}, {"members": [{"state": "alive"}, {"state": "dead"}]})
+    with node.client() as db:
+        assert db.health() == gramme.Health(nodes=2, alive=1)

@@ -179,3 +179,31 @@ def test_closing_an_async_client_ends_a_waiting_iterator(name, follow):
             await asyncio.wait_for(consumer, 40)
 
     asyncio.run(main())
+
+
+def test_siblings_error_names_the_remedies(db, name):
+    for value in (1, 2):
+        db.bucket(name).put("k", value)
+    with pytest.raises(gramme.SiblingsError, match=r"`update`.*lww"):
+        _ = db.bucket(name).get("k").value
+
+
+def test_patch_returns_the_new_values_of_fields_with_any_name(db, name):
+    documents, counter = db.bucket("documents"), {gramme.path("items", "CD/~1", 7): 2}
+    documents.patch(name, inc=counter, regions="each")
+    assert documents.patch_and_get(name, inc=counter).value == {"items": {"CD/~1": {"7": 4}}}
+
+
+@pytest.mark.parametrize("kind", ["keys", "strong", "range"])
+def test_cursor_resumes_after_a_limit(db, name, kind):
+    keys = {"keys": db.bucket(name), "strong": db.strong(name), "range": db.bucket(name).items("k")}[kind]
+    select, batch = keys.range if kind == "range" else keys.entries, db.batch()
+    for number in range(7):
+        batch.put(keys, str(number), number)
+    batch.send()
+    everything = [entry.value for entry in select()]
+    first = select(limit=3, page_size=2).page()
+    rest = list(select(cursor=first.next, page_size=3).pages())
+    assert [entry.value for entry in first.items] == [entry.value for entry in select(limit=3)] == everything[:3]
+    assert [entry.value for page in rest for entry in page.items] == everything[3:]
+    assert (sorted(everything), rest[-1].next) == (list(range(7)), None)

@@ -18,6 +18,10 @@ def blocking(db: gramme.Client) -> None:
     assert_type(db.batch().get(names, "k").value, gramme.Entry[str])
     with db.lock("jobs", "nightly") as lease:
         assert_type(lease.wait_lost(1), bool)
+    assert_type(names.keys(limit=5).page(), gramme.Page[gramme.Name])
+    assert_type(db.bucket("counts", gramme.model_codec(gramme.Count)).patch_and_get("k").value, gramme.Count | None)
+    names.get("k", regions="all")  # type: ignore[arg-type]
+    db.bucket("names", gramme.TEXT, resolve=len)  # type: ignore[arg-type]
     names.put("k", 1)  # type: ignore[arg-type]
     names.patch("k", increment={"/n": 1})  # type: ignore[call-arg]
     gramme.Client("localhost", timout=1)  # type: ignore[call-arg]
@@ -31,9 +35,12 @@ async def asynchronous(blocking_db: gramme.Client) -> None:
         assert_type(await blobs.add("n"), int)
         async for page in db.bucket("names", gramme.TEXT).changes():
             assert_type(page, gramme.ChangePage[str])
+        async for entry in blobs.entries():
+            assert_type(entry, gramme.Entry[bytes])
+        assert_type(await db.bucket("names", gramme.TEXT).index("i").find().page(), gramme.Page[gramme.Row[str]])
         async with db.lock("jobs", "nightly") as lease:
             assert_type(lease, gramme.AsyncLease)
         blobs.delete("k")  # type: ignore[unused-coroutine]
         blocking_db.batch().get(blobs, "k")  # type: ignore[arg-type]
-        with db.lock("jobs", "nightly"):  # type: ignore[misc]
+        with db.lock("jobs", "nightly"):  # type: ignore[attr-defined]
             pass

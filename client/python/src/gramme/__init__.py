@@ -1,13 +1,11 @@
 """The Python client of Gramme. Start with `Client` or `AsyncClient`."""
 
-from typing import TypeAlias
-
-from . import _batch, _bucket, _index, _locks, sortkeys
-from ._batch import Result
-from ._client import AsyncClient, Client
-from ._codecs import BYTES, JSON, TEXT, Codec, V
-from ._effects import Asyncio, Blocking
-from ._entry import Count, Entry, Written
+from . import sortkeys
+from ._batch import AsyncBatch, Batch, Result
+from ._bucket import AsyncBucket, AsyncCollection, Bucket, Collection
+from ._client import AsyncClient, Client, Health
+from ._codecs import BYTES, JSON, TEXT, Codec
+from ._entry import Count, Entry, Resolver, Written
 from ._errors import (
     AuthError,
     ConflictError,
@@ -26,28 +24,20 @@ from ._errors import (
     UndecodableError,
 )
 from ._feed import Change, ChangePage
-from ._index import IndexStatus, Row
-from ._patch import Patch
+from ._index import AsyncIndex, Index, IndexStatus, Row
+from ._keys import Keyspace
+from ._lease import AsyncLease, Lease
+from ._locks import AsyncLock, Lock
+from ._models import model_codec
+from ._modes import Asyncio, Blocking
+from ._pages import AsyncPages, Page, Pages
+from ._patch import Element, Patch, path
 from ._session import Session
 from ._settings import Options
+from ._strong import AsyncStrongBucket, StrongBucket
+from ._wire import Duration, Name, Regions
 
 __version__ = "0.5.0"
-
-# One class serves both modes. These names are for annotations.
-Bucket: TypeAlias = _bucket.Bucket[Blocking, V]
-AsyncBucket: TypeAlias = _bucket.Bucket[Asyncio, V]
-Collection: TypeAlias = _bucket.Collection[Blocking, V]
-AsyncCollection: TypeAlias = _bucket.Collection[Asyncio, V]
-StrongBucket: TypeAlias = _bucket.StrongBucket[Blocking, V]
-AsyncStrongBucket: TypeAlias = _bucket.StrongBucket[Asyncio, V]
-Index: TypeAlias = _index.Index[Blocking, V]
-AsyncIndex: TypeAlias = _index.Index[Asyncio, V]
-Batch: TypeAlias = _batch.Batch[Blocking]
-AsyncBatch: TypeAlias = _batch.Batch[Asyncio]
-Lock: TypeAlias = _locks.Lock[Blocking]
-AsyncLock: TypeAlias = _locks.Lock[Asyncio]
-Lease: TypeAlias = _locks.Lease[Blocking]
-AsyncLease: TypeAlias = _locks.Lease[Asyncio]
 
 __all__ = [
     "BYTES",
@@ -60,9 +50,12 @@ __all__ = [
     "AsyncIndex",
     "AsyncLease",
     "AsyncLock",
+    "AsyncPages",
     "AsyncStrongBucket",
+    "Asyncio",
     "AuthError",
     "Batch",
+    "Blocking",
     "Bucket",
     "Change",
     "ChangePage",
@@ -72,21 +65,30 @@ __all__ = [
     "ConflictError",
     "Count",
     "CursorTooOldError",
+    "Duration",
+    "Element",
     "Entry",
     "FencedError",
     "GrammeError",
+    "Health",
     "Index",
     "IndexStatus",
     "InvalidRequestError",
     "KeyNotFoundError",
+    "Keyspace",
     "Lease",
     "Lock",
     "LockHeldError",
     "LockLostError",
+    "Name",
     "Options",
     "Outcome",
+    "Page",
+    "Pages",
     "Patch",
     "PreconditionFailedError",
+    "Regions",
+    "Resolver",
     "Result",
     "Row",
     "Session",
@@ -96,5 +98,7 @@ __all__ = [
     "UnavailableError",
     "UndecodableError",
     "Written",
+    "model_codec",
+    "path",
     "sortkeys",
 ]

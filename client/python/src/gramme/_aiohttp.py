@@ -6,15 +6,21 @@ import asyncio
 import math
 import os
 import weakref
-from collections.abc import AsyncGenerator
-from typing import Any, cast
+from collections.abc import AsyncGenerator, Mapping
+from contextlib import suppress
+from contextvars import ContextVar
+from typing import Any, TypeAlias, cast
 
 import aiohttp
+from urllib3 import HTTPHeaderDict
 from yarl import URL
 
-from ._effects import Effect, Emit, NoResponse, Op, Read, Response, Send, Source, T, explain_tls
+from ._effects import Effect, Emit, NoResponse, Op, Pool, Read, Response, Send, Source, T, explain_tls
 from ._settings import Settings
+from ._urllib3 import BlockingRuntime
 
+_Sessions: TypeAlias = dict[Pool, aiohttp.ClientSession]
+_GRACE_SECONDS = 0.01
 _FAILURES = (aiohttp.ClientError, asyncio.TimeoutError, OSError)
 _UNSENT = (aiohttp.ClientConnectorError, aiohttp.ConnectionTimeoutError)
 _INHERITED: list[object] = []
@@ -33,6 +39,57 @@ async def _send_once(request: aiohttp.ClientRequest, send: aiohttp.ClientHandler
         raise
     except (aiohttp.ClientOSError, aiohttp.ServerDisconnectedError) as error:
         raise _DisconnectedError(str(error)) from None
+
+
+class _TimeLimit:
+    """Limits an exchange from the moment that it has a connection, by aborting that connection.
+
+    aiohttp's total timeout hides whether the request was sent. It also discards a response that has arrived while the
+    event loop was blocked, whereas this one lets the loop read first.
+    """
+
+    current: ContextVar[_TimeLimit] = ContextVar("gramme-time-limit")
+    has_passed = False
+    _timer: asyncio.TimerHandle | None = None
+
+    def __init__(self, request: Send) -> None:
+        self._request, self._loop = request, asyncio.get_running_loop()
+
+    def __enter__(self) -> None:
+        self._outer = self.current.set(self)
+
+    def __exit__(self, *_: object) -> None:
+        # An abandoned coroutine is closed in another context.
+        with suppress(ValueError):
+            self.current.reset(self._outer)
+        if self._timer:
+            self._timer.cancel()
+
+    def start(self, connection: aiohttp.connector.Connection) -> None:
+        if self._request.silence is None:
+            self._timer = self._loop.call_later(self._request.remaining(), self._on_due, connection)
+
+    def _on_due(self, connection: aiohttp.connector.Connection) -> None:
+        self._timer = self._loop.call_later(_GRACE_SECONDS, self._abort, connection)
+
+    def _abort(self, connection: aiohttp.connector.Connection) -> None:
+        if connection.transport:
+            self.has_passed = True
+            connection.transport.abort()
+
+
+class _Connector(aiohttp.TCPConnector):
+    async def connect(self, *args: Any, **kwargs: Any) -> aiohttp.connector.Connection:
+        connection = await super().connect(*args, **kwargs)
+        _TimeLimit.current.get().start(connection)
+        return connection
+
+
+def _headers_of(response: aiohttp.ClientResponse) -> Mapping[str, str]:
+    """Nodes and the other clients read a header's bytes as Latin-1, but aiohttp as UTF-8."""
+    if all(value.isascii() for _, value in response.raw_headers):
+        return response.headers
+    return HTTPHeaderDict([(name.decode("latin-1"), value.decode("latin-1")) for name, value in response.raw_headers])
 
 
 class _Stream:
@@ -54,12 +111,11 @@ class _Stream:
 
 
 class AsyncioRuntime:
-    """Its pools have no limit, so feeds and long polls cannot delay other calls or renewals."""
-
     def __init__(self, settings: Settings) -> None:
         self._settings = settings
         self._pid = os.getpid()
-        self._sessions: dict[asyncio.AbstractEventLoop, tuple[aiohttp.ClientSession, AsyncGenerator[Any, None]]] = {}
+        self._blocking: BlockingRuntime | None = None
+        self._sessions: dict[asyncio.AbstractEventLoop, tuple[_Sessions, AsyncGenerator[Any, None]]] = {}
         self._tasks: set[asyncio.Task[None]] = set()
         self._streams: weakref.WeakSet[_Stream] = weakref.WeakSet()
 
@@ -101,7 +157,26 @@ class AsyncioRuntime:
     def event(self) -> asyncio.Event:
         return asyncio.Event()
 
-    async def close(self) -> None:
+    async def close(self, last: Op[None]) -> None:
+        """Runs the last operation and disconnects. A cancellation takes effect afterwards."""
+        closing = asyncio.create_task(self._close(last), name="gramme-close")
+        cancellation = None
+        while not closing.done():
+            try:
+                await asyncio.wait([closing])
+            except asyncio.CancelledError as error:
+                cancellation = error
+        if cancellation:
+            raise cancellation
+        closing.result()
+
+    async def _close(self, last: Op[None]) -> None:
+        try:
+            await self.run(last)
+        finally:
+            await self._disconnect()
+
+    async def _disconnect(self) -> None:
         """Closes the current loop's connections. Those of another loop close when it shuts down."""
         loop = asyncio.get_running_loop()
         # Closing the session would leave their readers waiting.
@@ -112,39 +187,45 @@ class AsyncioRuntime:
             for task in tasks:
                 task.cancel()
             await asyncio.wait(tasks)
+        if self._blocking:
+            self._blocking.close()
         if loop in self._sessions:
             await self._sessions[loop][1].aclose()
 
-    async def _own_session(self, loop: asyncio.AbstractEventLoop) -> AsyncGenerator[aiohttp.ClientSession, None]:
-        """An event loop closes its asynchronous generators when it shuts down, and with this one the session."""
-        pid = os.getpid()
-        session = aiohttp.ClientSession(
-            connector=aiohttp.TCPConnector(limit=0, ssl=self._settings.tls or True),
+    async def _own_sessions(self, loop: asyncio.AbstractEventLoop) -> AsyncGenerator[_Sessions, None]:
+        """An event loop closes its asynchronous generators when it shuts down, and with this one the sessions."""
+        pid, sessions = os.getpid(), {pool: self._new_session(pool) for pool in Pool}
+        try:
+            yield sessions
+        finally:
+            self._sessions.pop(loop, None)
+            if pid == os.getpid():
+                for session in sessions.values():
+                    await session.close()
+            else:
+                _INHERITED.append(sessions)
+
+    def _new_session(self, pool: Pool) -> aiohttp.ClientSession:
+        limit = self._settings.connections_per_endpoint.get(pool, 0)
+        return aiohttp.ClientSession(
+            connector=_Connector(limit=0, limit_per_host=limit, ssl=self._settings.tls or True),
             headers=self._settings.headers,
             cookie_jar=aiohttp.DummyCookieJar(),
             middlewares=(_send_once,),
             max_field_size=1 << 16,
         )
-        try:
-            yield session
-        finally:
-            self._sessions.pop(loop, None)
-            if pid == os.getpid():
-                await session.close()
-            else:
-                _INHERITED.append(session)
 
-    async def _open_session(self, loop: asyncio.AbstractEventLoop) -> aiohttp.ClientSession:
+    async def _open_sessions(self, loop: asyncio.AbstractEventLoop) -> _Sessions:
         if self._pid != os.getpid():
             _INHERITED.append(self._sessions)
             self._sessions, self._pid = {}, os.getpid()
         for closed in [other for other in list(self._sessions) if other.is_closed()]:
             if abandoned := self._sessions.pop(closed, None):
                 await abandoned[1].aclose()
-        owner = self._own_session(loop)
-        session = await anext(owner)
-        self._sessions[loop] = session, owner
-        return session
+        owner = self._own_sessions(loop)
+        sessions = await anext(owner)
+        self._sessions[loop] = sessions, owner
+        return sessions
 
     async def _execute(self, effect: Effect) -> Any:
         if isinstance(effect, Send):
@@ -160,30 +241,40 @@ class AsyncioRuntime:
             waiter.cancel()
 
     async def _send(self, request: Send) -> Response | NoResponse:
+        if not all(map(str.isascii, request.headers.values())):
+            # aiohttp can write headers only as UTF-8, which would change the bytes of metadata.
+            self._blocking = self._blocking or BlockingRuntime(self._settings)
+            return await asyncio.to_thread(self._blocking.send, request)
         loop = asyncio.get_running_loop()
         owned = self._sessions.get(loop) if self._pid == os.getpid() else None
-        session = owned[0] if owned else await self._open_session(loop)
-        if request.silence is None:
-            timeout = aiohttp.ClientTimeout(total=request.timeout, ceil_threshold=math.inf)
-        else:
-            timeout = aiohttp.ClientTimeout(total=None, connect=request.timeout, sock_read=request.silence)
+        session = (owned[0] if owned else await self._open_sessions(loop))[request.pool]
+        timeout = aiohttp.ClientTimeout(
+            None, connect=request.timeout, sock_read=request.silence, ceil_threshold=math.inf
+        )
+        limit = _TimeLimit(request)
         try:
-            response = await session.request(
-                request.method,
-                URL(request.endpoint + request.target, encoded=True),
-                data=request.body,
-                headers=request.headers,
-                allow_redirects=False,
-                timeout=timeout,
-            )
-            if request.silence is not None and response.status == 200:
-                stream = _Stream(response)
-                self._streams.add(stream)
-                return Response(200, response.headers, b"", stream)
-            # A failed or cancelled read closes the connection, and a complete one releases it.
-            return Response(response.status, response.headers, await response.read())
+            with limit:
+                response = await session.request(
+                    request.method,
+                    URL(request.endpoint + request.target, encoded=True),
+                    data=request.body,
+                    headers=request.headers,
+                    allow_redirects=False,
+                    timeout=timeout,
+                )
+                if request.silence is not None and response.status == 200:
+                    stream = _Stream(response)
+                    self._streams.add(stream)
+                    return Response(200, response.headers, b"", stream)
+                # A failed or cancelled read closes the connection, and a complete one releases it.
+                body = await response.read()
+            if limit.has_passed:
+                raise TimeoutError
+            return Response(response.status, _headers_of(response), body)
         except _FAILURES as error:
-            reason = str(error) or f"no response within {request.timeout:.3g} s"
+            if isinstance(error, aiohttp.ConnectionTimeoutError):
+                return request.no_connection()
+            reason = ("" if limit.has_passed else str(error)) or f"no response within {request.timeout:.3g} s"
             unsent = isinstance(error, _UNSENT)
             return NoResponse(
                 reason + (explain_tls(error.__cause__) if unsent else ""),

@@ -8,16 +8,19 @@ from base64 import b64encode
 from collections.abc import Callable, Iterator, Mapping
 from typing import TYPE_CHECKING, Any, Generic
 
-from ._bucket import StrongBucket
+from ._bucket import AsyncBucket, AsyncCollection, Bucket, Collection
 from ._call import Attempts, Call, Kind, Progress
 from ._codecs import V
 from ._core import Core, new_id
-from ._effects import Bound, M, Op, T, operation
+from ._effects import Op, T
 from ._entry import Entry, Written
 from ._errors import GrammeError, from_problem, least_certain
-from ._keys import Keys, PlainKeys, check_delete
+from ._json import dump_json
+from ._keys import Keyspace, check_delete
+from ._modes import Asyncio, Blocking, Bound, M, operation
 from ._patch import Patch, patch_json
-from ._wire import Duration, Name, dump_json, integer, millis, name_bytes
+from ._strong import AsyncStrongBucket, StrongBucket
+from ._wire import Duration, Name, Regions, call_timeout, check_regions, integer, millis, name_bytes
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -42,7 +45,9 @@ class Result(Generic[T]):
 
 
 class _Operation(Progress):
-    def __init__(self, keys: Keys[Any, Any], key: Name, members: dict[str, Any], convert: Callable[[Any], Any]) -> None:
+    def __init__(
+        self, keys: Keyspace[Any, Any], key: Name, members: dict[str, Any], convert: Callable[[Any], Any]
+    ) -> None:
         super().__init__(Kind.READ if members["op"] == "get" else keys._kind)
         self.result: Result[Any] = Result()
         self.path, self.since = keys._path(key), 0
@@ -85,23 +90,19 @@ def _written(result: Mapping[str, Any]) -> Written:
     return Written(result.get("context"), result.get("etag"), int(result["version"]) if "version" in result else None)
 
 
-class Batch(Bound[M]):
-    """Collects operations on any buckets and collections, and sends them in few requests. It is not atomic.
-
-    The options are those of the single calls. Operations on one key run in order.
-    """
-
+class _Batch(Bound[M]):
     def __init__(self, core: Core) -> None:
         self._core = core
         self._operations: list[_Operation] = []
 
-    def get(self, bucket: Keys[M, V], key: Name) -> Result[Entry[V]]:
+    def get(self, bucket: Keyspace[M, V], key: Name, *, regions: Regions | None = None) -> Result[Entry[V]]:
         """Adds a read."""
-        return self._add(bucket, key, {"op": "get"}, lambda result: bucket._entry(key)._with_json(result))
+        members = {"op": "get", "regions": regions}
+        return self._add(bucket, key, members, lambda result: bucket._entry(key)._with_json(result))
 
     def put(
         self,
-        bucket: Keys[M, V],
+        bucket: Keyspace[M, V],
         key: Name,
         value: V,
         *,
@@ -111,11 +112,12 @@ class Batch(Bound[M]):
         if_match: str | None = None,
         if_absent: bool = False,
         fence: int | None = None,
+        regions: Regions | None = None,
     ) -> Result[Written]:
         """Adds a put."""
         members = {
             "op": "put",
-            "base64": b64encode(bucket._options.encode(value)).decode(),
+            "base64": b64encode(bucket._options.codec._encoded(value)).decode(),
             "contentType": bucket._options.codec.content_type,
             "context": context,
             "ttl": millis(ttl, "ttl"),
@@ -123,35 +125,45 @@ class Batch(Bound[M]):
             "ifMatch": if_match,
             "ifNoneMatch": "*" if if_absent else None,
             "fence": fence,
+            "regions": regions,
         }
         return self._add(bucket, key, members, _written)
 
     def delete(
         self,
-        bucket: Keys[M, Any],
+        bucket: Keyspace[M, Any],
         key: Name,
         *,
         context: str | None = None,
         force: bool = False,
         if_match: str | None = None,
         fence: int | None = None,
+        regions: Regions | None = None,
     ) -> Result[Written]:
         """Adds a delete."""
         members: dict[str, Any] = {"op": "delete", "context": context, "ifMatch": if_match, "fence": fence}
+        members["regions"] = regions
         if bucket._kind is not Kind.STRONG:
             check_delete(context, force)
             members["force"] = context is None
         return self._add(bucket, key, members, _written)
 
     def patch(
-        self, bucket: PlainKeys[M, Any], key: Name, *, ttl: Duration | None = None, **patch: Unpack[Patch]
+        self,
+        bucket: Bucket[Any] | Collection[Any] | AsyncBucket[Any] | AsyncCollection[Any],
+        key: Name,
+        *,
+        ttl: Duration | None = None,
+        regions: Regions | None = None,
+        **patch: Unpack[Patch],
     ) -> Result[Written]:
         """Adds a patch. It has a request id, so it suits up to 11 writes per second to one document."""
-        return self._add(bucket, key, {"op": "patch", "patch": patch_json(patch), "ttl": millis(ttl, "ttl")}, _written)
+        members = {"op": "patch", "patch": patch_json(patch), "ttl": millis(ttl, "ttl"), "regions": regions}
+        return self._add(bucket, key, members, _written)
 
     def add(
         self,
-        bucket: StrongBucket[M, Any],
+        bucket: StrongBucket[Any] | AsyncStrongBucket[Any],
         key: Name,
         amount: int = 1,
         *,
@@ -163,15 +175,16 @@ class Batch(Bound[M]):
         return self._add(bucket, key, members, lambda result: int(result["sum"]))
 
     @operation
-    def send(self, *, raise_on_error: bool = True) -> Op[list[Result[Any]]]:
+    def send(self, *, raise_on_error: bool = True, timeout: Duration | None = None) -> Op[list[Result[Any]]]:
         """Sends the operations that were added since the last call, and returns their results in order.
 
         All operations are tried. Unless `raise_on_error` is false, the first failure is then raised with the outcome
         of the whole batch, which is at least `partial` if any change succeeded.
         """
+        limit = call_timeout(timeout)
         operations, self._operations = self._operations, []
         for part in _split(operations):
-            yield from self._send(part)
+            yield from self._send(part, limit)
         errors = [each.result.error for each in operations if each.result.error]
         if errors and raise_on_error:
             error = copy.copy(errors[0])
@@ -182,14 +195,18 @@ class Batch(Bound[M]):
             raise error
         return [each.result for each in operations]
 
-    def _add(self, keys: Keys[M, Any], key: Name, members: dict[str, Any], convert: Callable[[Any], T]) -> Result[T]:
+    def _add(
+        self, keys: Keyspace[Any, Any], key: Name, members: dict[str, Any], convert: Callable[[Any], T]
+    ) -> Result[T]:
         if keys._core is not self._core:
             raise ValueError(f"{keys!r} belongs to another client than the batch")
+        if check_regions(members.get("regions")) and keys._kind is Kind.STRONG:
+            raise ValueError("a strong key takes no regions, because its home region decides every operation")
         self._operations.append(_Operation(keys, key, members, convert))
         return self._operations[-1].result
 
-    def _send(self, pending: list[_Operation]) -> Op[None]:
-        attempts = Attempts(self._core, scale=1 + len(pending) / 100)
+    def _send(self, pending: list[_Operation], timeout: float | None) -> Op[None]:
+        attempts = Attempts(self._core, scale=1 + len(pending) / 100, timeout=timeout)
         kind = Kind.READ if all(each.kind is Kind.READ for each in pending) else Kind.WRITE
         if any(each.kind is Kind.STRONG for each in pending):
             try:
@@ -232,6 +249,17 @@ class Batch(Bound[M]):
             if (starts_over or was_skipped or (failure and failure.retryable)) and last_of_key[each.path] is each:
                 unresolved.append(each)
         return unresolved
+
+
+class Batch(_Batch[Blocking], mode=Blocking):
+    """Collects operations on any buckets and collections, and sends them in few requests. It is not atomic.
+
+    The options are those of the single calls. Operations on one key run in order.
+    """
+
+
+class AsyncBatch(_Batch[Asyncio], mode=Asyncio):
+    """The asyncio form of `Batch`."""
 
 
 def _fail_all(operations: list[_Operation], error: GrammeError) -> None:

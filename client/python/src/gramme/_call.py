@@ -4,17 +4,14 @@ from __future__ import annotations
 
 import json
 import random
-from collections.abc import Callable
 from enum import Enum, auto
 from time import monotonic
-from typing import Any, TypeVar
+from typing import Any
 
 from ._core import Core, Endpoint, Sender, new_id
-from ._effects import Emit, NoResponse, Op, Response, Send, Sleep, Source
+from ._effects import NoResponse, Op, Pool, Response, Send, Sleep
 from ._errors import GrammeError, Outcome, TransportError, from_problem, least_certain
-from ._wire import query
-
-T = TypeVar("T")
+from ._wire import Duration, call_timeout, query
 
 SLOW = 10
 """Multiplies the timeouts of requests that do much work, such as a step of a count."""
@@ -53,6 +50,7 @@ class Progress:
 
     def on_failure(self, error: GrammeError) -> bool:
         """Sets the error's outcome to that of all attempts. Returns whether to start over with a newer `since`."""
+        error._is_only_attempt = self.outcome == "none"
         is_refusal = self.kind is Kind.STRONG and error.outcome == "none" and error.type in _REFUSALS
         if self.kind is Kind.READ or is_refusal:
             self.outcome = "none"
@@ -74,8 +72,8 @@ class Attempts:
     _failures = 0
     _fails_over = False
 
-    def __init__(self, core: Core, scale: float = 1, timeout: float | None = None) -> None:
-        self._core = core
+    def __init__(self, core: Core, scale: float = 1, timeout: float | None = None, pool: Pool = Pool.CALLS) -> None:
+        self._core, self._pool = core, pool
         self._started = monotonic()
         self._deadline = self._started + (core.settings.timeout * scale if timeout is None else timeout)
         self._limit = core.settings.attempt_timeout * scale
@@ -95,7 +93,17 @@ class Attempts:
         limit = max(0.001, min(self._limit, self._deadline - now))
         target = call.target
         target = f"{target}timeout={int(min(limit, 60) * 1000)}ms" if call.takes_timeout else target.rstrip("?&")
-        result = yield Send(endpoint.url, call.method, target, call.headers, call.body, limit + call.wait, call.silence)
+        result = yield Send(
+            endpoint.url,
+            call.method,
+            target,
+            call.headers | core.settings.authorization(),
+            call.body,
+            Pool.WAITS if call.wait or call.silence else self._pool,
+            limit + call.wait,
+            max(self._deadline, now + limit) + call.wait,
+            call.silence,
+        )
         if isinstance(result, NoResponse) and result.unparsable and call.fallback_type and "Accept" not in call.headers:
             call.headers["Accept"] = call.fallback_type
             return (yield from self.send(call))
@@ -140,7 +148,7 @@ class Attempts:
         if monotonic() - self._core.since_received > _SINCE_MAX_AGE_SECONDS:
             call = Call("HEAD", "/v1/ring?")
             call.takes_timeout = False
-            yield from call.run(Attempts(self._core, timeout=self.remaining))
+            yield from call.run(Attempts(self._core, timeout=self.remaining, pool=self._pool))
         return self._core.since
 
 
@@ -189,9 +197,9 @@ class Call(Progress):
                 raise error
 
 
-def send_patch(core: Core, target: str, headers: dict[str, str], body: bytes) -> Op[Response]:
+def send_patch(core: Core, target: str, headers: dict[str, str], body: bytes, timeout: float | None) -> Op[Response]:
     if core.settings.behind_proxy:
-        return (yield from Call("PATCH", target, Kind.WRITE, headers, body).run(Attempts(core)))
+        return (yield from Call("PATCH", target, Kind.WRITE, headers, body).run(Attempts(core, timeout=timeout)))
     idle = core.process.idle_senders(target.partition("?")[0])
     try:
         sender = idle.pop()
@@ -201,40 +209,32 @@ def send_patch(core: Core, target: str, headers: dict[str, str], body: bytes) ->
     headers["Gramme-Sequence"] = f"{sender.name}:{sender.number}"
     call = Call("PATCH", target, Kind.WRITE, headers, body)
     try:
-        return (yield from call.run(Attempts(core)))
+        return (yield from call.run(Attempts(core, timeout=timeout)))
     finally:
         # The sender's next patch would release the receipt that a delayed attempt must find.
         if call.outcome == "none":
             idle.append(sender)
 
 
-def administer(core: Core, method: str, path: str, body: bytes | None = None) -> Op[Any]:
+def administer(
+    core: Core, method: str, path: str, body: bytes | None = None, timeout: Duration | None = None
+) -> Op[Any]:
     """Reads or changes the settings of a bucket or an index, and returns the response's JSON."""
     kind = Kind.READ if method == "GET" else Kind.IDEMPOTENT
     call = Call(method, path, kind, {"Content-Type": "application/json"} if body else None, body)
     call.takes_timeout = False
-    response = yield from call.run(Attempts(core, 1 if kind is Kind.READ else SLOW))
+    response = yield from call.run(Attempts(core, 1 if kind is Kind.READ else SLOW, call_timeout(timeout)))
     return json.loads(response.body)
 
 
-def pages(core: Core, target: str, member: str, convert: Callable[[Any], T]) -> Source[T]:
-    """Emits the elements of a list, range or find."""
-    cursor = None
-    while True:
-        response = yield from Call("GET", target + query({"cursor": cursor})).run(Attempts(core))
-        page = json.loads(response.body)
-        yield Emit(map(convert, page[member]))
-        if not (cursor := page.get("next")):
-            return
-
-
-def add_up(core: Core, method: str, target: str, members: tuple[str, ...]) -> Op[list[int]]:
+def add_up(core: Core, method: str, target: str, members: tuple[str, ...], timeout: float | None) -> Op[list[int]]:
     """Runs all steps of a count or clear."""
     kind = Kind.READ if method == "GET" else Kind.IDEMPOTENT
     totals, cursor = [0] * len(members), None
     while True:
         try:
-            response = yield from Call(method, target + query({"cursor": cursor}), kind).run(Attempts(core, SLOW))
+            call = Call(method, target + query({"cursor": cursor}), kind)
+            response = yield from call.run(Attempts(core, SLOW, timeout))
         except GrammeError as error:
             if cursor and kind is not Kind.READ:
                 error.outcome = least_certain(error.outcome, "partial")

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import json
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any, Generic, TypeVar
 
-from ._wire import dump_exact_json, dump_json, load_exact_json
+from ._json import dump_json
 
 V = TypeVar("V")
 
@@ -16,9 +16,15 @@ V = TypeVar("V")
 class Codec(Generic[V]):
     """Converts a bucket's values to and from bytes. An update of a plain or strong key keeps only what it decodes."""
 
-    encode: Callable[[V], bytes]
-    decode: Callable[[bytes], V]
+    encode: Callable[[V], bytes] = field(repr=False)
+    decode: Callable[[bytes], V] = field(repr=False)
     content_type: str = "application/octet-stream"
+
+    def _encoded(self, value: V) -> bytes:
+        data = self.encode(value)
+        if not isinstance(data, (bytes, bytearray, memoryview)):
+            raise TypeError(f"the codec must produce bytes, not {type(data).__name__}")
+        return bytes(data)
 
 
 def _encode_text(value: str) -> bytes:
@@ -28,9 +34,10 @@ def _encode_text(value: str) -> bytes:
 
 
 JSON: Codec[Any] = Codec(dump_json, json.loads, "application/json")
-"""The default codec. Integers are exact. Other numbers are floats; an update keeps the digits of unchanged ones."""
-EXACT_JSON: Codec[Any] = Codec(dump_exact_json, load_exact_json, JSON.content_type)
-"""Replaces `JSON` during an update."""
+"""The default codec. Tuples become lists and dict keys become strings; keys that then collide are refused.
+
+Integers are exact. Other numbers are floats; an update keeps the digits of unchanged ones.
+"""
 TEXT: Codec[str] = Codec(_encode_text, bytes.decode, "text/plain; charset=utf-8")
 """Stores strings as UTF-8."""
 BYTES: Codec[bytes] = Codec(lambda value: value, lambda data: data)

@@ -12,13 +12,10 @@ import os
 from collections import deque
 from collections.abc import Container
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from typing import Protocol
 
 from ._effects import Event, Op, Runtime
 from ._settings import Settings
-
-if TYPE_CHECKING:
-    from ._locks import Lease
 
 LOG = logging.getLogger("gramme")
 _MAX_RETRY_TOKENS = 100.0
@@ -47,12 +44,18 @@ class Sender:
     number: int = 0
 
 
+class Held(Protocol):
+    """A lease, which closing the client releases."""
+
+    def _release_quietly(self) -> Op[None]: ...
+
+
 class ProcessState:
     """The parts of a client that a forked child must not inherit."""
 
     def __init__(self) -> None:
         self.pid = os.getpid()
-        self.leases: set[Lease[Any]] = set()
+        self.leases: set[Held] = set()
         self.cleanups: set[Event] = set()
         self._senders: dict[int, deque[Sender]] = {}
 

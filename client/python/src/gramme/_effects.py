@@ -6,26 +6,13 @@ runtime executes the effects with threads or with asyncio. The runtime throws an
 
 from __future__ import annotations
 
-import functools
 import ssl
-from collections.abc import AsyncGenerator, Callable, Coroutine, Generator, Iterable, Mapping
-from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Concatenate, Generic, ParamSpec, Protocol, TypeAlias, TypeVar, cast, overload
+from collections.abc import Generator, Iterable, Mapping
+from dataclasses import dataclass, field
+from enum import Enum, auto
+from time import monotonic
+from typing import Any, Generic, Protocol, TypeAlias, TypeVar
 
-if TYPE_CHECKING:
-    from ._core import Core
-
-
-class Blocking:
-    """Marks the types of the blocking API."""
-
-
-class Asyncio:
-    """Marks the types of the asyncio API."""
-
-
-M = TypeVar("M")
-P = ParamSpec("P")
 T = TypeVar("T")
 T_co = TypeVar("T_co", covariant=True)
 
@@ -65,6 +52,16 @@ def explain_tls(error: BaseException | None) -> str:
     return "; if the endpoint does not use TLS, use http://" if is_plain or was_closed else ""
 
 
+class Pool(Enum):
+    """Separate connections keep each kind of request from delaying the others."""
+
+    CALLS = auto()
+    LEASES = auto()
+    """Renewals and releases."""
+    WAITS = auto()
+    """Feeds and long polls. Only this pool has no limit."""
+
+
 @dataclass(slots=True)
 class Send:
     """Sends a request exactly once. Results in a `Response` or a `NoResponse`."""
@@ -72,11 +69,23 @@ class Send:
     endpoint: str
     method: str
     target: str
-    headers: dict[str, str]
+    headers: dict[str, str] = field(repr=False)
     body: bytes | None
+    pool: Pool
     timeout: float
+    """Limits the wait for a connection, and then the exchange."""
+    deadline: float
+    """The monotonic time by which both must end."""
     silence: float | None = None
     """If set, the body of a 200 is streamed, and may pause for this long."""
+
+    def remaining(self) -> float:
+        """Returns the time for an exchange that starts now."""
+        return max(0.001, min(self.timeout, self.deadline - monotonic()))
+
+    def no_connection(self) -> NoResponse:
+        reason = f"no connection within {self.timeout:.3g} s: the node is unreachable, or max_connections are in use"
+        return NoResponse(reason, maybe_sent=False)
 
 
 @dataclass(slots=True)
@@ -109,43 +118,3 @@ class Runtime(Protocol):
     def iterate(self, source: Source[Any]) -> Any: ...
     def spawn(self, op: Op[None]) -> None: ...
     def event(self) -> Event: ...
-
-
-class Bound(Generic[M]):
-    """An object that belongs to a client of the mode `M`."""
-
-    _core: Core
-
-
-class _Operation(Protocol[P, T_co]):
-    @overload
-    def __get__(self, instance: Bound[Blocking], owner: Any = ..., /) -> Callable[P, T_co]: ...
-    @overload
-    def __get__(self, instance: Bound[Asyncio], owner: Any = ..., /) -> Callable[P, Coroutine[Any, Any, T_co]]: ...
-
-
-class _Iteration(Protocol[P, T_co]):
-    @overload
-    def __get__(self, instance: Bound[Blocking], owner: Any = ..., /) -> Callable[P, Generator[T_co, None, None]]: ...
-    @overload
-    def __get__(self, instance: Bound[Asyncio], owner: Any = ..., /) -> Callable[P, AsyncGenerator[T_co, None]]: ...
-
-
-def operation(method: Callable[Concatenate[Any, P], Op[T]]) -> _Operation[P, T]:
-    """Turns a generator into a method that blocks or returns a coroutine, depending on the client."""
-
-    @functools.wraps(method)
-    def run(self: Bound[Any], /, *args: P.args, **kwargs: P.kwargs) -> Any:
-        return self._core.runtime.run(method(self, *args, **kwargs))
-
-    return cast("_Operation[P, T]", run)
-
-
-def iteration(method: Callable[Concatenate[Any, P], Source[T]]) -> _Iteration[P, T]:
-    """Turns a generator into a method that returns an ordinary or an asynchronous iterator."""
-
-    @functools.wraps(method)
-    def iterate(self: Bound[Any], /, *args: P.args, **kwargs: P.kwargs) -> Any:
-        return self._core.runtime.iterate(method(self, *args, **kwargs))
-
-    return cast("_Iteration[P, T]", iterate)

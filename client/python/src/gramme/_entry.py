@@ -91,8 +91,12 @@ class Entry(Generic[V]):
         if len(values) == 1:
             return values[0]
         if self._resolve is None:
-            detail = f"the key {self.key!r} has {len(values)} values; read `values`, or open the bucket with `resolve`"
-            raise SiblingsError(detail, "siblings")
+            raise SiblingsError(
+                f"the key {self.key!r} has {len(values)} concurrent values; read `values`, or open the bucket with "
+                "`resolve`. To avoid them, change keys with `update` instead of `put`, or let the last write win with "
+                'the bucket\'s `configure(siblings="lww")`',
+                "siblings",
+            )
         return self._resolve(list(values))
 
     def _with_response(self: E, response: Response) -> E:

@@ -33,6 +33,8 @@ class GrammeError(Exception):
     problem: Mapping[str, Any] = {}
     """The node's problem document."""
     _headers: Mapping[str, str] = {}
+    _is_only_attempt = False
+    """Whether no earlier attempt of the call can have had an effect."""
 
     def __init__(self, detail: str, type: str = "", outcome: Outcome = "none", *, retryable: bool = False) -> None:
         super().__init__(detail)
@@ -115,7 +117,7 @@ def from_problem(problem: Mapping[str, Any], status: int) -> GrammeError:
     outcome = problem.get("outcome")
     detail = problem.get("detail", f"the node responded with status {status}")
     if status == 401:
-        detail = f"{detail}; set the option `token` or GRAMME_TOKEN"
+        detail = f"{detail}; check the option `token` or GRAMME_TOKEN, or the file in GRAMME_TOKEN_FILE"
     error = (_BY_TYPE.get(name) or _BY_STATUS.get(status, GrammeError))(
         detail,
         name,

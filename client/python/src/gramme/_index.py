@@ -8,15 +8,18 @@ from dataclasses import dataclass
 from time import monotonic
 from typing import Any, Generic
 
-from ._call import administer, pages
+from ._call import administer
 from ._codecs import V
 from ._core import Core
-from ._effects import Bound, M, Op, Sleep, Source, iteration, operation
+from ._effects import Op, Sleep
 from ._entry import Entry
 from ._errors import GrammeError, UnavailableError
+from ._json import dump_json
 from ._keys import BucketOptions
+from ._modes import Asyncio, Blocking, Bound, M, operation
+from ._pages import Selection, listing
 from ._patch import Element
-from ._wire import Duration, dump_json, escape, name_in, query, seconds
+from ._wire import Duration, escape, name_in, query, seconds
 
 
 class Row(Entry[V]):
@@ -42,25 +45,23 @@ def _status(body: Mapping[str, Any]) -> IndexStatus:
     return IndexStatus(body["fields"], ready, body["readyPartitions"], body["partitions"], body.get("warnings", []))
 
 
-class Index(Bound[M], Generic[M, V]):
-    """An index on fields of a bucket's JSON values."""
-
+class _Index(Bound[M], Generic[M, V]):
     def __init__(self, core: Core, options: BucketOptions[V], name: str) -> None:
         self._core, self._options = core, options
         self._scope = f"{escape(options.name, 'bucket')}/{escape(name, 'index name')}"
         self._path = "/v1/indexes/" + self._scope
 
     @operation
-    def create(self, *fields: str) -> Op[IndexStatus]:
+    def create(self, *fields: str, timeout: Duration | None = None) -> Op[IndexStatus]:
         """Creates the index on these JSON Pointers, unless it exists. The nodes build it in the background."""
         if not fields or not all(isinstance(field, str) for field in fields):
             raise TypeError(f'pass JSON Pointers as separate arguments, as in create("/city", "/age"), not {fields!r}')
-        return _status((yield from administer(self._core, "PUT", self._path, dump_json({"fields": fields}))))
+        return _status((yield from administer(self._core, "PUT", self._path, dump_json({"fields": fields}), timeout)))
 
     @operation
-    def status(self) -> Op[IndexStatus]:
+    def status(self, *, timeout: Duration | None = None) -> Op[IndexStatus]:
         """Returns the progress of the build."""
-        return _status((yield from administer(self._core, "GET", self._path)))
+        return _status((yield from administer(self._core, "GET", self._path, timeout=timeout)))
 
     @operation
     def wait_until_ready(self, timeout: Duration = math.inf) -> Op[None]:
@@ -72,15 +73,15 @@ class Index(Bound[M], Generic[M, V]):
             yield Sleep(0.2)
 
     @operation
-    def drop(self) -> Op[None]:
+    def drop(self, *, timeout: Duration | None = None) -> Op[None]:
         """Drops the index if it exists. Keys are not affected."""
         try:
-            yield from administer(self._core, "DELETE", self._path)
+            yield from administer(self._core, "DELETE", self._path, timeout=timeout)
         except GrammeError as error:
             if error.type != "no-such-index":
                 raise
 
-    @iteration
+    @listing
     def find(
         self,
         *equal: Element,
@@ -88,8 +89,11 @@ class Index(Bound[M], Generic[M, V]):
         start: Element = None,
         stop: Element = None,
         reverse: bool = False,
+        cursor: str | None = None,
+        limit: int | None = None,
         page_size: int | None = None,
-    ) -> Source[Row[V]]:
+        timeout: Duration | None = None,
+    ) -> Selection[Row[V]]:
         """Yields the rows whose first fields have the values `equal`, ordered by term.
 
         `prefix`, `start` and the exclusive `stop` restrict the next field.
@@ -98,10 +102,18 @@ class Index(Bound[M], Generic[M, V]):
         selection = query({name: dump_json(term) for name, term in terms.items() if term is not None})
         # An empty prefix selects all strings, so it differs from none.
         selection += "prefix=&" if prefix == "" else query({"prefix": prefix})
-        selection += query({"reverse": reverse, "limit": page_size, "r": self._options.r, "encoding": "base64"})
-        return pages(self._core, f"/v1/find/{self._scope}?{selection}", "rows", self._row)
+        selection += query({"reverse": reverse, "r": self._options.r, "encoding": "base64"})
+        return Selection(f"/v1/find/{self._scope}?{selection}", "rows", self._row, cursor, limit, page_size, timeout)
 
     def _row(self, member: Mapping[str, Any]) -> Row[V]:
         row = Row(name_in(member, "key") or "", name_in(member, "sort"), self._options.codec, self._options.resolve)
         row.term = member["term"]
         return row._with_json(member)
+
+
+class Index(_Index[Blocking, V], mode=Blocking):
+    """An index on fields of a bucket's JSON values."""
+
+
+class AsyncIndex(_Index[Asyncio, V], mode=Asyncio):
+    """The asyncio form of `Index`."""

@@ -5,14 +5,15 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any, TypeAlias, TypedDict
 
-from ._wire import dump_exact_json, integer
+from ._json import ExactJson, json_name
+from ._wire import integer
 
 Element: TypeAlias = str | int | float | bool | None
 PATCH_TYPE = "application/vnd.gramme.patch+json"
 
 
 class Patch(TypedDict, total=False):
-    """The keyword arguments of a patch. Fields are addressed by JSON Pointers, such as `/author/name`."""
+    """The keyword arguments of a patch. Fields are JSON Pointers, such as `/author/name`; see `path`."""
 
     merge: Mapping[str, Any]
     """A JSON Merge Patch, in which `None` removes a field."""
@@ -30,6 +31,14 @@ class Patch(TypedDict, total=False):
     """Adds to counters."""
     renew: bool
     """Restarts the document's TTL."""
+
+
+def path(*fields: str | int) -> str:
+    """Returns the JSON Pointer of a field whose names may have any characters: `path("items", "CD/1")`."""
+    for name in fields:
+        if isinstance(name, bool) or not isinstance(name, (str, int)):
+            raise TypeError(f"a field name must be str or int, not {type(name).__name__}")
+    return "".join("/" + json_name(name).replace("~", "~0").replace("/", "~1") for name in fields)
 
 
 def patch_json(patch: Patch) -> dict[str, Any]:
@@ -52,7 +61,7 @@ def _as_list(elements: Iterable[Any], role: str) -> list[Any]:
     return list(elements)
 
 
-def difference(before: Any, after: Any) -> dict[str, Any]:
+def difference(before: Any, after: Any, exact: ExactJson) -> dict[str, Any]:
     """Returns the patch that turns one JSON value into another, and leaves their equal fields alone."""
     replace: dict[str, Any] = {}
     unset: list[str] = []
@@ -60,11 +69,11 @@ def difference(before: Any, after: Any) -> dict[str, Any]:
     def compare(pointer: str, old: Any, new: Any) -> None:
         if not (isinstance(old, dict) and isinstance(new, dict)):
             # Python considers 1, 1.0 and True equal.
-            if dump_exact_json(old) != dump_exact_json(new):
+            if exact.dump(old) != exact.dump(new):
                 replace[pointer] = new
             return
         for name in {**old, **new}:
-            field = f"{pointer}/{name.replace('~', '~0').replace('/', '~1')}"
+            field = pointer + path(name)
             if name not in new:
                 unset.append(field)
             elif name not in old:

@@ -5,21 +5,27 @@ from __future__ import annotations
 import os
 import re
 import ssl
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from contextlib import suppress
 from pathlib import Path
+from time import monotonic
 from typing import Any, TypeAlias, TypedDict
 from urllib.parse import urlsplit
 
-from ._wire import Duration, header_value, integer, parse_duration, seconds
+from ._effects import Pool
+from ._errors import AuthError
+from ._wire import Duration, header_value, parse_duration, positive, seconds
 
 FilePath: TypeAlias = str | os.PathLike[str]
+_TOKEN_FILE_REFRESH_SECONDS = 1
+_LEASE_CONNECTIONS = 8
 
 
 class Options(TypedDict, total=False):
     """The keyword arguments of `Client` and `AsyncClient`."""
 
-    token: str | None
-    """The access token."""
+    token: str | Callable[[], str] | None
+    """The access token, or a function that returns the current one without blocking."""
     ca: FilePath | None
     """A PEM file with the certificate authority to trust in place of the system's."""
     cert: FilePath | None
@@ -32,6 +38,8 @@ class Options(TypedDict, total=False):
     """The limit of the first attempt, which doubles after each stall; 1 second by default."""
     max_attempts: int
     """The attempts of a call; 8 by default."""
+    max_connections: int
+    """The connections for ordinary calls, divided among the endpoints; 100 by default. Further calls wait."""
     behind_proxy: bool
     """Set it if a proxy may resend requests. Patches then use request ids in place of senders."""
 
@@ -47,14 +55,27 @@ class Settings:
             raise ValueError("no endpoint: pass the data address of a node, such as localhost:7070")
         self.timeout = seconds(options.get("timeout", 2), "timeout")
         self.attempt_timeout = seconds(options.get("attempt_timeout", 1), "attempt_timeout")
-        self.max_attempts = integer(options.get("max_attempts", 8), "max_attempts")
-        if self.max_attempts < 1:
-            raise ValueError(f"max_attempts is {self.max_attempts}; it must be at least 1")
+        self.max_attempts = positive(options.get("max_attempts", 8), "max_attempts")
+        share = max(1, positive(options.get("max_connections", 100), "max_connections") // len(self.endpoints))
+        self.connections_per_endpoint = {Pool.CALLS: share, Pool.LEASES: _LEASE_CONNECTIONS}
         self.behind_proxy = options.get("behind_proxy", False)
         self.headers = {"Accept": "*/*", "Accept-Encoding": "identity", "User-Agent": "gramme-python"}
-        if token := options.get("token"):
-            self.headers["Authorization"] = "Bearer " + header_value(token.strip(), "the token")
+        token = options.get("token")
+        self._token = token if callable(token) else None
+        if token and not callable(token):
+            self.headers |= _bearer(token)
         self.tls = _tls_context(options) if any(url.startswith("https:") for url in self.endpoints) else None
+
+    def authorization(self) -> dict[str, str]:
+        """Returns the header for a token that can change."""
+        try:
+            return _bearer(self._token()) if self._token else {}
+        except Exception as error:
+            raise AuthError(f"the function in the option `token` failed: {error!r}", "unauthenticated") from error
+
+
+def _bearer(token: str) -> dict[str, str]:
+    return {"Authorization": "Bearer " + header_value(token.strip() if isinstance(token, str) else token, "the token")}
 
 
 def _parse_endpoint(address: str, default_scheme: str) -> str:
@@ -95,19 +116,38 @@ def _tls_context(options: Options) -> ssl.SSLContext:
     return context
 
 
-def read_environment() -> tuple[str, Options]:
+class _TokenFile:
+    """Follows a token that is rotated in its file. While the file is missing or empty, the last token stays in use."""
+
+    def __init__(self, path: str) -> None:
+        self._path, self._name = Path(path).absolute(), path
+        self._token, self._read_at = self._read(), monotonic()
+
+    def __call__(self) -> str:
+        if monotonic() - self._read_at > _TOKEN_FILE_REFRESH_SECONDS:
+            self._read_at = monotonic()
+            with suppress(ValueError):
+                self._token = self._read()
+        return self._token
+
+    def _read(self) -> str:
+        file = f"the file {self._name} in GRAMME_TOKEN_FILE"
+        try:
+            token = _read_text(self._path).strip()
+        except (OSError, UnicodeError) as error:
+            raise ValueError(f"cannot read {file}: {type(error).__name__}") from None
+        if not token:
+            raise ValueError(f"{file} is empty; write the access token to it")
+        return header_value(token, file)
+
+
+def read_environment(endpoints: str | Sequence[str] | None, overrides: Options) -> tuple[str | Sequence[str], Options]:
     variables = {name[7:].lower(): text for name, text in os.environ.items() if name.startswith("GRAMME_") and text}
-    if "endpoints" not in variables:
+    if endpoints is None and "endpoints" not in variables:
         raise ValueError("GRAMME_ENDPOINTS is not set: set it to the data addresses of some nodes, separated by commas")
     options: Any = {name: variables[name] for name in ("token", "ca", "cert", "key") if name in variables}
-    if "token_file" in variables and "token" not in variables:
-        path = variables["token_file"]
-        try:
-            options["token"] = _read_text(path).strip()
-        except (OSError, UnicodeError) as error:
-            raise ValueError(f"cannot read the file {path} in GRAMME_TOKEN_FILE: {type(error).__name__}") from None
-        if not options["token"]:
-            raise ValueError(f"the file {path} in GRAMME_TOKEN_FILE is empty; write the access token to it")
+    if "token_file" in variables and "token" not in variables and "token" not in overrides:
+        options["token"] = _TokenFile(variables["token_file"])
     for option, name in (("timeout", "request_timeout"), ("attempt_timeout", "attempt_timeout")):
         if name in variables:
             options[option] = parse_duration(variables[name], "GRAMME_" + name.upper())
@@ -115,4 +155,4 @@ def read_environment() -> tuple[str, Options]:
         if not attempts.strip().isdecimal():
             raise ValueError(f"GRAMME_MAX_ATTEMPTS is {attempts!r}; it must be a whole number")
         options["max_attempts"] = int(attempts)
-    return variables["endpoints"], options
+    return variables["endpoints"] if endpoints is None else endpoints, options | overrides

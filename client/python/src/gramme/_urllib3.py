@@ -2,16 +2,18 @@
 
 from __future__ import annotations
 
+import io
 import os
 import queue
+import socket
 import threading
 import time
 from collections.abc import Generator
-from http.client import HTTPException
+from http.client import HTTPException, HTTPResponse
 from typing import Any, cast
 
 import urllib3
-from urllib3.connection import HTTPSConnection
+from urllib3.connection import HTTPConnection, HTTPSConnection
 from urllib3.exceptions import ConnectTimeoutError, HTTPError, NewConnectionError
 
 from ._effects import Effect, Emit, NoResponse, Op, Read, Response, Send, Source, T, explain_tls
@@ -37,11 +39,54 @@ class _IdleConnections(queue.LifoQueue[Any]):
             raise queue.Empty from None
 
 
+class _TimedReader(io.RawIOBase):
+    """Applies a socket's timeout to a whole response instead of each read, so that a slow one cannot extend a call."""
+
+    def __init__(self, raw: Any, sock: socket.socket) -> None:
+        self._raw, self._socket = raw, sock
+        self._timeout = sock.gettimeout() or 0
+        self._deadline: float | None = time.monotonic() + self._timeout
+        self._is_overdue = False
+
+    def follow(self) -> None:
+        """Applies the timeout to each read again, for an endless response."""
+        self._deadline, self._is_overdue = None, False
+        self._socket.settimeout(self._timeout)
+
+    def readable(self) -> bool:
+        return True
+
+    def readinto(self, buffer: Any) -> Any:
+        if self._is_overdue:
+            raise TimeoutError("timed out")
+        if self._deadline is not None:
+            # One late read is allowed, because the response may have arrived while this process was paused.
+            remaining = self._deadline - time.monotonic()
+            self._is_overdue = remaining <= 0
+            self._socket.settimeout(max(0.001, remaining))
+        return self._raw.readinto(buffer)
+
+    def close(self) -> None:
+        self._raw.close()
+        super().close()
+
+
+class _HttpConnection(HTTPConnection):
+    reader: _TimedReader
+
+    def response_class(self, sock: socket.socket, *args: Any, **kwargs: Any) -> HTTPResponse:  # type: ignore[override]
+        response = HTTPResponse(sock, *args, **kwargs)
+        self.reader = _TimedReader(response.fp.detach(), sock)
+        response.fp = io.BufferedReader(self.reader)
+        return response
+
+
 class _HttpPool(urllib3.HTTPConnectionPool):
+    ConnectionCls = _HttpConnection
     QueueCls = _IdleConnections
 
 
-class _HttpsConnection(HTTPSConnection):
+class _HttpsConnection(_HttpConnection, HTTPSConnection):
     def connect(self) -> None:
         """Reports a failed handshake as a failure to connect, because no request was sent."""
         try:
@@ -70,8 +115,6 @@ class _Stream:
 
 
 class BlockingRuntime:
-    """Its pools never block, so feeds and long polls cannot delay other calls or renewals."""
-
     def __init__(self, settings: Settings) -> None:
         self._settings = settings
         self._open()
@@ -127,25 +170,37 @@ class BlockingRuntime:
             else:
                 pool = _HttpPool(url.host or "", url.port, maxsize=_MAX_IDLE_CONNECTIONS)
             pools[endpoint] = pool, url.path or ""
+        limits = self._settings.connections_per_endpoint.items()
+        self._permits = {(endpoint, kind): threading.Semaphore(limit) for endpoint in pools for kind, limit in limits}
         self._pools, self._pid = pools, os.getpid()
 
     def _execute(self, effect: Effect) -> Any:
         if isinstance(effect, Send):
-            return self._send(effect)
+            return self.send(effect)
         if isinstance(effect, Read):
             return cast("_Stream", effect.stream).read()
         seconds = min(max(0, effect.seconds), threading.TIMEOUT_MAX)
         return cast("threading.Event", effect.until).wait(seconds) if effect.until else time.sleep(seconds)
 
-    def _send(self, request: Send) -> Response | NoResponse:
+    def send(self, request: Send) -> Response | NoResponse:
         if self._pid != os.getpid():
             self._open()
+        permits = self._permits.get((request.endpoint, request.pool))
+        if permits and not permits.acquire(timeout=request.timeout):
+            return request.no_connection()
+        try:
+            return self._exchange(request)
+        finally:
+            if permits:
+                permits.release()
+
+    def _exchange(self, request: Send) -> Response | NoResponse:
         pool, base_path = self._pools[request.endpoint]
         streams = request.silence is not None
         if streams:
             timeout = urllib3.Timeout(connect=request.timeout, read=request.silence)
         else:
-            timeout = urllib3.Timeout(total=request.timeout)
+            timeout = urllib3.Timeout(total=request.remaining())
         try:
             response = pool.urlopen(
                 request.method,
@@ -159,6 +214,8 @@ class BlockingRuntime:
                 preload_content=not streams,
             )
             if streams and response.status == 200:
+                if isinstance(response.connection, _HttpConnection):
+                    response.connection.reader.follow()
                 return Response(200, response.headers, b"", _Stream(response))
             return Response(response.status, response.headers, response.data or b"")
         except _FAILURES as error:

@@ -2,22 +2,22 @@
 
 from __future__ import annotations
 
-import json
 import math
 import re
 from base64 import b64decode
 from collections.abc import Mapping
 from datetime import date, timedelta
-from typing import Any, TypeAlias
+from typing import Any, Literal, TypeAlias, get_args
 
 Name: TypeAlias = str | bytes
 Duration: TypeAlias = float | timedelta
+Regions: TypeAlias = Literal["local", "majority", "each"]
 
+METADATA_TEXT = re.compile(r"[\t -~\x80-\xff]*")
 _UNRESERVED = re.compile(r"[A-Za-z0-9_~-]+")
 _ESCAPES = [chr(byte) if _UNRESERVED.match(chr(byte)) else f"%{byte:02X}" for byte in range(256)]
 _HEADER_NAME = re.compile(r"[A-Za-z0-9!#$%&'*+.^_`|~-]+")
 _UNITS = {"ms": 0.001, "s": 1, "m": 60, "h": 3600, "d": 86400}
-_ENCODER = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":"))
 
 
 def name_bytes(name: Name, role: str) -> bytes:
@@ -61,6 +61,16 @@ def seconds(duration: Duration, role: str, *, minimum: float = 0.001, maximum: f
     return value
 
 
+def call_timeout(timeout: Duration | None) -> float | None:
+    return None if timeout is None else seconds(timeout, "timeout")
+
+
+def check_regions(regions: Regions | None) -> Regions | None:
+    if regions is not None and regions not in get_args(Regions):
+        raise ValueError(f"regions is {regions!r}; it must be one of {', '.join(get_args(Regions))}")
+    return regions
+
+
 def millis(duration: Duration | None, role: str) -> str | None:
     return None if duration is None else f"{math.ceil(round(seconds(duration, role) * 1000, 3))}ms"
 
@@ -78,6 +88,12 @@ def integer(value: int, role: str) -> int:
     return value
 
 
+def positive(value: int, role: str) -> int:
+    if integer(value, role) < 1:
+        raise ValueError(f"{role} is {value}; it must be at least 1")
+    return value
+
+
 def header_value(value: str, role: str) -> str:
     if not isinstance(value, str):
         raise TypeError(f"{role} must be a str, not {type(value).__name__}")
@@ -86,38 +102,14 @@ def header_value(value: str, role: str) -> str:
     return value
 
 
-def header_name(name: str) -> str:
-    if not _HEADER_NAME.fullmatch(name):
-        raise ValueError(f"the metadata name {name!r} is not valid in an HTTP header; use letters, digits and hyphens")
-    return name
-
-
-def dump_json(value: Any) -> bytes:
-    return _ENCODER.encode(value).encode()
-
-
-class _Number(float):
-    """A JSON number with its original text, which a float would round or rewrite."""
-
-    text: str
-
-
-def _parse_number(text: str) -> float:
-    if repr(value := float(text)) == text:
-        return value
-    number = _Number(value)
-    number.text = text
-    return number
-
-
-def load_exact_json(data: bytes) -> Any:
-    return json.loads(data, parse_float=_parse_number)
-
-
-def dump_exact_json(value: Any) -> bytes:
-    """Writes the numbers from `load_exact_json` as they were read. It is slower than `dump_json`."""
-    if isinstance(value, dict):
-        return b"{%b}" % b",".join(dump_json({name: 0})[1:-2] + dump_exact_json(each) for name, each in value.items())
-    if isinstance(value, (list, tuple)):
-        return b"[%b]" % b",".join(map(dump_exact_json, value))
-    return value.text.encode() if isinstance(value, _Number) else dump_json(value)
+def metadata_headers(metadata: Mapping[str, str]) -> dict[str, str]:
+    headers = {}
+    for name, text in metadata.items():
+        if not _HEADER_NAME.fullmatch(name):
+            raise ValueError(f"the metadata name {name!r} is not valid in a header; use letters, digits and hyphens")
+        if not isinstance(text, str):
+            raise TypeError(f"the metadata {name!r} must be a str, not {type(text).__name__}")
+        if not METADATA_TEXT.fullmatch(text):
+            raise ValueError(f"the metadata {name!r} must consist of printable ASCII or Latin-1 characters")
+        headers["Gramme-Meta-" + name] = text
+    return headers

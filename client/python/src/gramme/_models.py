@@ -1,0 +1,154 @@
+"""A JSON codec for dataclasses and pydantic models. It does not import pydantic."""
+
+from __future__ import annotations
+
+import dataclasses
+import functools
+from collections.abc import Mapping
+from contextlib import suppress
+from datetime import date, datetime, time
+from decimal import Decimal
+from enum import Enum
+from types import UnionType
+from typing import Any, Literal, Union, get_args, get_origin, get_type_hints
+from uuid import UUID
+
+from ._codecs import JSON, Codec, V
+from ._json import ExactJson, dump_json, text_names
+
+_TIMES = (datetime, date, time)
+_COLLECTIONS = (list, tuple, set, frozenset)
+
+
+def model_codec(model: type[V]) -> Codec[V]:
+    """Returns a codec that stores a dataclass or a pydantic model as a JSON object.
+
+    It raises `ValueError` for a value that would not read back as an equal one. An update keeps unknown fields.
+    A dataclass may have fields of JSON's types, `Decimal`, `UUID`, `datetime`, `date`, `time`, enums and dataclasses,
+    and their unions, lists, tuples, sets and dicts.
+    """
+    is_pydantic = hasattr(model, "model_validate_json")
+    if not isinstance(model, type) or not (is_pydantic or dataclasses.is_dataclass(model)):
+        raise TypeError(f"model_codec needs the class of a dataclass or of a pydantic 2 model, not {model!r}")
+    kind: Any = model
+
+    def decode(data: bytes) -> Any:
+        exact = ExactJson()
+        return kind.model_validate_json(data) if is_pydantic else _build(kind, exact.load(data), exact, kind.__name__)
+
+    def encode(value: Any) -> bytes:
+        if not isinstance(value, kind):
+            raise TypeError(f"the codec stores {kind.__name__}, not {type(value).__name__}")
+        data = (
+            value.model_dump_json(by_alias=True, round_trip=True).encode() if is_pydantic else dump_json(_plain(value))
+        )
+        _require_same(value, decode(data), kind.__name__)
+        return data
+
+    return ModelCodec(encode, decode, JSON.content_type)
+
+
+class ModelCodec(Codec[V]):
+    """Marks a codec whose updates must keep the JSON fields that the model lacks."""
+
+
+def _members(value: Any) -> dict[Any, Any] | None:
+    if dataclasses.is_dataclass(value):
+        return {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
+    if isinstance(value, (list, tuple)):
+        return dict(enumerate(value))
+    return dict(value) if isinstance(value, Mapping) or hasattr(value, "model_dump_json") else None
+
+
+def _require_same(value: Any, read: Any, place: str) -> None:
+    members, read_members = _members(value), _members(read)
+    is_same_kind = type(value) is type(read) or (isinstance(value, Mapping) and isinstance(read, Mapping))
+    if members is not None and read_members is not None and is_same_kind and members.keys() == read_members.keys():
+        for name, member in members.items():
+            _require_same(member, read_members[name], f"{place}.{name}")
+    elif value != read:
+        raise ValueError(
+            f"{place}, of the type {type(value).__name__}, would be read back as a different {type(read).__name__}; "
+            "declare the field with a type that JSON can restore"
+        )
+
+
+def _plain(value: Any) -> Any:
+    if isinstance(value, Enum):
+        return _plain(value.value)
+    if isinstance(value, (Decimal, UUID)):
+        return str(value)
+    if isinstance(value, _TIMES):
+        return value.isoformat()
+    if isinstance(value, _COLLECTIONS):
+        elements = [_plain(element) for element in value]
+        return elements if isinstance(value, (list, tuple)) else sorted(elements, key=dump_json)
+    members = _members(value)
+    return value if members is None else text_names({_plain(name): _plain(each) for name, each in members.items()})
+
+
+_hints = functools.cache(get_type_hints)
+
+
+def _build(hint: Any, value: Any, exact: ExactJson, place: str) -> Any:
+    """Returns a JSON value as the declared type, or raises `ValueError`."""
+    kind, arguments = get_origin(hint) or hint, get_args(hint)
+    if hasattr(hint, "__supertype__"):
+        return _build(hint.__supertype__, value, exact, place)
+    if kind in (Union, UnionType):
+        for alternative in sorted(arguments, key=lambda each: each is not type(value)):
+            with suppress(ValueError):
+                return _build(alternative, value, exact, place)
+    elif dataclasses.is_dataclass(kind) and isinstance(value, dict):
+        return _build_dataclass(kind, value, exact, place)
+    elif kind in _COLLECTIONS and isinstance(value, list):
+        is_fixed = kind is tuple and arguments and arguments[-1] is not ...
+        hints = arguments if is_fixed else (arguments[:1] or (Any,)) * len(value)
+        if len(hints) == len(value):
+            return kind(_build(hints[at], each, exact, f"{place}.{at}") for at, each in enumerate(value))
+    elif kind is dict and isinstance(value, dict):
+        of_names, of_values = arguments or (Any, Any)
+        return {
+            _build_name(of_names, name, exact, place): _build(of_values, each, exact, f"{place}.{name}")
+            for name, each in value.items()
+        }
+    else:
+        with suppress(ValueError, ArithmeticError):
+            return _build_scalar(kind, arguments, value, exact)
+    name = hint.__name__ if isinstance(hint, type) and not arguments else hint
+    raise ValueError(f"{place} is declared as {name}, which cannot be read from this JSON {type(value).__name__}")
+
+
+def _build_dataclass(kind: Any, value: dict[str, Any], exact: ExactJson, place: str) -> Any:
+    fields = [field for field in dataclasses.fields(kind) if field.name in value]
+    built = {
+        field: _build(_hints(kind)[field.name], value[field.name], exact, f"{place}.{field.name}") for field in fields
+    }
+    try:
+        instance = kind(**{field.name: each for field, each in built.items() if field.init})
+    except TypeError as error:
+        raise ValueError(f"{place} cannot be created: {error}") from None
+    for field, each in built.items():
+        if not field.init:
+            object.__setattr__(instance, field.name, each)
+    return instance
+
+
+def _build_name(hint: Any, name: str, exact: ExactJson, place: str) -> Any:
+    with suppress(ValueError):
+        return _build(hint, name, exact, place)
+    return _build(hint, int(name) if name.lstrip("-").isdecimal() else name, exact, place)
+
+
+def _build_scalar(kind: Any, arguments: tuple[Any, ...], value: Any, exact: ExactJson) -> Any:
+    actual = type(value)
+    if kind in (Any, actual) or (kind is float and actual is int) or (kind is Literal and value in arguments):
+        return value
+    if kind is Decimal and actual in (str, int, float):
+        return Decimal(value if actual is str else exact.dump(value).decode())
+    if kind in _TIMES and actual is str:
+        # Python 3.10 does not read the suffix that other languages write for UTC.
+        return kind.fromisoformat(value.replace("Z", "+00:00"))
+    if (kind is UUID and actual is str) or (isinstance(kind, type) and issubclass(kind, Enum)):
+        return kind(value)
+    raise ValueError

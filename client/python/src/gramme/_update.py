@@ -1,0 +1,134 @@
+"""Updates: rule 7 of the rules for clients."""
+
+from __future__ import annotations
+
+import copy
+from collections.abc import Callable
+from contextlib import suppress
+from time import monotonic
+from typing import Any, Generic
+
+from ._call import Call, Kind, administer, backoff
+from ._codecs import JSON, Codec, V
+from ._effects import Op, Sleep
+from ._entry import Entry
+from ._errors import ConflictError, GrammeError, KeyNotFoundError, PreconditionFailedError
+from ._json import ExactJson
+from ._keys import Keyspace, conditions, ttl_parameter
+from ._models import ModelCodec
+from ._patch import difference
+from ._wire import METADATA_TEXT, Duration, Name, escape
+
+_TRIES = 100
+
+
+def update(
+    keys: Keyspace[Any, V],
+    key: Name,
+    change: Callable[[V], V],
+    default: V | None,
+    ttl: Duration | None,
+    fence: int | None = None,
+) -> Op[V]:
+    tries = 0
+    while True:
+        tries += 1
+        write = _Write(keys, key, (yield from keys._get(key)))
+        value = change(write.current(default))
+        if value is None:
+            raise TypeError("the function of an update returned None; it must return the new value")
+        try:
+            yield from write.send(value, ttl, fence)
+            return value
+        except (ConflictError, PreconditionFailedError) as error:
+            refusal = error
+        # After many other writes, a node cannot rule out that it has applied a copy of this one. The client can.
+        if refusal.type == "precondition-failed" and refusal._is_only_attempt and not keys._core.settings.behind_proxy:
+            refusal.outcome = "none"
+        if refusal.outcome != "none" or tries >= _TRIES:
+            yield from write.keep_as_sibling(refusal)
+            return value
+        yield Sleep(backoff(tries, first=0.004, longest=0.2))
+
+
+class _Write(Generic[V]):
+    """The conditional write that follows one read."""
+
+    _put: Call | None = None
+
+    def __init__(self, keys: Keyspace[Any, V], key: Name, entry: Entry[V]) -> None:
+        self._keys, self._key, self._entry = keys, key, entry
+        self._read_at, self._json = monotonic(), ExactJson()
+        if entry._codec is JSON:
+            entry._codec = Codec(self._json.dump, self._json.load)
+        self._codec = entry._codec
+
+    def current(self, default: V | None) -> V:
+        if self._entry:
+            return self._entry._resolved()
+        if default is None:
+            raise KeyNotFoundError(f"the key {self._key!r} has no value to update; pass a default", "key-not-found")
+        return copy.deepcopy(default)
+
+    def send(self, value: V, ttl: Duration | None, fence: int | None) -> Op[None]:
+        keys, entry, data = self._keys, self._entry, self._codec._encoded(value)
+        headers = conditions(entry.etag if entry else None, not entry, entry.context, fence)
+        if entry and "Gramme-Document" in entry._headers:
+            # Only the changed fields are written, so that concurrent changes of the others survive.
+            patch = difference(self._known(entry._data[0]), self._json.load(data), self._json)
+            if ttl is not None:
+                patch["renew"] = True
+            if patch:
+                yield from keys._patch(self._key, ttl_parameter(ttl), headers, self._json.dump(patch))
+            return
+        headers["Content-Type"] = entry._content_type or keys._options.codec.content_type
+        # A node omits other text from a response's headers too.
+        headers |= {
+            f"Gramme-Meta-{name}": text for name, text in entry.metadata.items() if METADATA_TEXT.fullmatch(text)
+        }
+        if ttl is None and entry.ttl is not None:
+            ttl = max(0.001, entry.ttl - (monotonic() - self._read_at))
+        if isinstance(self._codec, ModelCodec):
+            data = self._with_unknown_fields(data)
+        self._put = keys._change("PUT", self._key, ttl_parameter(ttl), headers, data)
+        yield from keys._write(self._put)
+
+    def keep_as_sibling(self, refusal: GrammeError) -> Op[None]:
+        """Repeats the write without its condition if that cannot replace another's value, and otherwise raises."""
+        keys, put = self._keys, self._put
+        if put is None or put.kind is Kind.STRONG or refusal.type != "precondition-failed":
+            raise refusal
+        path = "/v1/buckets/" + escape(keys._options.name, "bucket")
+        try:
+            settings = yield from administer(keys._core, "GET", path, timeout=keys._timeout)
+        except GrammeError:
+            raise refusal from None
+        if settings.get("siblings") in ("lww", "merge"):
+            raise refusal
+        put.headers = {name: text for name, text in put.headers.items() if not name.startswith("If-")}
+        put.outcome = refusal.outcome
+        yield from keys._write(put)
+
+    def _known(self, stored: bytes) -> Any:
+        """Returns the part of a stored value that the codec sees."""
+        return self._json.load(self._codec.encode(self._codec.decode(stored)))
+
+    def _with_unknown_fields(self, data: bytes) -> bytes:
+        value = self._json.load(data)
+        for stored in self._entry._data:
+            value = _restore(self._json.load(stored), self._known(stored), value)
+        restored = self._json.dump(value)
+        # A model may read a field under a former name, which must not override the new value.
+        with suppress(ValueError):
+            if self._known(restored) == self._known(data):
+                return restored
+        return data
+
+
+def _restore(stored: Any, known: Any, new: Any) -> Any:
+    """Returns `new` with the members of `stored` that `known` lacks. Unchanged members keep their stored form."""
+    if not all(isinstance(each, dict) for each in (stored, known, new)):
+        return stored if repr(known) == repr(new) else new
+    unknown = {name: member for name, member in stored.items() if name not in known}
+    shared = stored.keys() & known.keys() & new.keys()
+    return unknown | new | {name: _restore(stored[name], known[name], new[name]) for name in shared}

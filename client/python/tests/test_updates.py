@@ -1,0 +1,92 @@
+"""Updates keep what they do not change, on a real cluster."""
+
+import asyncio
+import json
+from dataclasses import dataclass, replace
+
+import pydantic
+import pytest
+
+import gramme
+
+every_kind = pytest.mark.parametrize("kind", ["plain", "strong", "document"])
+
+
+def keys_of(db, name, kind, codec=gramme.JSON):
+    return (db.strong if kind == "strong" else db.bucket)("documents" if kind == "document" else name, codec)
+
+
+@every_kind
+@pytest.mark.parametrize("price", ["1", "19.90"])
+def test_integer_keys_work_until_they_would_lose_an_update(db, name, kind, price):
+    def add(cart):
+        cart[42] = cart.get(42, 0) + 1
+        return cart
+
+    keys_of(db, name, kind, gramme.TEXT).put(name, f'{{"price":{price}}}')
+    carts = keys_of(db, name, kind)
+    assert carts.update(name, add)[42] == 1
+    with pytest.raises(ValueError, match="'42' and 42 are the same name"):
+        carts.update(name, add)
+    assert carts.get(name).value["42"] == 1
+
+
+@every_kind
+def test_update_passes_and_returns_plain_floats(db, name, kind):
+    keys_of(db, name, kind, gramme.TEXT).put(name, '{"prices":[19.90]}')
+    result = keys_of(db, name, kind).update(name, lambda value: {**value, "seen": type(value["prices"][0]).__name__})
+    assert (type(result["prices"][0]), result["seen"]) == (float, "float")
+
+
+@every_kind
+def test_update_keeps_a_lone_surrogate(db, name, kind):
+    keys_of(db, name, kind, gramme.TEXT).put(name, r'{"cut":"\ud83d"}')
+    keys_of(db, name, kind).update(name, lambda value: {**value, "n": 1})
+    assert keys_of(db, name, kind).get(name).value == {"cut": "\ud83d", "n": 1}
+
+
+@pytest.mark.parametrize("kind", ["plain", "strong"])
+def test_update_keeps_the_bytes_of_metadata_in_both_modes(db, name, kind):
+    async def update():
+        async with gramme.AsyncClient.from_env() as other:
+            await keys_of(other, name, kind).update("k", lambda number: number + 1)
+            return await keys_of(other, name, kind).get("k")
+
+    keys = keys_of(db, name, kind)
+    metadata = {"latin": "Liège", "utf8": "Å voilà".encode().decode("latin-1")}
+    keys.put("k", 1, metadata=metadata)
+    keys.update("k", lambda number: number + 1)
+    for entry in (asyncio.run(update()), keys.get("k")):
+        assert (entry.value, entry.metadata) == (3, metadata)
+
+
+@dataclass
+class Address:
+    city: str
+
+
+@dataclass
+class Customer:
+    address: Address
+    points: dict[str, float]
+
+
+@every_kind
+def test_update_of_a_model_keeps_unknown_fields(db, name, kind):
+    raw = keys_of(db, name, kind, gramme.TEXT)
+    raw.put(name, '{"address":{"city":"Ghent","zip":9000},"points":{"gone":1,"kept":1.50},"vip":true}')
+    keys_of(db, name, kind, gramme.model_codec(Customer)).update(
+        name, lambda customer: replace(customer, address=Address("Liège"), points={"kept": 1.5})
+    )
+    stored = json.loads(raw.get(name).value, parse_float=str)
+    assert stored == {"address": {"city": "Liège", "zip": 9000}, "points": {"kept": "1.50"}, "vip": True}
+
+
+def test_former_name_of_a_field_does_not_undo_an_update(db, name):
+    class Account(pydantic.BaseModel):
+        balance: int = pydantic.Field(validation_alias=pydantic.AliasChoices("credit", "balance"))
+
+    db.bucket(name).put("k", {"credit": 1})
+    accounts = db.bucket(name, gramme.model_codec(Account))
+    accounts.update("k", lambda account: Account(balance=account.balance + 1))
+    assert accounts.get("k").value.balance == 2
