@@ -1,9 +1,10 @@
 """Runs Django's own tests of cache backends and of sessions on the cluster in GRAMME_ENDPOINTS.
 
-The directory `tests` of Django's source distribution must be on the path.
+The directory `tests` of Django's source distribution must be on the path. Arguments select tests.
 """
 
 import os
+import pickle
 import sys
 import threading
 from concurrent.futures import ThreadPoolExecutor
@@ -73,6 +74,27 @@ class CacheTests(cache_tests.BaseCacheTests):
             cache.set_many({"k" * 2000 + "a": 1, "k" * 2000 + "b": 2})
             self.assertEqual(cache.get("k" * 2000 + "a"), 1)
 
+    def test_value_above_the_limit_removes_the_old_one_and_is_logged(self):
+        for size in (1_100_000, 17_000_000):
+            large = bytes(size)
+            cache.set_many({"single": "old", "many": "old"})
+            with self.assertLogs("gramme", "WARNING") as logs:
+                cache.set("single", large)
+                self.assertEqual(cache.set_many({"many": large, "small": 1}), ["many"])
+                self.assertFalse(cache.add("added", large))
+            self.assertEqual(cache.get_many(["single", "many", "small", "added"]), {"small": 1})
+            self.assertEqual(len(logs.output), 3)
+
+    def test_any_failed_write_removes_the_old_value(self):
+        outage = gramme.UnavailableError("too few replicas responded", "quorum-timeout", "unknown")
+        cache.set_many(dict.fromkeys("abc", "old"))
+        with self.assertLogs("gramme", "WARNING"):
+            self.assertRaises(pickle.PickleError, cache.set, "a", cache_tests.Unpicklable())
+            self.assertRaises(pickle.PickleError, cache.set_many, {"b": cache_tests.Unpicklable()})
+            with mock.patch.object(cache._bucket, "put", side_effect=outage):
+                self.assertRaises(gramme.UnavailableError, cache.set, "c", "new")
+        self.assertEqual(cache.get_many("abc"), {})
+
 
 @with_caches(BUCKET)
 class LastWriterWinsTests(CacheTests, TestCase):
@@ -85,6 +107,16 @@ class LastWriterWinsTests(CacheTests, TestCase):
     def test_advises_another_bucket_than_one_of_documents(self):
         self.assertRaisesRegex(ImproperlyConfigured, "another bucket", caches["default"].get, "key")
 
+    def test_location_replaces_only_the_endpoints(self):
+        with mock.patch.dict(os.environ):
+            backend = GrammeCache(os.environ.pop("GRAMME_ENDPOINTS"), {"OPTIONS": {"bucket": BUCKET}})
+        self.assertEqual(backend.get_or_set("key", "value"), "value")
+
+    def test_failed_read_is_logged_before_the_cache_engine_hides_it(self):
+        outage = gramme.UnavailableError("too few replicas responded", "quorum-timeout")
+        with mock.patch.object(cache._bucket, "get", side_effect=outage), self.assertLogs("gramme", "WARNING"):
+            SessionStore("a-session-key").load()
+
     def test_threads_do_not_wait_for_each_other_to_check_the_bucket(self):
         both = threading.Barrier(2, timeout=30)
 
@@ -95,7 +127,7 @@ class LastWriterWinsTests(CacheTests, TestCase):
         def get_with_own_backend(key):
             return cache.get(key)
 
-        with mock.patch("gramme.django._lww_bucket", check), ThreadPoolExecutor(2) as threads:
+        with mock.patch("gramme.django._cache._lww_bucket", check), ThreadPoolExecutor(2) as threads:
             self.assertEqual(list(threads.map(get_with_own_backend, "ab")), [None, None])
 
 
@@ -125,6 +157,5 @@ class SessionTests(session_tests.SessionTestsMixin, TestCase):
 if __name__ == "__main__":
     with gramme.Client.from_env() as db:
         db.bucket(BUCKET).configure(siblings="lww")
-    sys.exit(
-        DiscoverRunner().run_tests([f"__main__.{name}Tests" for name in ("LastWriterWins", "Strong", "Session")]) > 0
-    )
+    labels = [f"__main__.{name}Tests" for name in ("LastWriterWins", "Strong", "Session")] + ["django_sessions"]
+    sys.exit(DiscoverRunner().run_tests(sys.argv[1:] or labels) > 0)

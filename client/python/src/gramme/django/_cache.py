@@ -13,20 +13,17 @@ from django.core.cache.backends.base import DEFAULT_TIMEOUT, BaseCache
 from django.core.exceptions import ImproperlyConfigured
 from django.utils.functional import cached_property
 
-from . import Bucket, Client, Codec, KeyNotFoundError, PreconditionFailedError, StrongBucket
-
-__all__ = ["GrammeCache"]
+from .._bucket import Bucket
+from .._client import Client
+from .._codecs import Codec
+from .._core import LOG
+from .._errors import GrammeError, KeyNotFoundError, PreconditionFailedError
+from .._strong import StrongBucket
+from ._connection import MAX_TTL_SECONDS, connect, options_in
 
 _MAX_KEY_BYTES = 1024
-_MAX_TTL_SECONDS = 20 * 365 * 86_400
 _TOUCH_TRIES = 10
 _PICKLE: Codec[Any] = Codec(pickle.dumps, pickle.loads)
-
-
-@functools.cache
-def _client(endpoints: tuple[str, ...], **options: Any) -> Client:
-    """Django creates a backend for each thread and task, so they share their connections here."""
-    return Client(",".join(endpoints), **options) if any(endpoints) else Client.from_env(**options)
 
 
 @functools.cache
@@ -45,22 +42,23 @@ def _lww_bucket(client: Client, name: str) -> Bucket[Any]:
     return bucket
 
 
+def _is_too_large(error: Exception) -> bool:
+    return isinstance(error, GrammeError) and error.type == "value-too-large"
+
+
 class GrammeCache(BaseCache):
     """Stores pickled values in a bucket of its own.
 
-    `LOCATION` has the endpoints; without it, the `GRAMME_*` variables apply. `OPTIONS` has `bucket`, `strong` and the
-    client's options. Only with `strong` are `add`, `incr` and `decr` atomic.
+    `LOCATION` has the endpoints, and `OPTIONS` has `bucket`, `strong` and the client's options. Both override the
+    `GRAMME_*` variables. Only with `strong` are `add`, `incr` and `decr` atomic.
     """
 
     def __init__(self, location: str | Iterable[str], params: dict[str, Any]) -> None:
         super().__init__(params)
-        options = {name.lower(): value for name, value in params.get("OPTIONS", {}).items()}
+        options = options_in(params)
         self._name = options.pop("bucket", "django-cache")
         self._strong = options.pop("strong", False)
-        try:
-            self._client = _client((location,) if isinstance(location, str) else tuple(location), **options)
-        except (TypeError, ValueError) as error:
-            raise ImproperlyConfigured(f"the settings of the Gramme cache are invalid: {error}") from error
+        self._client = connect(location, options, "the Gramme cache")
 
     # Before Python 3.12, the decorator in functools holds one lock for all instances during the request.
     @cached_property
@@ -74,7 +72,7 @@ class GrammeCache(BaseCache):
     def _ttl(self, timeout: Any) -> float | None:
         """Returns `None` for a value that never expires, and 0 for one that has expired already."""
         seconds = self.default_timeout if timeout is DEFAULT_TIMEOUT else timeout
-        if seconds is None or seconds > _MAX_TTL_SECONDS:
+        if seconds is None or seconds > MAX_TTL_SECONDS:
             return None
         return float(seconds) if seconds >= 0.001 else 0
 
@@ -84,8 +82,25 @@ class GrammeCache(BaseCache):
             batch.delete(self._bucket, key, force=True)
         batch.send()
 
+    def _discard_old(self, keys: list[bytes], error: Exception) -> bool:
+        """Deletes the values that a failed write should have replaced, and returns whether they are gone."""
+        LOG.warning(
+            "cannot store %d of the values in the cache %r: %s", len(keys), self._name, str(error) or repr(error)
+        )
+        try:
+            self._remove(keys)
+        except GrammeError as failure:
+            LOG.error("the cache %r may still return their old values: %s", self._name, failure)
+            return False
+        return True
+
     def get(self, key: Any, default: Any = None, version: int | None = None) -> Any:
-        entry = self._bucket.get(self._key(key, version))
+        try:
+            entry = self._bucket.get(self._key(key, version))
+        except GrammeError as error:
+            # Django's cache-based session engine swallows the error, and logs the user out.
+            LOG.warning("cannot read from the cache %r: %s", self._name, error)
+            raise
         return entry.value if entry else default
 
     def has_key(self, key: Any, version: int | None = None) -> bool:
@@ -95,8 +110,13 @@ class GrammeCache(BaseCache):
         name, ttl = self._key(key, version), self._ttl(timeout)
         if ttl == 0:
             self._remove([name])
-        else:
-            self._bucket.put(name, value, ttl=ttl)
+            return
+        bucket = self._bucket
+        try:
+            bucket.put(name, value, ttl=ttl)
+        except Exception as error:
+            if not (self._discard_old([name], error) and _is_too_large(error)):
+                raise
 
     def add(self, key: Any, value: Any, timeout: Any = DEFAULT_TIMEOUT, version: int | None = None) -> bool:
         name, ttl = self._key(key, version), self._ttl(timeout)
@@ -104,8 +124,10 @@ class GrammeCache(BaseCache):
             return not self._bucket.get(name)
         try:
             self._bucket.put(name, value, ttl=ttl, if_absent=True)
-        except PreconditionFailedError as error:
-            if error.outcome != "none":
+        except GrammeError as error:
+            if _is_too_large(error):
+                LOG.warning("cannot add a value to the cache %r: %s", self._name, error)
+            elif not isinstance(error, PreconditionFailedError) or error.outcome != "none":
                 raise
             return False
         return True
@@ -152,9 +174,17 @@ class GrammeCache(BaseCache):
         if ttl == 0:
             self.delete_many(data, version)
             return []
-        results = {key: batch.put(self._bucket, self._key(key, version), data[key], ttl=ttl) for key in data}
+        bucket, names = self._bucket, {key: self._key(key, version) for key in data}
+        try:
+            results = {key: batch.put(bucket, name, data[key], ttl=ttl) for key, name in names.items()}
+        except Exception as error:
+            self._discard_old(list(names.values()), error)
+            raise
         batch.send(raise_on_error=False)
-        return [key for key, result in results.items() if result.error]
+        errors = {key: result.error for key, result in results.items() if result.error}
+        if errors:
+            self._discard_old([names[key] for key in errors], next(iter(errors.values())))
+        return list(errors)
 
     def delete_many(self, keys: Iterable[Any], version: int | None = None) -> None:
         self._remove(self._key(key, version) for key in keys)
