@@ -1,13 +1,12 @@
 import {positive} from "./arguments.js";
 import {RETRY_WINDOW_MS} from "./change.js";
-import type {Cluster} from "./cluster.js";
-import type {Endpoint} from "./endpoints.js";
+import type {Endpoint, Endpoints} from "./endpoints.js";
 import {GrammeError, problemError, type Outcome} from "./errors.js";
 import {isObject} from "./json.js";
 import type {CallOptions} from "./options.js";
 import type {Call, Reply} from "./request.js";
-import type {Exchange, RawResponse} from "./transport.js";
-import {backoffMs, now, onAbort} from "./waiting.js";
+import type {Exchange, RawResponse, Transport} from "./transport.js";
+import {backoffMs, ioTimeout, now, onAbort} from "./waiting.js";
 
 const MAX_ATTEMPT_MS = 60_000;
 const SLOW_TIMEOUT_MS = 30_000;
@@ -16,12 +15,44 @@ const SLOW_ATTEMPT_MS = 10_000;
 const GRACE_MS = 50;
 const NOT_SERVING = new Set(["starting", "draining", "region-not-serving"]);
 const NOT_TLS = new Set<unknown>(["EPROTO", "ERR_SSL_WRONG_VERSION_NUMBER", "ERR_SSL_PACKET_LENGTH_TOO_LONG"]);
+const MAX_SAVED_RETRIES = 100;
+
+/** Limits retries to a tenth of the calls, so that they do not add to an overload. */
+export class RetryBudget {
+  #retries = MAX_SAVED_RETRIES;
+
+  onCall(): void {
+    this.#retries = Math.min(MAX_SAVED_RETRIES, this.#retries + 0.1);
+  }
+
+  allowsRetry(): boolean {
+    const isAllowed = this.#retries >= 1;
+    this.#retries -= isAllowed ? 1 : 0;
+    return isAllowed;
+  }
+}
+
+/** The settings and the state that the attempts of all calls of one client share. */
+export interface AttemptContext {
+  readonly endpoints: Endpoints;
+  readonly transport: Transport;
+  readonly timeoutMs: number;
+  readonly attemptTimeoutMs: number;
+  readonly maxAttempts: number;
+  readonly budget: RetryBudget;
+  readonly closed: AbortSignal;
+  headers(own: Record<string, string>): Record<string, string>;
+  onSince(since: string | undefined): void;
+  checkActive(signal: AbortSignal | undefined): void;
+  interruption(signal: AbortSignal | undefined, outcome: Outcome): GrammeError;
+  sleep(ms: number, signal: AbortSignal | undefined): Promise<void>;
+}
 
 /** The attempts of one call: their endpoints, time limits and pauses (rules 3 to 5). */
 export class Attempts {
   /** The `Gramme-Since` of the last response. */
   since: string | undefined;
-  readonly #cluster: Cluster;
+  readonly #cluster: AttemptContext;
   readonly #signal: AbortSignal | undefined;
   readonly #startedAt = now();
   readonly #deadline: number;
@@ -30,7 +61,7 @@ export class Attempts {
   #failures = 0;
   #isEndpointDown = false;
 
-  constructor(cluster: Cluster, options: CallOptions, {isSlow, waitMs = 0, avoid}: Partial<Call> = {}) {
+  constructor(cluster: AttemptContext, options: CallOptions, {isSlow, waitMs = 0, avoid}: Partial<Call> = {}) {
     const timeoutMs = options.timeoutMs ?? Math.max(cluster.timeoutMs, isSlow ? SLOW_TIMEOUT_MS : 0);
     this.#cluster = cluster;
     this.#signal = options.signal;
@@ -65,7 +96,7 @@ export class Attempts {
           return;
         }
         isOver = true;
-        clearTimeout(timer);
+        cancelTimeout();
         forgetSignal();
         forgetClose();
         const reply = result();
@@ -80,7 +111,12 @@ export class Attempts {
         this.#limitMs *= 2;
         return transportError(endpoint, `no response within ${limitMs} ms`, abandon(exchange));
       };
-      const timer = setTimeout(end, Math.min(limitMs + (call.waitMs ?? 0), remainingMs) + GRACE_MS, stall);
+      const timeoutMs = Math.min(limitMs + (call.waitMs ?? 0), remainingMs) + GRACE_MS;
+      const cancelTimeout = ioTimeout(
+        timeoutMs,
+        () => end(stall),
+        () => exchange.maybeSent,
+      );
       let forgetSignal = (): void => undefined;
       let forgetClose = forgetSignal;
       forgetSignal = onAbort(this.#signal, interrupt);

@@ -20,8 +20,12 @@ export function checkName(name: unknown, role: string): void {
   }
 }
 
+export function isWellFormed(text: string): boolean {
+  return !LONE_SURROGATE.test(text);
+}
+
 export function encodeUtf8(text: string): Uint8Array {
-  if (LONE_SURROGATE.test(text)) {
+  if (!isWellFormed(text)) {
     throw new TypeError(
       `the text ${JSON.stringify(text.slice(0, 80))} has a lone surrogate, which UTF-8 cannot encode`,
     );
@@ -52,6 +56,12 @@ export function fromBase64(base64: string): Uint8Array {
     bytes[i] = binary.charCodeAt(i);
   }
   return bytes;
+}
+
+/** Returns the SHA-256 hash of a text in hexadecimal digits. */
+export async function sha256(text: string): Promise<string> {
+  const hash = new Uint8Array(await crypto.subtle.digest("SHA-256", encodeUtf8(text) as BufferSource));
+  return Array.from(hash, (byte) => byte.toString(16).padStart(2, "0")).join("");
 }
 
 /** Encodes a path segment or the value of a query parameter (rule 1). */

@@ -15,6 +15,11 @@ export class Change {
   outcome: Outcome = "none";
   /** The `Gramme-Since` of a strong change, which is fixed before its first attempt. */
   since: string | undefined;
+  /**
+   * Is set for the write of an update that nothing can have resent. A node reports the outcome `unknown` for a failed
+   * condition if it cannot rule out an earlier copy, but then this client can (rule 7).
+   */
+  hasNoCopies = false;
   #restarts = 0;
 
   /** @param sequence the sender and number of a patch, which replace its request id */
@@ -42,6 +47,9 @@ export class Change {
   }
 
   onFailed(error: GrammeError): void {
+    if (this.hasNoCopies && error.type === "precondition-failed" && this.outcome === "none") {
+      return;
+    }
     const isSettled = this.kind === "strong" && error.outcome === "none" && REFUSALS.has(error.type);
     this.outcome = isSettled ? "none" : leastCertain(this.outcome, error.outcome);
     if (error.type === "too-late" && this.outcome !== "none") {

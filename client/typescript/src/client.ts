@@ -13,12 +13,19 @@ import {Acquisition, type LockOptions} from "./lock.js";
 import {checkCall, type CallOptions, type GrammeOptions} from "./options.js";
 import {SeenContexts} from "./session.js";
 import {StrongBucket} from "./strong.js";
-import {onAbort} from "./waiting.js";
 
 /** A series of calls in which each read of a key reflects the earlier reads and writes of that key. */
 export interface Session {
   /** Like `Gramme.bucket`. Lists, ranges, finds and feeds are not part of the session. */
   bucket<T = unknown>(name: Name, options?: BucketOptions<T>): Bucket<T>;
+}
+
+/** The members of a region's ring, as one node reports them. */
+export interface Health {
+  /** The number of members. */
+  nodes: number;
+  /** The number of those that the node considers alive. */
+  alive: number;
 }
 
 const checkBucket = only("codec resolve");
@@ -27,7 +34,6 @@ const checkStrong = only("codec");
 /** A client of one cluster. Share it: it connects on demand, and its handles are cheap. */
 export class Gramme implements AsyncDisposable {
   readonly #cluster: Cluster;
-  readonly #leases = new Set<Lease>();
 
   constructor(options: GrammeOptions) {
     this.#cluster = new Cluster(options);
@@ -72,10 +78,7 @@ export class Gramme implements AsyncDisposable {
   async lock(bucket: Name, name: Name, options: LockOptions = {}): Promise<Lease> {
     const cluster = this.#cluster;
     const path = `/v1/locks/${cluster.segment(bucket, "bucket")}/${cluster.segment(name, "name of the lock")}`;
-    const lease = await new Acquisition(cluster, path, options).run();
-    this.#leases.add(lease);
-    onAbort(lease.signal, () => this.#leases.delete(lease));
-    return lease;
+    return new Acquisition(cluster, path, options).run();
   }
 
   /** Holds a lock while the function runs. If the lease is lost meanwhile, the error `lock-lost` replaces its result. */
@@ -98,10 +101,16 @@ export class Gramme implements AsyncDisposable {
     }
   }
 
+  /** Checks that a node responds and accepts the token, and throws otherwise. It reads no key, so it needs no quorum. */
+  async health(options: CallOptions = {}): Promise<Health> {
+    checkCall(options);
+    const members = await this.#cluster.members(options);
+    return {nodes: members.length, alive: members.filter(({state}) => state === "alive").length};
+  }
+
   /** Releases the held leases, and ends all calls, watches and feeds with an error of the type `closed`. */
-  async close(): Promise<void> {
-    await Promise.allSettled([...this.#leases].map((lease) => lease.revoke()));
-    this.#cluster.close();
+  close(): Promise<void> {
+    return this.#cluster.close();
   }
 
   /** Closes the client at the end of an `await using` block. */

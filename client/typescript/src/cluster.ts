@@ -1,37 +1,21 @@
 import {only, positive} from "./arguments.js";
-import {Attempts, describe} from "./attempts.js";
+import {Attempts, describe, RetryBudget, type AttemptContext} from "./attempts.js";
 import {checkName, isBytes, percentEncode, type Name} from "./bytes.js";
 import {Senders} from "./change.js";
 import {Endpoints} from "./endpoints.js";
 import {expected, GrammeError, localError, type Outcome} from "./errors.js";
 import {isNode, nodeTransport} from "./node-transport.js";
 import type {CallOptions, GrammeOptions} from "./options.js";
-import {request, type Call, type Reply} from "./request.js";
+import {jsonOf, request, type Call, type Reply} from "./request.js";
 import {fetchTransport, type Transport} from "./transport.js";
 import {now, sleep} from "./waiting.js";
 
 const SINCE_LIFETIME_MS = 5000;
-const MAX_SAVED_RETRIES = 100;
 const checkOptions = only("endpoints token tls timeoutMs attemptTimeoutMs maxAttempts behindProxy fetch");
 const checkTls = only("ca cert key");
 
-/** Limits retries to a tenth of the calls, so that they do not add to an overload. */
-class RetryBudget {
-  #retries = MAX_SAVED_RETRIES;
-
-  onCall(): void {
-    this.#retries = Math.min(MAX_SAVED_RETRIES, this.#retries + 0.1);
-  }
-
-  allowsRetry(): boolean {
-    const isAllowed = this.#retries >= 1;
-    this.#retries -= isAllowed ? 1 : 0;
-    return isAllowed;
-  }
-}
-
 /** The state that all handles of one client share, and the loop that sends a call. */
-export class Cluster {
+export class Cluster implements AttemptContext {
   readonly endpoints: Endpoints;
   readonly transport: Transport;
   readonly timeoutMs: number;
@@ -42,7 +26,12 @@ export class Cluster {
   readonly senders: Senders | undefined;
   readonly #token: GrammeOptions["token"];
   readonly #closing = new AbortController();
-  readonly closed = this.#closing.signal;
+  readonly #closed = new AbortController();
+  /** Aborts when `close` begins. Leases and acquires then start their releases. */
+  readonly closing = this.#closing.signal;
+  /** Aborts when those have finished. It ends all other calls. */
+  readonly closed = this.#closed.signal;
+  readonly #releases = new Set<Promise<unknown>>();
   #since = "";
   #sinceReceivedAt = -Infinity;
 
@@ -89,6 +78,12 @@ export class Cluster {
     return this.#since;
   }
 
+  /** Returns the members of the ring, as the responding node reports them. */
+  async members(options: CallOptions): Promise<{state: string}[]> {
+    const reply = await this.send({...request("GET", "/v1/ring"), isUntimed: true}, options);
+    return (jsonOf(reply) as {members: {state: string}[]}).members;
+  }
+
   /** Keeps the highest suggestion. They are decimal numbers without leading zeros. */
   onSince(since: string | undefined): void {
     if (since !== undefined) {
@@ -102,10 +97,14 @@ export class Cluster {
     this.#since = since ?? this.#since;
   }
 
+  token(): string | undefined {
+    return typeof this.#token === "function" ? currentToken(this.#token) : this.#token;
+  }
+
   /** Returns the headers for one attempt. */
   headers(own: Record<string, string>): Record<string, string> {
     const headers: Record<string, string> = {accept: "*/*", ...own};
-    const token = typeof this.#token === "function" ? currentToken(this.#token) : this.#token;
+    const token = this.token();
     if (token !== undefined) {
       headers.authorization = `Bearer ${token}`;
     }
@@ -147,8 +146,19 @@ export class Cluster {
     return sleep(ms, signal, this.closed);
   }
 
-  close(): void {
+  /** Makes `close` wait for the release of a lock, whose caller may not wait for it. */
+  finishBeforeClose(release: Promise<unknown>): void {
+    const forget = () => this.#releases.delete(release);
+    this.#releases.add(release);
+    release.then(forget, forget);
+  }
+
+  async close(): Promise<void> {
     this.#closing.abort();
+    while (this.#releases.size > 0) {
+      await Promise.allSettled(this.#releases);
+    }
+    this.#closed.abort();
     this.transport.close();
   }
 }

@@ -76,14 +76,14 @@ export function storedInJson({siblings = [], context, etag}: WireEntry): Stored 
   };
 }
 
-/** Reads a response with the status 200, 300 or 404. */
+/** Reads a response with the status 200, 300 or 404, or the 204 of a patch that has left no document. */
 export function storedInReply(reply: Reply): Stored {
   const {status, headers} = reply;
   const {etag, "gramme-context": context} = headers;
   if (status === 300) {
     return {...storedInJson(jsonOf(reply) as WireEntry), context, etag};
   }
-  if (status === 404) {
+  if (status === 404 || status === 204) {
     return {values: [], context, etag, contentType: undefined, metadata: {}};
   }
   const metadata: [string, string][] = [];
@@ -146,7 +146,7 @@ export function toEntry<T>(
     enumerable: resolve !== undefined,
     get() {
       if (!resolve) {
-        const remedy = "give the bucket a resolve function, or read all values with siblings()";
+        const remedy = `give the bucket a resolve function, or read all values with siblings(). To avoid siblings, change values with update(), or configure({siblings: "lww"}) on a new bucket so that a put overwrites`;
         throw localError("siblings", `${show(names)} has ${values.length} siblings; ${remedy}`);
       }
       return (resolved ??= {value: resolve([...entry.values])}).value;

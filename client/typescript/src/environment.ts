@@ -10,7 +10,7 @@ export function optionsFromEnvironment(): Partial<GrammeOptions> {
   if (!isNode()) {
     throw new TypeError("Gramme.fromEnv needs Node.js 20.16 or later; pass the settings to new Gramme() instead");
   }
-  const [ca, cert, key] = ["GRAMME_CA", "GRAMME_CERT", "GRAMME_KEY"].map(readFile);
+  const [ca, cert, key] = ["GRAMME_CA", "GRAMME_CERT", "GRAMME_KEY"].map((name) => readFile(name));
   const attempts = variable("GRAMME_MAX_ATTEMPTS");
   if (attempts !== undefined && !/^[1-9]\d*$/.test(attempts)) {
     throw new RangeError(`GRAMME_MAX_ATTEMPTS must be a positive integer, but is ${attempts}`);
@@ -44,8 +44,7 @@ function durationMs(name: string): number | undefined {
 }
 
 /** Reads the text of the file that a variable names, in UTF-8 or, as PowerShell saves it, in UTF-16. */
-function readFile(name: string): string | undefined {
-  const path = variable(name);
+function readFile(name: string, path = variable(name)): string | undefined {
   if (path === undefined) {
     return undefined;
   }
@@ -63,14 +62,13 @@ function readFile(name: string): string | undefined {
 
 /** Follows a token that is rotated in its file. While the file is missing or empty, the last token stays in use. */
 function tokenFile(): (() => string) | undefined {
-  const first = readFile("GRAMME_TOKEN_FILE");
+  const path = variable("GRAMME_TOKEN_FILE");
+  const first = readFile("GRAMME_TOKEN_FILE", path);
   if (first === undefined) {
     return undefined;
   }
   if (first === "") {
-    throw new TypeError(
-      `GRAMME_TOKEN_FILE must name a file with a token, but ${variable("GRAMME_TOKEN_FILE")} is empty`,
-    );
+    throw new TypeError(`GRAMME_TOKEN_FILE must name a file with a token, but ${path} is empty`);
   }
   let token = first;
   let readAt = now();
@@ -78,7 +76,7 @@ function tokenFile(): (() => string) | undefined {
     if (now() - readAt > TOKEN_FILE_REFRESH_MS) {
       readAt = now();
       try {
-        token = readFile("GRAMME_TOKEN_FILE") || token;
+        token = readFile("GRAMME_TOKEN_FILE", path) || token;
       } catch {
         // The file is being replaced.
       }

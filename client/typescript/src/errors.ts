@@ -26,6 +26,9 @@ export interface Failure {
   problem?: Record<string, unknown>;
 }
 
+/** Marks the errors of every copy of this class: a program can load both the CommonJS and the ES module build. */
+const BRAND = Symbol.for("gramme-client.GrammeError");
+
 /** A failed call. An invalid argument causes a `TypeError` or `RangeError` instead, before any request. */
 export class GrammeError extends Error implements Failure {
   override name = "GrammeError";
@@ -48,6 +51,14 @@ export class GrammeError extends Error implements Failure {
   }
 }
 
+Object.defineProperty(GrammeError.prototype, BRAND, {value: true});
+Object.defineProperty(GrammeError, Symbol.hasInstance, {
+  value(this: object, value: unknown) {
+    const isOwn = Function.prototype[Symbol.hasInstance].call(this, value);
+    return isOwn || (this === GrammeError && BRAND in Object(value));
+  },
+});
+
 const CERTAINTY: readonly Outcome[] = ["none", "partial", "unknown"];
 
 export function leastCertain(a: Outcome, b: Outcome): Outcome {
@@ -68,7 +79,8 @@ export function problemError(problem: Record<string, unknown>, origin: Partial<F
     type === "lock-held"
       ? `the lock is held by ${text("holder") || "another client"}; to wait for it, set or raise waitMs`
       : (text("detail") ?? text("title") ?? "the request failed");
-  const remedy = origin.status === 401 ? "; set the option token, or GRAMME_TOKEN for fromEnv" : "";
+  const remedy =
+    origin.status === 401 ? "; check the option token, or GRAMME_TOKEN or GRAMME_TOKEN_FILE for fromEnv" : "";
   return new GrammeError(`${type}: ${detail}${remedy}`, {
     status: typeof problem.status === "number" ? problem.status : undefined,
     ...origin,

@@ -6,9 +6,9 @@ import type {Endpoint} from "./endpoints.js";
 import type {KeyedEntry, WireEntry} from "./entries.js";
 import {expected, problemError} from "./errors.js";
 import type {Scope} from "./keyspace.js";
-import {jsonOf, request, type Reply} from "./request.js";
+import {request, type Reply} from "./request.js";
 import {keyedEntry} from "./secondary-index.js";
-import {now, onAbort} from "./waiting.js";
+import {ioTimeout, now, onAbort} from "./waiting.js";
 import {pauseAfter, type FollowOptions} from "./watch.js";
 
 /** The options of a change feed. */
@@ -67,6 +67,7 @@ export async function* feed<T>(scope: Scope<T>, options: FeedOptions): AsyncGene
   for (let failures = 0; ;) {
     const start = cursor === undefined ? {from: options.from} : {cursor};
     const call = request("GET", `/v1/changes/${scope.segment}`, {...fields, ...start});
+    const token = cluster.token();
     try {
       const stream = {...call, isUntimed: true, isStream: true, isDedicated: true, avoid: endpoint};
       const reply = await cluster.send(stream, {signal});
@@ -83,8 +84,9 @@ export async function* feed<T>(scope: Scope<T>, options: FeedOptions): AsyncGene
       }
     } catch (thrown) {
       const error = expected(thrown);
+      const isRotated = error.status === 401 && cluster.token() !== token;
       // Until a node has accepted the feed, a failure may be a wrong address, which no retry mends.
-      if (!endpoint || !(error.retryable || (error.status ?? 0) >= 500)) {
+      if (!endpoint || !(error.retryable || isRotated || (error.status ?? 0) >= 500)) {
         throw withoutEffect(error);
       }
       options.onRetry?.(withoutEffect(error));
@@ -120,7 +122,7 @@ async function* pagesOf<T>(scope: Scope<T>, reply: Reply, patienceMs: number, si
         changes = [];
         synced = false;
         if (line.silent.length > 0 && Math.min(line.behindMillis, now() - connectedAt) >= patienceMs) {
-          members ??= await memberCount(cluster, signal);
+          members ??= (await cluster.members({signal})).length;
           if (2 * line.silent.length > members) {
             throw transportError(reply.endpoint, `the node cannot reach ${line.silent.join(", ")}`, "none");
           }
@@ -129,26 +131,21 @@ async function* pagesOf<T>(scope: Scope<T>, reply: Reply, patienceMs: number, si
   }
 }
 
-async function memberCount(cluster: Cluster, signal: AbortSignal | undefined): Promise<number> {
-  const reply = await cluster.send({...request("GET", "/v1/ring"), isUntimed: true}, {signal});
-  return (jsonOf(reply) as {members: unknown[]}).members.length;
-}
-
 /** Reads only on demand, so a slow consumer holds the node back, and its own time does not count as silence. */
 async function* linesOf(cluster: Cluster, reply: Reply, patienceMs: number, signal: AbortSignal | undefined) {
   const chunks = reply.chunks?.[Symbol.asyncIterator]();
   const decoder = new TextDecoder();
   const removers = [signal, cluster.closed].map((source) => onAbort(source, () => reply.abort()));
   let silence: string | undefined;
-  let timer;
+  let cancelTimeout: (() => void) | undefined;
   try {
     for (let unfinished = ""; ;) {
-      timer = setTimeout(() => {
+      cancelTimeout = ioTimeout(patienceMs, () => {
         silence = `no data for ${patienceMs} ms`;
         reply.abort();
-      }, patienceMs);
+      });
       const read = await chunks?.next();
-      clearTimeout(timer);
+      cancelTimeout();
       if (!read || read.done) {
         throw new Error("the node closed the connection");
       }
@@ -166,7 +163,7 @@ async function* linesOf(cluster: Cluster, reply: Reply, patienceMs: number, sign
     cluster.checkActive(signal);
     throw transportError(reply.endpoint, `the feed broke: ${silence ?? describe(cause)}`, "none", cause);
   } finally {
-    clearTimeout(timer);
+    cancelTimeout?.();
     removers.forEach((remove) => remove());
     reply.abort();
   }

@@ -1,8 +1,9 @@
 // The public API. "Rule N" in the sources refers to docs/reference/client-rules.md.
-export {Gramme, type Session} from "./client.js";
+export {Gramme, type Health, type Session} from "./client.js";
 export {codecs, type Codec} from "./codecs.js";
 export {GrammeError, type Failure, type Outcome} from "./errors.js";
 export {parseJson, stringifyJson} from "./json.js";
+export {path} from "./patch.js";
 export {sortKeys} from "./sort-keys.js";
 
 export type {BatchResults, Operation} from "./batch.js";

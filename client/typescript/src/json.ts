@@ -28,12 +28,19 @@ export function parseJson(text: string): unknown {
  * `NaN`, a `Map` or a promise. A `number` beyond ±(2^53 − 1) is written with an exponent, because it is not exact.
  */
 export function stringifyJson(root: unknown): string {
+  return stringify(root, false);
+}
+
+function stringify(root: unknown, allowsInfinity: boolean): string {
   const prefix = (marker ??= randomId());
   const text = JSON.stringify(root, function (this: Record<string, unknown>, name, value: unknown) {
     // Many applications define BigInt.prototype.toJSON, which has run by now.
     const own = typeof this[name] === "bigint" ? this[name] : value;
     if (typeof own === "bigint") {
       return prefix + own.toString();
+    }
+    if (allowsInfinity && (value === Infinity || value === -Infinity)) {
+      return `${prefix}${Math.sign(value)}e999`;
     }
     const lost = value === null && kindOf(this[name]) === "Date" ? "an invalid date" : lostInJson(value);
     if (lost) {
@@ -58,7 +65,8 @@ function lostInJson(value: unknown): string | undefined {
 
 /**
  * Returns a copy of a value for `stringifyJson`, which writes each number with the digits that it has at the same place
- * in an original text, unless it has changed. A `number` cannot hold those of `1.0` or of a long decimal.
+ * in an original text, unless it has changed. A `number` cannot hold those of `1.0`, of a long decimal, or of `1e400`,
+ * which is read as `Infinity`.
  */
 export function withDigitsOf(originals: string[], root: unknown): unknown {
   const prefix = (marker ??= randomId());
@@ -78,7 +86,7 @@ export function withDigitsOf(originals: string[], root: unknown): unknown {
   };
   return marked.length === 0
     ? root
-    : marked.reduce((value, text) => restore(JSON.parse(text), value), parseJson(stringifyJson(root)));
+    : marked.reduce((value, text) => restore(JSON.parse(text), value), parseJson(stringify(root, true)));
 }
 
 export function isObject(value: unknown): value is Record<string, unknown> {

@@ -16,7 +16,7 @@ import {
 import {writeFields} from "./options.js";
 import type {Conditions, Fields, InBatch, ReadOptions, ValueOptions, WriteOptions} from "./options.js";
 import {difference, encodePatch, type Patch} from "./patch.js";
-import {request, type Call, type Reply} from "./request.js";
+import {jsonOf, request, type Call, type Reply} from "./request.js";
 import type {SeenContexts} from "./session.js";
 import {remainingTtl, update, type Updater, type UpdateStep} from "./update.js";
 import {watch, type FollowOptions} from "./watch.js";
@@ -126,25 +126,37 @@ export class Keyspace<T, K> {
   /** Stores a value, or replaces a document. */
   async put(key: K, value: T, options: PutOptions = {}): Promise<Written> {
     check.put(options);
-    return this.#put(this.#address(key), value, options);
+    const {path} = this.#address(key);
+    return written(await this.#write(path, this.#putCall(path, value, options), options));
   }
 
   /** Deletes the values that the context covers. */
   async delete(key: K, options: DeleteOptions): Promise<Written> {
     const {path} = this.#address(key);
     const call = request("DELETE", path, deleteFields(options, check.delete));
-    return this.#write(path, call, new Change("plain"), options);
+    return written(await this.#write(path, call, options));
   }
 
   /** Changes fields, counters and sets of a document, or creates it. The bucket must have `siblings: "merge"`. */
   async patch(key: K, patch: Patch, options: PatchOptions = {}): Promise<Written> {
     check.patch(options);
-    return this.#patch(this.#address(key), patch, options);
+    return written(await this.#patch(this.#address(key).path, patch, options));
   }
 
   /**
-   * Reads the value, applies the function and writes its result, which it returns. The metadata and the expiry time
-   * stay. Of a document, only the changed fields are written. Concurrent updates of a plain key leave siblings.
+   * Like `patch`, but returns the document, and so needs the read permission too. The result may include concurrent
+   * patches, so a counter is not a source of unique numbers.
+   */
+  async patchAndGet(key: K, patch: Patch, options: PatchOptions = {}): Promise<Entry<T>> {
+    check.patch(options);
+    const address = this.#address(key);
+    return this.#entry(address, storedInReply(await this.#patch(address.path, patch, options, {returnsBody: true})));
+  }
+
+  /**
+   * Reads the value, applies the function and writes its result, which it returns. If another write comes between, it
+   * starts again. The metadata and the expiry time stay. Of a document, only the changed fields are written. During a
+   * failure, concurrent updates of a plain key can still leave siblings, or in an `lww` bucket overwrite each other.
    */
   async update(key: K, updater: Updater<T>, options: UpdateOptions = {}): Promise<T> {
     check.update(options);
@@ -224,55 +236,103 @@ export class Keyspace<T, K> {
     return reply;
   }
 
-  #put({path}: Address, value: T, options: PutOptions): Promise<Written> {
+  #putCall(path: string, value: T, options: PutOptions): Call {
     const {codec} = this.#scope;
-    const call = request("PUT", path, fieldsOf(options, codec.contentType), codec.encode(value));
-    return this.#write(path, call, new Change("plain"), options);
+    return request("PUT", path, fieldsOf(options, codec.contentType), codec.encode(value));
   }
 
-  #patch({path}: Address, patch: Patch, options: PatchOptions): Promise<Written> {
-    const fields = fieldsOf(options, "application/vnd.gramme.patch+json");
+  #patch(
+    path: string,
+    patch: Patch,
+    options: PatchOptions,
+    {returnsBody = false, isUpdate = false} = {},
+  ): Promise<Reply> {
+    const fields = {...fieldsOf(options, "application/vnd.gramme.patch+json"), returnbody: returnsBody || undefined};
     const call = request("PATCH", path, fields, encodeUtf8(encodePatch(patch)));
-    const send = (change: Change) => this.#write(path, call, change, options);
+    const send = (change: Change) => this.#write(path, call, options, isUpdate ? this.#ofUpdate(change) : change);
     return this.#scope.cluster.senders?.use(path, send) ?? send(new Change("plain"));
   }
 
-  async #write(path: string, call: Call, change: Change, options: PatchOptions): Promise<Written> {
+  async #write(path: string, call: Call, options: PatchOptions, change = new Change("plain")): Promise<Reply> {
     call.change = change;
-    const {headers} = await this.#scope.cluster.send(call, options);
-    const context = headers["gramme-context"];
-    this.#scope.seen?.onResponse(path, options.context, context);
-    return {context, etag: headers.etag};
+    const reply = await this.#scope.cluster.send(call, options);
+    this.#scope.seen?.onResponse(path, options.context, reply.headers["gramme-context"]);
+    return reply;
+  }
+
+  #ofUpdate(change = new Change("plain")): Change {
+    change.hasNoCopies = this.#scope.cluster.senders !== undefined;
+    return change;
   }
 
   async #readForUpdate(address: Address, options: UpdateOptions): Promise<UpdateStep<T>> {
     const {signal, timeoutMs, regions} = options;
     const reply = await this.#read(address, {signal, timeoutMs, regions});
-    const ttlMs = remainingTtl(reply);
     const stored = storedInReply(reply);
     const {value} = this.#entry(address, stored);
-    const {context, contentType, metadata, etag} = stored;
-    const exact = (changed: T) => keepDigits(this.#scope.codec, stored.values, changed);
-    if (reply.headers["gramme-document"] === undefined) {
-      const inherited = () => ({context, contentType, metadata, ttlMs: options.ttlMs ?? ttlMs()});
-      return {value, maxTries: 5, write: (changed) => this.#put(address, exact(changed), {...options, ...inherited()})};
-    }
+    const writes =
+      reply.headers["gramme-document"] === undefined
+        ? this.#valueWrites(address.path, stored, remainingTtl(reply), options)
+        : {write: this.#documentWrite(address.path, stored, value, options)};
+    return {value, ...writes};
+  }
+
+  #valueWrites(
+    path: string,
+    stored: Stored,
+    ttlMs: () => number | undefined,
+    options: UpdateOptions,
+  ): Omit<UpdateStep<T>, "value"> {
+    const {cluster, codec, segment} = this.#scope;
+    const {values, context, contentType, metadata, etag} = stored;
+    const inherited = {...options, context, contentType, metadata};
+    const change = this.#ofUpdate();
+    let call: Call;
+    return {
+      write: (changed) => {
+        const condition = values.length === 0 ? {ifAbsent: true} : {ifMatch: etag};
+        const exact = keepDigits(codec, values, changed);
+        call = this.#putCall(path, exact, {...inherited, ...condition, ttlMs: options.ttlMs ?? ttlMs()});
+        return this.#write(path, call, inherited, change);
+      },
+      writeSibling: async (refusal) => {
+        const settings = await cluster
+          .send({...request("GET", `/v1/buckets/${segment}`), isUntimed: true}, options)
+          .then(jsonOf)
+          .catch(() => Promise.reject(refusal));
+        if ((settings as {siblings?: unknown}).siblings === "lww") {
+          throw refusal;
+        }
+        delete call.headers["if-match"];
+        delete call.headers["if-none-match"];
+        return this.#write(path, call, inherited, change);
+      },
+    };
+  }
+
+  #documentWrite(path: string, stored: Stored, value: T | undefined, options: UpdateOptions): UpdateStep<T>["write"] {
+    const {codec} = this.#scope;
     // The condition takes the place of rejectSiblings.
     const conditional = {...options, rejectSiblings: undefined};
     if (value === undefined) {
-      return {value, maxTries: 100, write: (created) => this.#put(address, created, {...conditional, ifAbsent: true})};
+      return (created) =>
+        this.#write(path, this.#putCall(path, created, {...conditional, ifAbsent: true}), options, this.#ofUpdate());
     }
     // Both sides pass through the codec, so fields that it does not know are no difference.
-    const asJson = (document: T) => exact(codecs.json.decode(this.#scope.codec.encode(document)) as T);
+    const exact = (document: T) => keepDigits(codec, stored.values, document);
+    const asJson = (document: T) => exact(codecs.json.decode(codec.encode(exact(document))) as T);
     const before = asJson(value);
-    const write = async (changed: T) => {
+    return async (changed) => {
       const patch = {...difference(before, asJson(changed)), ...(options.ttlMs !== undefined && {renew: true})};
       if (Object.keys(patch).length > 0) {
-        await this.#patch(address, patch, {...conditional, ifMatch: etag});
+        await this.#patch(path, patch, {...conditional, ifMatch: stored.etag}, {isUpdate: true});
       }
     };
-    return {value, maxTries: 100, write};
   }
+}
+
+function written({headers}: Reply): Written {
+  return {context: headers["gramme-context"], etag: headers.etag};
 }
 
 function fieldsOf(options: PutOptions, contentType?: string): Fields {

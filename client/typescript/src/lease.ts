@@ -22,7 +22,9 @@ export function lockCall(method: string, path: string, fields: Record<string, st
 
 /** Releases a lock, unless it has been lost already. */
 export async function releaseGrant(cluster: Cluster, {path, token}: Grant): Promise<void> {
-  await cluster.send({...lockCall("DELETE", path, {token: String(token)}), accepts: ["lock-lost"]}, {});
+  const release = cluster.send({...lockCall("DELETE", path, {token: String(token)}), accepts: ["lock-lost"]}, {});
+  cluster.finishBeforeClose(release);
+  await release;
 }
 
 /** A held lock, which renews itself until it is released or lost (rule 10). It does not keep a process alive. */
@@ -46,7 +48,11 @@ export class Lease implements AsyncDisposable {
     this.token = grant.token;
     this.signal = this.#ending.signal;
     this.#extend(grant.startedAt);
-    const forgetClose = onAbort(cluster.closed, () => this.#lose("its client was closed"));
+    const forgetClose = onAbort(cluster.closing, () => {
+      // The holder may still be working, so the lease counts as lost.
+      this.#lose("its client was closed");
+      this.release().catch(() => undefined);
+    });
     onAbort(this.signal, forgetClose);
   }
 
@@ -58,16 +64,13 @@ export class Lease implements AsyncDisposable {
     return !this.signal.aborted;
   }
 
-  /** Ends the lease and frees the lock. If this fails, the lock becomes free when its TTL has passed. */
+  /** Ends the lease and frees the lock. If this fails, call it again, or the lock stays held until its TTL has passed. */
   release(): Promise<void> {
     this.#end(localError("cancelled", "the lease was released"));
-    return (this.#release ??= releaseGrant(this.#cluster, this.#grant));
-  }
-
-  /** @internal Releases the lock under a holder that may still be working, so the lease counts as lost. */
-  revoke(): Promise<void> {
-    this.#lose("its client was closed");
-    return this.release();
+    return (this.#release ??= releaseGrant(this.#cluster, this.#grant).catch((error: unknown) => {
+      this.#release = undefined;
+      throw error;
+    }));
   }
 
   /** Releases the lock at the end of an `await using` block. */

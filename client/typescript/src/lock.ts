@@ -84,7 +84,7 @@ export class Acquisition {
   async #acquire(call: Call, startedAt: number): Promise<Lease> {
     const cluster = this.#cluster;
     const {signal} = this.#options;
-    if (signal?.aborted) {
+    if (signal?.aborted || cluster.closing.aborted) {
       throw cluster.interruption(signal, call.change?.outcome ?? "none");
     }
     // The request outlives a cancellation, because only its response has the token that releases the lock.
@@ -93,11 +93,16 @@ export class Acquisition {
       return {path: this.#path, token, ttlMs: this.#ttlMs, startedAt};
     });
     const grant = await new Promise<Grant | undefined>((resolve, reject) => {
-      const forget = onAbort(signal, () => resolve(undefined));
-      void granted.then(resolve, reject).finally(forget);
+      const removers = [signal, cluster.closing].map((source) =>
+        onAbort(source, () => {
+          removers.forEach((remove) => remove());
+          cluster.finishBeforeClose(granted.then((late) => releaseGrant(cluster, late)));
+          resolve(undefined);
+        }),
+      );
+      void granted.finally(() => removers.forEach((remove) => remove())).then(resolve, reject);
     });
     if (!grant) {
-      granted.then((late) => releaseGrant(cluster, late)).catch(() => undefined);
       throw cluster.interruption(signal, "unknown");
     }
     if (now() - startedAt >= this.#ttlMs) {

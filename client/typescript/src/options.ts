@@ -107,6 +107,9 @@ export const checkCall = only(CALL);
 
 /** Converts the conditions and the properties of a value. Pages and batches have ETags without quotes. */
 export function writeFields({ifMatch, ifAbsent, ttlMs, contentType, metadata}: Conditions & ValueOptions): Fields {
+  if (metadata) {
+    checkNamesDiffer(Object.keys(metadata));
+  }
   return {
     ifMatch: ifMatch === undefined || ifMatch === "*" || ifMatch.endsWith('"') ? ifMatch : `"${ifMatch}"`,
     ifNoneMatch: ifAbsent ? "*" : undefined,
@@ -114,4 +117,16 @@ export function writeFields({ifMatch, ifAbsent, ttlMs, contentType, metadata}: C
     contentType,
     metadata,
   };
+}
+
+function checkNamesDiffer(names: string[]): void {
+  const byLowerCase = new Map<string, string>();
+  for (const name of names) {
+    const other = byLowerCase.get(name.toLowerCase());
+    if (other !== undefined) {
+      const both = `${JSON.stringify(other)} and ${JSON.stringify(name)}`;
+      throw new TypeError(`the metadata names ${both} differ only in case, so one would be lost; rename one`);
+    }
+    byLowerCase.set(name.toLowerCase(), name);
+  }
 }

@@ -1,10 +1,10 @@
-import {only, toInt64} from "./arguments.js";
+import {only, shown, toInt64} from "./arguments.js";
 import {isObject, stringifyJson, withDigitsOf} from "./json.js";
 
 /** A JSON value other than an array or an object. */
 export type Scalar = string | number | bigint | boolean | null;
 
-/** Changes of one document, which apply completely or not at all. Fields are JSON Pointers, such as `/author/name`. */
+/** Changes of one document, which apply completely or not at all. Fields are JSON Pointers; see {@link path}. */
 export interface Patch {
   /** A JSON Merge Patch (RFC 7396). */
   merge?: unknown;
@@ -26,13 +26,28 @@ export interface Patch {
 
 const checkMembers = only("merge unset replace set remove add inc renew");
 
+/**
+ * Returns the JSON Pointer of a field whose names may contain any characters, outermost first:
+ * `path("items", "CD/1")` is `/items/CD~11`. An integer stands for its digits.
+ */
+export function path(...fields: (string | number | bigint)[]): string {
+  return fields
+    .map((field) => {
+      if (typeof field !== "string" && typeof field !== "bigint" && !Number.isSafeInteger(field)) {
+        throw new TypeError(`the name of a field must be a string or an integer, but is ${shown(field)}`);
+      }
+      return `/${String(field).replaceAll("~", "~0").replaceAll("/", "~1")}`;
+    })
+    .join("");
+}
+
 export function encodePatch(patch: Patch): string {
   checkMembers(patch);
-  Object.entries(patch.inc ?? {}).forEach(([path, amount]) => toInt64(amount, `the increment of "${path}"`));
+  Object.entries(patch.inc ?? {}).forEach(([field, amount]) => toInt64(amount, `the increment of "${field}"`));
   const spellings = (element: Scalar) =>
     Number.isSafeInteger(element) ? [element, withDigitsOf([`${element}.0`], element)] : [element];
-  const remove = Object.entries(patch.remove ?? {}).map(([path, elements]): [string, unknown] => [
-    path,
+  const remove = Object.entries(patch.remove ?? {}).map(([field, elements]): [string, unknown] => [
+    field,
     Array.isArray(elements) ? elements.flatMap(spellings) : elements,
   ]);
   return stringifyJson(remove.length > 0 ? {...patch, remove: Object.fromEntries(remove)} : patch);
@@ -42,15 +57,15 @@ export function encodePatch(patch: Patch): string {
 export function difference(before: unknown, after: unknown): Patch {
   const unset: string[] = [];
   const replace: Record<string, unknown> = {};
-  const compare = (path: string, old: unknown, changed: unknown) => {
+  const compare = (parent: string, old: unknown, changed: unknown) => {
     if (!isObject(old) || !isObject(changed)) {
       if (old === undefined || stringifyJson(old) !== stringifyJson(changed)) {
-        replace[path] = changed;
+        replace[parent] = changed;
       }
       return;
     }
     for (const name of new Set([...Object.keys(old), ...Object.keys(changed)])) {
-      const field = `${path}/${name.replaceAll("~", "~0").replaceAll("/", "~1")}`;
+      const field = parent + path(name);
       if (Object.hasOwn(changed, name)) {
         compare(field, Object.hasOwn(old, name) ? old[name] : undefined, changed[name]);
       } else {

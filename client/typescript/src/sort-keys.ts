@@ -1,4 +1,4 @@
-import {toInt64} from "./arguments.js";
+import {shown, toInt64} from "./arguments.js";
 import {decodeUtf8, encodeUtf8} from "./bytes.js";
 import {codecs, type Codec} from "./codecs.js";
 
@@ -34,6 +34,10 @@ const longs: Codec<bigint> = fixedWidth(
 const doubles: Codec<number> = fixedWidth(
   /^[\da-f]{16}$/,
   (value) => {
+    // JavaScript programs may pass the text of a number. Anything else would silently become 0 or NaN.
+    if (typeof value !== "number" && (typeof value !== "string" || parseFloat(value) !== Number(value))) {
+      throw new TypeError(`the sort key must be a number, but is ${shown(value)}`);
+    }
     const view = new DataView(new ArrayBuffer(8));
     view.setFloat64(0, value);
     const bits = Number.isNaN(value) ? 0x7ff8n << 48n : view.getBigInt64(0);
@@ -49,15 +53,22 @@ const doubles: Codec<number> = fixedWidth(
   },
 );
 
-/** The digits below a millisecond of each decoded date, so that it still names its item. */
-const nanoseconds = new WeakMap<Date, string>();
+/** The text of each decoded date, with its digits below a millisecond, so that it still names its item. */
+const decodedTexts = new WeakMap<Date, string>();
 
 const instants: Codec<Date> = fixedWidth(
   /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{9}Z$/,
-  (date) => `${date.toISOString().slice(0, -1)}${nanoseconds.get(date) ?? "000000"}Z`,
+  (date) => {
+    const milliseconds = date.toISOString().slice(0, -1);
+    const decoded = decodedTexts.get(date);
+    return decoded?.startsWith(milliseconds) ? decoded : `${milliseconds}000000Z`;
+  },
   (text) => {
     const date = new Date(`${text.slice(0, 23)}Z`);
-    nanoseconds.set(date, text.slice(23, 29));
+    if (!text.startsWith(date.toISOString().slice(0, -1))) {
+      throw new RangeError(`the sort key ${text} is not a valid time`);
+    }
+    decodedTexts.set(date, text);
     return date;
   },
 );
@@ -71,7 +82,12 @@ function pair<A, B>(first: Codec<A>, second: Codec<B>): Codec<[A, B]> {
   const isFixed = "isFixedWidth" in first;
   return {
     contentType: codecs.bytes.contentType,
-    encode: ([a, b]) => Uint8Array.from([...leading(first, a), ...second.encode(b)]),
+    encode(parts) {
+      if (!Array.isArray(parts) || parts.length !== 2) {
+        throw new TypeError(`the sort key must be an array of two parts, but is ${shown(parts)}`);
+      }
+      return Uint8Array.from([...leading(first, parts[0]), ...second.encode(parts[1])]);
+    },
     decode(bytes) {
       const end = bytes.findIndex((byte, i) => (isFixed ? byte === UNDERSCORE : byte === 0 && bytes[i + 1] === 1));
       if (end < 0) {

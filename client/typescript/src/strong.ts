@@ -109,7 +109,7 @@ export class StrongBucket<T> {
       const exact = (changed: T) => keepDigits(this.#scope.codec, storedInReply(reply).values, changed);
       const write = (changed: T) =>
         this.put(key, exact(changed), {...options, ...kept, ttlMs: options.ttlMs ?? ttlMs()});
-      return {value, maxTries: 100, write};
+      return {value, write};
     };
     return update(this.#scope.cluster, read, updater, options.signal);
   }

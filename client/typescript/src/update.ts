@@ -1,5 +1,5 @@
 import type {Cluster} from "./cluster.js";
-import {expected} from "./errors.js";
+import {expected, type GrammeError} from "./errors.js";
 import type {Reply} from "./request.js";
 import {backoffMs, now} from "./waiting.js";
 
@@ -9,9 +9,15 @@ export type Updater<T> = (value: T | undefined) => T | Promise<T>;
 /** One read of an update, with the write that depends on it. */
 export interface UpdateStep<T> {
   value: T | undefined;
-  maxTries: number;
+  /** Writes on the condition that the key is still in the state of the read. */
   write(changed: T): Promise<unknown>;
+  /** Repeats the refused write without its condition, or throws the refusal if that would overwrite another update. */
+  writeSibling?(refusal: GrammeError): Promise<unknown>;
 }
+
+const MAX_TRIES = 100;
+const FIRST_PAUSE_MS = 4;
+const MAX_PAUSE_MS = 200;
 
 /** Reads, changes and writes. It starts again only if the write certainly had no effect (rule 7). */
 export async function update<T>(
@@ -29,11 +35,15 @@ export async function update<T>(
     } catch (thrown) {
       const error = expected(thrown);
       const isOvertaken = error.type === "conflict" || error.type === "precondition-failed";
-      if (!isOvertaken || error.outcome !== "none" || tries >= step.maxTries) {
-        throw error;
+      if (!isOvertaken || error.outcome !== "none" || tries >= MAX_TRIES) {
+        if (error.type !== "precondition-failed" || !step.writeSibling) {
+          throw error;
+        }
+        await step.writeSibling(error);
+        return changed;
       }
     }
-    await cluster.sleep(backoffMs(tries), signal);
+    await cluster.sleep(backoffMs(tries, MAX_PAUSE_MS, FIRST_PAUSE_MS), signal);
   }
 }
 

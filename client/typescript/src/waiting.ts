@@ -48,7 +48,38 @@ export async function sleep(ms: number, ...signals: (AbortSignal | undefined)[])
   removers.forEach((remove) => remove());
 }
 
-/** Returns a random pause of up to 25 ms after the first failure. The bound doubles with each further one. */
-export function backoffMs(failures: number, maxMs = 250): number {
-  return Math.random() * Math.min(maxMs, 25 * 2 ** (failures - 1));
+const BUSY_MS = 50;
+const MAX_EXTENSION_MS = 250;
+const MAX_EXTENSIONS = 2;
+
+/**
+ * Starts a timeout for I/O, and returns a function that cancels it. After a blocked event loop, timers run before the
+ * data that has arrived meanwhile is read. A timer that fires late therefore waits a little longer, if `mayHaveData`.
+ */
+export function ioTimeout(ms: number, onTimeout: () => void, mayHaveData = () => true): () => void {
+  let cancel: () => void;
+  const start = (delayMs: number, extensions: number) => {
+    const dueAt = now() + delayMs;
+    const onDue = () => {
+      const lateMs = now() - dueAt;
+      if (lateMs > BUSY_MS && extensions < MAX_EXTENSIONS && mayHaveData()) {
+        start(Math.min(lateMs, MAX_EXTENSION_MS), extensions + 1);
+      } else if (typeof setImmediate === "function" && mayHaveData()) {
+        // Node.js reads its sockets once more before it runs this.
+        const immediate = setImmediate(onTimeout);
+        cancel = () => clearImmediate(immediate);
+      } else {
+        onTimeout();
+      }
+    };
+    const timer = setTimeout(onDue, Math.min(delayMs, MAX_TIMER_MS));
+    cancel = () => clearTimeout(timer);
+  };
+  start(ms, 0);
+  return () => cancel();
+}
+
+/** Returns a random pause of up to `firstMs` after the first failure. The bound doubles with each further one. */
+export function backoffMs(failures: number, maxMs = 250, firstMs = 25): number {
+  return Math.random() * Math.min(maxMs, firstMs * 2 ** (failures - 1));
 }

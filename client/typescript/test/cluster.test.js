@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import {randomUUID} from "node:crypto";
 import {after, test} from "node:test";
-import {codecs, Gramme, sortKeys} from "gramme-client";
+import {codecs, Gramme, path, sortKeys} from "gramme-client";
 
 const db = Gramme.fromEnv();
 after(() => db.close());
@@ -141,7 +141,7 @@ test("waiters hold a lock one at a time, and a wait that runs out fails with loc
 test("an update keeps the digits of the numbers that it does not change", async () => {
   const [plain, documents] = [randomUUID(), randomUUID()];
   await db.bucket(documents).configure({siblings: "merge"});
-  const numbers = "1.0,-0,1e-400,9007199254740993.0,0.10000000000000000001";
+  const numbers = "1.0,-0,1e-400,1e400,9007199254740993.0,0.10000000000000000001";
   for (const open of [(o) => db.bucket(plain, o), (o) => db.strong(plain, o), (o) => db.bucket(documents, o)]) {
     const raw = open({codec: codecs.text});
     await raw.put("k", `{"__proto__":{"a":1.50},"b":2.0,"list":[${numbers}]}`);
@@ -164,4 +164,39 @@ test("metadata may have the name __proto__", async () => {
   const bucket = db.bucket(randomUUID());
   await bucket.put("k", 1, {metadata: {["__proto__"]: "x"}});
   assert.deepEqual(Object.entries((await bucket.get("k")).metadata), [["__proto__", "x"]]);
+});
+
+for (const siblings of ["keep", "lww", "merge"]) {
+  test(`concurrent updates are all applied with siblings=${siblings}`, async () => {
+    const bucket = db.bucket(randomUUID());
+    await bucket.configure({siblings});
+    for (const keys of [bucket, bucket.items("k")]) {
+      await Promise.all(Array.from({length: 10}, () => keys.update("n", (n = 0) => n + 1)));
+      assert.deepEqual((await keys.siblings("n")).values, [10]);
+    }
+  });
+}
+
+test("the error for siblings names its remedies", async () => {
+  const bucket = db.bucket(randomUUID());
+  await bucket.put("k", 1);
+  await bucket.put("k", 2);
+  await assert.rejects(bucket.get("k"), {type: "siblings", message: /resolve.*update\(\).*"lww"/});
+});
+
+test("a patch takes any text as the name of a field, and returns the document", async () => {
+  const carts = db.bucket(randomUUID());
+  await carts.configure({siblings: "merge"});
+  const names = ["CD/1", "~1", "~", "", "__proto__", 42];
+  const patch = {inc: Object.fromEntries(names.map((name) => [path("items", name), 1]))};
+  await carts.patch("k", patch);
+  const {value, etag} = await carts.patchAndGet("k", patch);
+  assert.deepEqual(value, {items: Object.fromEntries(names.map((name) => [name, 2]))});
+  const emptied = await carts.patchAndGet("k", {unset: [path("items")]}, {ifMatch: etag});
+  assert.deepEqual(emptied.values, (await carts.get("k")).values);
+  assert.deepEqual((await carts.patchAndGet("absent", {unset: [path("items")]})).values, []);
+});
+
+test("health reports the members of the ring", async () => {
+  assert.equal((await db.health()).nodes, 3);
 });

@@ -31,13 +31,20 @@ const valuesOf = ({values, context}) => ({values, context});
 const given = (options) => Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));
 const nothing = () => null;
 const append = (call) => (value) => (value ?? "") + call.append;
-const setFields = (call) => json(call).update(call.key, (value) => ({...value, ...call.fields}));
+const setFields = (call) =>
+  json(call)
+    .update(call.key, (value) => ({...value, ...call.fields}))
+    .then(nothing);
 const getJson = async (call) => (await json(call).get(call.key)).value;
 
-function open({client, endpoints, token, timeoutMillis, attemptTimeoutMillis, ca}) {
+function open({client, endpoints, token, tokenFile, timeoutMillis, attemptTimeoutMillis, ca}) {
   const transport = usesFetch ? {fetch} : {tls: ca && {ca: readFileSync(ca)}};
   const settings = {endpoints, token, timeoutMs: timeoutMillis, attemptTimeoutMs: attemptTimeoutMillis};
-  const opened = new Gramme({...settings, ...transport});
+  if (tokenFile) {
+    process.env.GRAMME_TOKEN_FILE = tokenFile;
+  }
+  const opened = Gramme.fromEnv({...settings, ...transport});
+  delete process.env.GRAMME_TOKEN_FILE;
   clients.set(client, {db: opened, session: opened.session()});
 }
 

@@ -3,30 +3,17 @@ import assert from "node:assert/strict";
 import {execFile} from "node:child_process";
 import {getEventListeners, once} from "node:events";
 import {mkdtempSync, readFileSync, rmSync, writeFileSync} from "node:fs";
-import http from "node:http";
 import https from "node:https";
 import net from "node:net";
 import {tmpdir} from "node:os";
 import {Duplex} from "node:stream";
 import {test} from "node:test";
 import {inspect, promisify} from "node:util";
+import {Worker} from "node:worker_threads";
 import {Gramme, GrammeError} from "gramme-client";
+import {never, NODE_HEADERS, PATIENT, problem, serve} from "./servers.js";
 
 const run = promisify(execFile);
-const PATIENT = {timeoutMs: 45_000, attemptTimeoutMs: 45_000};
-const NODE_HEADERS = {"gramme-request-id": "r", "gramme-api": "1", "gramme-since": "1"};
-
-/** Starts a server with a node's headers. The handler returns a status and a JSON body. */
-async function serve(t, handler, tls) {
-  const listener = async (request, response) => {
-    const [status, body] = await handler(request, Buffer.concat(await request.toArray()).toString());
-    response.writeHead(status, NODE_HEADERS).end(JSON.stringify(body));
-  };
-  const server = (tls ? https.createServer(tls, listener) : http.createServer(listener)).listen(0, "127.0.0.1");
-  await once(server, "listening");
-  t.after(() => server.close().closeAllConnections());
-  return `127.0.0.1:${server.address().port}`;
-}
 
 function temporaryDirectory(t) {
   const directory = mkdtempSync(`${tmpdir()}/gramme-`);
@@ -46,13 +33,6 @@ async function program(source, env) {
   const prelude = 'const {Gramme} = require("gramme-client");';
   return (await run(process.execPath, ["-e", prelude + source], {env, timeout: 120_000})).stdout.trim();
 }
-
-const never = () => new Promise(() => {});
-const problem = (type, outcome, retryable) => ({type: `https://gramme.io/problems/${type}`, outcome, retryable});
-
-test("require and import load the same classes", async () => {
-  assert.equal(await program('import("gramme-client").then((m) => console.log(m.Gramme === Gramme))', {}), "true");
-});
 
 test("a process exits although its client is open and holds a lease, and ignores proxy variables", async (t) => {
   const env = {
@@ -90,7 +70,7 @@ test("an empty or missing token file is an error that names its path", async (t)
 
 test("a refused token names its option and its variable", async (t) => {
   const db = new Gramme({endpoints: await serve(t, () => [401, problem("unauthenticated", "none")]), ...PATIENT});
-  await assert.rejects(db.bucket("b").get("k"), /option token.*GRAMME_TOKEN/);
+  await assert.rejects(db.bucket("b").get("k"), /check the option token.*GRAMME_TOKEN_FILE/);
 });
 
 test("a TLS handshake with a plain server has no effect, and suggests http://", async (t) => {
@@ -241,4 +221,134 @@ test("a batch reads a session's write that followed the creation of its operatio
   await db.batch([op.put("k", 1)]);
   await db.batch([get]);
   assert.equal(readAfter, "written");
+});
+
+/** Starts a server in another thread. It sends the last part of each response at `respondWhileBlocked`. */
+async function serveInThread(t, first, last) {
+  const state = new Int32Array(new SharedArrayBuffer(4));
+  const source = `
+    const {parentPort, workerData: {state, headers, first, last}} = require("node:worker_threads");
+    const server = require("node:http").createServer((request, response) => {
+      response.writeHead(200, headers).write(first, () => {
+        parentPort.postMessage("received");
+        Atomics.wait(state, 0, 0);
+        response.end(last, () => (Atomics.store(state, 0, 2), Atomics.notify(state, 0)));
+      });
+    }).listen(0, "127.0.0.1", () => parentPort.postMessage(server.address().port));`;
+  const worker = new Worker(source, {eval: true, workerData: {state, headers: NODE_HEADERS, first, last}});
+  t.after(() => worker.terminate());
+  const [port] = await once(worker, "message");
+  const [started, cleared] = ["setTimeout", "clearTimeout"].map((name) => t.mock.method(globalThis, name).mock);
+  return {
+    endpoints: `127.0.0.1:${port}`,
+    received: once(worker, "message"),
+    /** Blocks this thread until the response has arrived, and then runs the timers of the next ten minutes. */
+    respondWhileBlocked() {
+      Atomics.store(state, 0, 1);
+      Atomics.notify(state, 0);
+      Atomics.wait(state, 0, 1);
+      const later = performance.now() + 600_000;
+      t.mock.method(performance, "now", () => later);
+      const isPending = (timer) => !cleared.calls.some((call) => call.arguments[0] === timer);
+      const due = started.calls.filter((call) => call.arguments[1] >= 45_000 && isPending(call.result));
+      assert.equal(due.length, 1);
+      const [action, , ...values] = due[0].arguments;
+      clearTimeout(due[0].result);
+      action(...values);
+    },
+  };
+}
+
+test("a response that arrives while the event loop is blocked is not a timeout", async (t) => {
+  const {endpoints, received, respondWhileBlocked} = await serveInThread(t, "4", "2");
+  const read = new Gramme({endpoints, ...PATIENT}).bucket("b").get("k");
+  await received;
+  respondWhileBlocked();
+  assert.equal((await read).value, 42);
+});
+
+test("a page that arrives while the event loop is blocked does not break the feed", async (t) => {
+  const page = (cursor) => `${JSON.stringify({type: "cursor", cursor, behindMillis: 0, silent: []})}\n`;
+  const {endpoints, respondWhileBlocked} = await serveInThread(t, page("1"), page("2"));
+  const db = new Gramme({endpoints, ...PATIENT});
+  t.after(() => db.close());
+  const feed = db.bucket("b").changes({heartbeatMs: 60_000, onRetry: assert.ifError});
+  await feed.next();
+  const next = feed.next();
+  await new Promise(setImmediate);
+  respondWhileBlocked();
+  assert.equal((await next).value.cursor, "2");
+});
+
+test("close finishes a release that nobody awaits", async (t) => {
+  const methods = [];
+  const db = new Gramme({
+    endpoints: await serve(t, ({method}) => (methods.push(method), [200, {token: "7"}])),
+    ...PATIENT,
+  });
+  const release = (await db.lock("b", "k", {ttlMs: 3e6})).release();
+  await db.close();
+  await release;
+  assert.deepEqual(methods, ["HEAD", "POST", "DELETE"]);
+});
+
+for (const type of ["cancelled", "closed"]) {
+  test(`close releases the grant of an acquire in flight that ends as ${type}`, async (t) => {
+    const controller = new AbortController();
+    const methods = [];
+    let closed;
+    const endpoints = await serve(t, async ({method}) => {
+      methods.push(method);
+      if (method === "POST") {
+        if (type === "cancelled") {
+          controller.abort();
+        }
+        closed = db.close();
+        await acquire.catch(() => {});
+      }
+      return [200, {token: "7"}];
+    });
+    const db = new Gramme({endpoints, ...PATIENT});
+    const acquire = db.lock("b", "k", {ttlMs: 3e6, signal: controller.signal});
+    await assert.rejects(acquire, {type, outcome: "unknown"});
+    await closed;
+    assert.deepEqual(methods, ["HEAD", "POST", "DELETE"]);
+  });
+}
+
+test("a failed release can be repeated", async (t) => {
+  const failures = [[503, problem("unavailable", "none")]];
+  const endpoints = await serve(t, ({method}) => (method === "DELETE" && failures.pop()) || [200, {token: "7"}]);
+  const lease = await new Gramme({endpoints, ...PATIENT}).lock("b", "k", {ttlMs: 3e6});
+  await assert.rejects(lease.release(), {type: "unavailable"});
+  await lease.release();
+});
+
+test("health counts the live members, and fails if no node responds", async (t) => {
+  const members = [{state: "alive"}, {state: "dead"}, {state: "alive"}];
+  const db = new Gramme({endpoints: await serve(t, () => [200, {members}]), ...PATIENT});
+  assert.deepEqual(await db.health(), {nodes: 3, alive: 2});
+  const endpoints = await serve(t, (request) => (request.socket.destroy(), never()));
+  await assert.rejects(new Gramme({endpoints, maxAttempts: 1, ...PATIENT}).health(), {type: "transport"});
+});
+
+test("a feed outlives the revocation of its token only if the token has been rotated", async (t) => {
+  const tokens = [];
+  const lines = [
+    {type: "cursor", cursor: "1", silent: []},
+    {type: "error", problem: {...problem("unauthorized", "none"), status: 401}},
+  ];
+  const send = async (_url, {headers}) => {
+    tokens.push(headers.authorization);
+    return new Response(lines.map((line) => `${JSON.stringify(line)}\n`).join(""), {headers: NODE_HEADERS});
+  };
+  let token = "old";
+  const db = new Gramme({endpoints: "127.0.0.1", token: () => token, fetch: send, ...PATIENT});
+  t.after(() => db.close());
+  const feed = db.bucket("b").changes();
+  await feed.next();
+  token = "new";
+  await feed.next();
+  await assert.rejects(feed.next(), {type: "unauthorized"});
+  assert.deepEqual(tokens, ["Bearer old", "Bearer new"]);
 });

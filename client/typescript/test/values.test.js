@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import {test} from "node:test";
-import {codecs, Gramme, parseJson, sortKeys, stringifyJson} from "gramme-client";
+import {codecs, Gramme, parseJson, path, sortKeys, stringifyJson} from "gramme-client";
 
 const text = (bytes) => Buffer.from(bytes).toString("latin1");
 
@@ -61,6 +61,9 @@ test("invalid arguments fail before any request", async (t) => {
     [() => bucket.put("k", 1, {ttl: 5}), /unknown option "ttl".*ttlMs/],
     [() => bucket.put("k", 1, {ttlMs: 0}), /ttlMs must be a positive number/],
     [() => bucket.put("k", 1, {metadata: {a: "b\r\nc: d"}}), /gramme-meta-a/],
+    [() => bucket.put("k", 1, {metadata: {By: "a", by: "b"}}), /"By" and "by" differ only in case/],
+    [() => strong.op.put("k", 1, {metadata: {By: "a", by: "b"}}), /"By" and "by" differ only in case/],
+    [() => path("items", undefined), /name of a field.*undefined/],
     [() => bucket.get(7), /key must be a string/],
     [() => bucket.delete("k"), /needs the context/],
     [() => bucket.items("k").clear({to: ""}), /must not be empty/],
