@@ -1,52 +1,96 @@
 import type {Operation} from "./batch.js";
 import type {Bucket} from "./bucket.js";
+import {encodeUtf8, isWellFormed, sha256, type Name} from "./bytes.js";
 import type {Gramme} from "./client.js";
 import {codecs} from "./codecs.js";
+import {GrammeError} from "./errors.js";
+import {siblingsCheck} from "./siblings-check.js";
+
+const MAX_KEY_BYTES = 1024;
+const MAX_TTL_MS = 20 * 365 * 86_400_000;
+const MAX_STALE_KEYS = 10_000;
+/** Precedes the hash in a name. UTF-8 never has this byte, so no other key has that name. */
+const HASHED = 0xff;
+
+/** The place of one of Keyv's keys. */
+interface Slot {
+  /** The namespace and the key. */
+  id: string;
+  name: Name;
+  /** Precedes the stored value. Under a hashed name, it is a line with the key in JSON, for the iterator. */
+  header: string;
+}
 
 /**
- * A store for Keyv 5, in a bucket with `siblings: "lww"`. Give each Keyv its own store, because Keyv sets the store's
- * namespace. The stores can share a client and a bucket; `disconnect` leaves the client open.
+ * A store for Keyv 5 and 6, in a bucket with `siblings: "lww"`. Give each Keyv its own store, because Keyv sets the
+ * store's namespace. The stores can share a client and a bucket; `disconnect` leaves the client open.
  */
 export class KeyvGramme {
-  /** Keyv offers `iterator()` only if the store names one of the dialects that Keyv knows. */
+  /** Keyv 5 offers `iterator()` only if the store names one of the dialects that Keyv knows. */
   opts: Record<string, unknown> = {dialect: "etcd"};
-  /** Is set by Keyv. Keys are stored as `NAMESPACE/KEY`. */
+  /** Is set by Keyv. Keys are stored as `NAMESPACE/KEY`, with a hash in place of a key that is too long. */
   namespace?: string | undefined;
   readonly #client: Gramme;
-  readonly #name: string;
   readonly #bucket: Bucket<string>;
-  #checked: Promise<void> | undefined;
+  /** In any other bucket, each `set` would add a sibling. */
+  readonly #requireLastWriteWins: () => Promise<void>;
+  /** The ids of the keys that may have an outdated value, because their deletion has failed. */
+  readonly #stale = new Set<string>();
+  readonly #errorListeners: ((error: unknown) => void)[] = [];
 
   constructor(client: Gramme, bucket = "keyv") {
     this.#client = client;
-    this.#name = bucket;
     this.#bucket = client.bucket(bucket, {codec: codecs.text});
+    this.#requireLastWriteWins = siblingsCheck(this.#bucket, bucket, "lww");
   }
 
   /** Returns the serialised value. */
   async get<Value>(key: string): Promise<Value | undefined> {
-    return (await this.#bucket.get(this.#key(key))).value as Value | undefined;
+    const [slot] = (await this.#readable([key])) as [Slot];
+    return (await this.#bucket.get(slot.name)).value?.slice(slot.header.length) as Value | undefined;
   }
 
   /** Reads the keys in one batch. */
   async getMany<Value>(keys: string[]): Promise<(Value | undefined)[]> {
-    const entries = await this.#all(keys.map((key) => this.#bucket.op.get(this.#key(key))));
-    return entries.map((entry) => entry.value as Value | undefined);
+    const slots = await this.#readable(keys);
+    const entries = await this.#all(slots.map(({name}) => this.#bucket.op.get(name)));
+    return slots.map(({header}, i) => entries[i]?.value?.slice(header.length) as Value | undefined);
   }
 
-  /** Stores a serialised value, which the cluster removes after `ttl` milliseconds. */
+  /** Returns whether the key has a value. */
+  async has(key: string): Promise<boolean> {
+    return (await this.hasMany([key])).includes(true);
+  }
+
+  /** Returns whether each key has a value. A failure goes to Keyv's `error` event, and the keys count as absent. */
+  async hasMany(keys: string[]): Promise<boolean[]> {
+    try {
+      return (await this.getMany(keys)).map((value) => value !== undefined);
+    } catch (error) {
+      // Keyv 5 catches the errors of a store's get, but not those of its has.
+      if (this.#errorListeners.length === 0) {
+        throw error;
+      }
+      this.#errorListeners.forEach((listener) => listener(error));
+      return keys.map(() => false);
+    }
+  }
+
+  /** Stores a serialised value, which the cluster removes after `ttl` milliseconds. A failure deletes the old value. */
   async set(key: string, value: string, ttl?: number): Promise<boolean> {
-    const name = this.#key(key);
-    await this.#requireLastWriteWins();
-    await this.#bucket.put(name, value, {ttlMs: ttlOf(ttl)});
+    const [slot] = (await this.#slots([key])) as [Slot];
+    await this.#replace([slot], () => this.#bucket.put(slot.name, withHeader(slot, value), {ttlMs: ttlOf(ttl)}));
     return true;
   }
 
-  /** Stores the values in one batch. */
+  /** Stores the values in one batch. A failure deletes all of its keys. */
   async setMany(entries: {key: string; value: string; ttl?: number}[]): Promise<void> {
-    const puts = entries.map(({key, value, ttl}) => this.#bucket.op.put(this.#key(key), value, {ttlMs: ttlOf(ttl)}));
-    await this.#requireLastWriteWins();
-    await this.#all(puts);
+    const slots = await this.#slots(entries.map(({key}) => key));
+    const put = ({value, ttl}: (typeof entries)[number], i: number) => {
+      const slot = slots[i] as Slot;
+      return this.#bucket.op.put(slot.name, withHeader(slot, value), {ttlMs: ttlOf(ttl)});
+    };
+    await this.#replace(slots, () => this.#all(entries.map(put)));
   }
 
   /** Deletes a key, and returns whether it existed. */
@@ -56,52 +100,98 @@ export class KeyvGramme {
 
   /** Deletes the keys, and returns whether any of them existed. */
   async deleteMany(keys: string[]): Promise<boolean> {
-    const {op} = this.#bucket;
-    const names = keys.map((key) => this.#key(key));
-    const entries = await this.#all(names.map((name) => op.get(name)));
-    const deletes = entries.flatMap(({values, context}, i) =>
-      values.length > 0 ? [op.delete(names[i] as string, {context})] : [],
-    );
-    await this.#all(deletes);
-    return deletes.length > 0;
+    return this.#delete(await this.#slots(keys));
   }
 
   /** Deletes the keys of this namespace. */
   async clear(): Promise<void> {
-    await this.#bucket.clear({prefix: this.#key("")});
+    await this.#bucket.clear({prefix: this.#prefix()});
   }
 
   /** Iterates over the keys of this namespace with their serialised values, in no order. */
   async *iterator<Value>(): AsyncGenerator<[string, Awaited<Value>], void> {
-    const prefix = this.#key("");
-    for await (const {key, value} of this.#bucket.entries({prefix})) {
-      if (typeof key === "string") {
-        yield [key.slice(prefix.length), value as Awaited<Value>];
+    const prefix = this.#prefix();
+    for await (const {key: name, value = ""} of this.#bucket.entries({prefix})) {
+      const start = typeof name === "string" ? 0 : value.indexOf("\n") + 1;
+      const key = typeof name === "string" ? name.slice(prefix.length) : (JSON.parse(value.slice(0, start)) as string);
+      if (!this.#stale.has(prefix + key)) {
+        yield [key, value.slice(start) as Awaited<Value>];
       }
     }
   }
 
-  /** Keyv listens for the errors of a connection. This store has none: each call reports its own. */
-  on(): this {
+  /** Keyv listens for `error`. Only `has` and `hasMany` emit it; the other calls throw. */
+  on(event?: string, listener?: (error: unknown) => void): this {
+    if (event === "error" && listener) {
+      this.#errorListeners.push(listener);
+    }
     return this;
   }
 
-  #key(key: string): string {
-    return `${encodeURIComponent(this.namespace ?? "")}/${key}`;
+  #prefix(): string {
+    return `${encodeURIComponent(this.namespace ?? "")}/`;
   }
 
-  /** In any other bucket, each `set` would add a sibling. A failed check is repeated by the next write. */
-  #requireLastWriteWins(): Promise<void> {
-    const check = async () => {
-      if ((await this.#bucket.settings()).siblings !== "lww") {
-        const remedy = `configure({siblings: "lww"}) on an unused bucket`;
-        throw new TypeError(`the bucket ${JSON.stringify(this.#name)} is not last-writer-wins; call ${remedy}`);
+  #slots(keys: string[]): Promise<Slot[]> {
+    const prefix = this.#prefix();
+    return Promise.all(
+      keys.map(async (key) => {
+        const id = prefix + key;
+        if (isWellFormed(id) && encodeUtf8(id).length <= MAX_KEY_BYTES) {
+          return {id, name: id, header: ""};
+        }
+        const header = `${JSON.stringify(key)}\n`;
+        return {id, name: Uint8Array.of(...encodeUtf8(prefix), HASHED, ...encodeUtf8(await sha256(header))), header};
+      }),
+    );
+  }
+
+  /** Completes the failed deletions among the keys of a read. */
+  async #readable(keys: string[]): Promise<Slot[]> {
+    const slots = await this.#slots(keys);
+    const stale = slots.filter(({id}) => this.#stale.has(id));
+    if (stale.length > 0) {
+      await this.#delete(stale);
+    }
+    return slots;
+  }
+
+  async #replace(slots: Slot[], write: () => Promise<unknown>): Promise<void> {
+    let isCache = false;
+    try {
+      await this.#requireLastWriteWins();
+      isCache = true;
+      await write();
+      slots.forEach(({id}) => this.#stale.delete(id));
+    } catch (error) {
+      // A bucket that has failed the check may hold other data.
+      if (isCache || error instanceof GrammeError) {
+        await this.#delete(slots).catch(() => undefined);
       }
-    };
-    return (this.#checked ??= check().catch((error: unknown) => {
-      this.#checked = undefined;
       throw error;
-    }));
+    }
+  }
+
+  async #delete(slots: Slot[]): Promise<boolean> {
+    const {op} = this.#bucket;
+    try {
+      const entries = await this.#all(slots.map(({name}) => op.get(name)));
+      const deletes = entries.flatMap(({values, context}, i) =>
+        values.length > 0 ? [op.delete((slots[i] as Slot).name, {context})] : [],
+      );
+      await this.#all(deletes);
+      slots.forEach(({id}) => this.#stale.delete(id));
+      return deletes.length > 0;
+    } catch (error) {
+      slots.forEach(({id}) => this.#stale.add(id));
+      for (const oldest of this.#stale) {
+        if (this.#stale.size <= MAX_STALE_KEYS) {
+          break;
+        }
+        this.#stale.delete(oldest);
+      }
+      throw error;
+    }
   }
 
   async #all<R>(operations: Operation<R>[]): Promise<R[]> {
@@ -114,7 +204,12 @@ export class KeyvGramme {
   }
 }
 
-/** For Keyv, 0 means no expiry, and a negative TTL has already passed. */
+/** Leaves a value that is not a string to the codec, which refuses it. */
+function withHeader({header}: Slot, value: string): string {
+  return typeof value === "string" ? header + value : value;
+}
+
+/** For Keyv, 0 means no expiry, and a negative TTL has already passed. Keyv itself applies a TTL that is too long. */
 function ttlOf(ttl: number | undefined): number | undefined {
-  return ttl && ttl !== Infinity ? Math.max(1, ttl) : undefined;
+  return ttl && ttl <= MAX_TTL_MS ? Math.max(1, ttl) : undefined;
 }
