@@ -16,6 +16,7 @@ export default [
       ],
     },
   },
+  {files: ["src/express-session.ts"], rules: {"@typescript-eslint/no-restricted-imports": "off"}},
   {files: ["**/*.js"], languageOptions: {globals: globals.node}},
   {
     linterOptions: {reportUnusedDisableDirectives: "error"},

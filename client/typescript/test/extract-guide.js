@@ -4,7 +4,7 @@ import {mkdirSync, readFileSync, writeFileSync} from "node:fs";
 
 const [guide, directory] = process.argv.slice(2);
 const blocks = [...readFileSync(guide, "utf8").matchAll(/^```ts\n(.*?)^```/gms)].map((match) => match[1]);
-const portable = blocks.filter((block) => !block.includes("keyv"));
+const portable = blocks.filter((block) => !block.includes("gramme-client/"));
 
 const same = `function same(actual: unknown, expected: unknown) {
   if (JSON.stringify(actual) !== JSON.stringify(expected)) throw new Error(JSON.stringify({actual, expected}));
@@ -13,6 +13,7 @@ const checks = `
 same(cart, ["apple", "pear"]);
 same(alice.status === "fulfilled" && alice.value.value, cart);
 same(byAnn.map((row) => row.key), ["42"]);
+same([Object.keys((post.value as any).clicks), health.nodes], [["/pricing"], 3]);
 same(newestFirst, ["message 10", "message 9"]);
 same((await db.strong<{orders: number}>("reports").get("daily")).value?.orders, Number(orderId));
 same(outcome, "none");
