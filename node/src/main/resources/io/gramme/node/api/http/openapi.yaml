@@ -3011,7 +3011,7 @@ components:
       properties:
         state: {type: string, enum: ["off", "on", stopped], description: "`off` means that backups were never on."}
         time: {type: integer, format: int64}
-        location: {type: string}
+        location: {type: string, description: "May end in ` #ID`, which tells stores of the same name apart."}
         agent: {type: string, description: The id of the active agent.}
         agentSilentMillis: {type: integer, format: int64, description: The age of the last report.}
         generation: {type: string}
@@ -3023,6 +3023,15 @@ components:
         problem: {type: string, description: The agent's current problem.}
         damaged: {type: array, items: {type: string}, description: The objects at which a verification failed.}
         damage: {type: string, description: What that verification reported.}
+        laggingRegions:
+          type: array
+          description: The regions whose writes are over ten seconds behind in the home region, and thus in the backup.
+          items:
+            type: object
+            required: [name]
+            properties:
+              name: {type: string}
+              lagMillis: {type: integer, format: int64, description: Absent if the lag is unknown.}
         pendingNodes: {type: array, items: {type: string}, description: "After a change, the nodes that have not received it yet."}
     BackupTokens:
       type: object

@@ -57,9 +57,13 @@ class RegionHealthTest {
                         .has("us"));
         assertThat(other.get("/v1/admin/backup/source").json().path("members").asInt())
                 .isEqualTo(2);
+        assertThat(home.get("/v1/admin/backup").json().has("laggingRegions")).isFalse();
         fixture.cut("us");
         fixture.run(Duration.ofSeconds(25));
 
+        JsonNode lagging = home.get("/v1/admin/backup").json().path("laggingRegions");
+        assertThat(lagging.findValuesAsText("name")).containsExactly("us");
+        assertThat(lagging.path(0).path("lagMillis").asLong()).isGreaterThan(10_000);
         assertThat(home.get("/v1/admin/backup/source").status()).isEqualTo(200);
         Response reported = home.send("PUT", "/v1/admin/backup/progress", "{\"location\":\"/b\"}");
         assertThat(reported.json().path("pendingNodes")).hasSize(3);

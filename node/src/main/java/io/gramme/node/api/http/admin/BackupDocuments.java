@@ -24,9 +24,11 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The JSON documents that a node exchanges with backup agents. A method that accepts a document throws {@link
@@ -36,6 +38,7 @@ public final class BackupDocuments {
     private static final int MAX_LIST_SIZE = 20;
     private static final int MAX_NAME_LENGTH = 200;
     private static final int MAX_TEXT_LENGTH = 1_000;
+    private static final long NOTABLE_LAG_MILLIS = 10_000;
     /** The end of the year 9999. */
     private static final long MAX_TIME_MILLIS = 253_402_300_799_999L;
 
@@ -80,7 +83,24 @@ public final class BackupDocuments {
         putIfPresent(json, "problem", report.problem());
         status.damagedObjects().forEach(json.putArray("damaged")::add);
         putIfPresent(json, "damage", status.damageDetail());
+        forEachRegionLag((region, lag) -> {
+            if (lag != null && lag.millis() > NOTABLE_LAG_MILLIS) {
+                json.withArray("laggingRegions").addObject().put("name", region).put("lagMillis", lag.millis());
+            } else if (lag == null || lag.partial()) {
+                json.withArray("laggingRegions").addObject().put("name", region);
+            }
+        });
         return json;
+    }
+
+    /** The backup copies the home region, so it lacks the writes that the others have not passed on. */
+    private void forEachRegionLag(BiConsumer<String, @Nullable RegionLag> action) {
+        int home = ring().regions().home().id();
+        for (Region region : ring().regions().all()) {
+            if (region.id() != home) {
+                action.accept(region.name(), sources.regions.get().lag(region.id(), home));
+            }
+        }
     }
 
     private static void putIfPresent(ObjectNode json, String name, String text) {
@@ -146,12 +166,11 @@ public final class BackupDocuments {
         });
         json.putObject("tokens").put("encoded", Base64.getEncoder().encodeToString(sources.tokens.export()));
         ObjectNode lags = json.putObject("regionLagMillis");
-        for (Region region : ring.regions().all()) {
-            RegionLag lag = region.id() == home ? null : sources.regions.get().lag(region.id(), home);
+        forEachRegionLag((region, lag) -> {
             if (lag != null && !lag.partial()) {
-                lags.put(region.name(), lag.millis());
+                lags.put(region, lag.millis());
             }
-        }
+        });
         json.set("backup", status());
         return json;
     }
