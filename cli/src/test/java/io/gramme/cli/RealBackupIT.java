@@ -71,6 +71,7 @@ class RealBackupIT {
             assertThat(run("token", "list").path("tokens")).isEmpty();
             assertThat(run("backup", "start").path("pid")).isEqualTo(started.path("pid"));
             awaitInBackup(key, "copied");
+            started = startWithRenewedCredentials(started);
             run("backup", "restore", "empty", "--latest", "--into", "copy", "--yes");
             assertThat(send(nodes, CliRequest.get("/v1/indexes/copy")).toString())
                     .contains("by-city", "/city");
@@ -99,6 +100,27 @@ class RealBackupIT {
             assertThat(ProcessStatus.isRunning(resumed)).isFalse();
             run("backup", "verify", "--from", dir.resolve("offsite").toString(), "-e", ClosedPort.ADDRESS);
         }
+    }
+
+    private JsonNode startWithRenewedCredentials(JsonNode started) throws IOException {
+        ProcessBuilder start = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-Dgramme.home=" + System.getProperty("gramme.home"),
+                        "-Dgramme.dir=" + System.getProperty("gramme.dir"),
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Gramme.class.getName(),
+                        "backup",
+                        "start",
+                        "--output=json")
+                .redirectError(ProcessBuilder.Redirect.DISCARD);
+        start.environment().put("AWS_ACCESS_KEY_ID", "renewed");
+        JsonNode restarted = Json.read(start.start().getInputStream().readAllBytes());
+        assertThat(restarted.path("pid").asLong())
+                .isPositive()
+                .isNotEqualTo(started.path("pid").asLong());
+        return restarted;
     }
 
     private void awaitInBackup(Path keyFile, String key) throws IOException {

@@ -181,7 +181,18 @@ public final class Catalog {
                 reason + "; " + rangesOf(examine(object -> false)).describe());
     }
 
-    /** The last mark of the newest restorable generation. It reads one commit, and so does not notice damage. */
+    /** The time of the first commit that can be read, or {@link Long#MAX_VALUE}. No earlier time is restorable. */
+    public long oldestMillis() throws IOException {
+        for (String name : repository.generations()) {
+            Commit first = repository.firstCommit(name);
+            if (first != null) {
+                return first.at();
+            }
+        }
+        return Long.MAX_VALUE;
+    }
+
+    /** The last readable mark of the newest restorable generation. It does not notice damage, and skips what it cannot read. */
     public Commit.Mark newestMark() throws IOException {
         for (String name : newestFirst()) {
             Commit commit = repository.newestCommit(name);

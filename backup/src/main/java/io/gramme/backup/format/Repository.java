@@ -128,12 +128,17 @@ public final class Repository {
 
     /** Switches to a rotated key, unless it lacks one that this or another agent has used. */
     public void useKey(BackupKey rotated) throws IOException {
+        requireUsedKey(rotated);
         open(store, rotated, downloads).requireNewestKey();
         synchronized (this) {
-            if (lastUsedKey != null && !rotated.opensObjectsOf(lastUsedKey)) {
-                throw lacksKey("the agent's newest objects");
-            }
+            requireUsedKey(rotated);
             key = rotated;
+        }
+    }
+
+    private synchronized void requireUsedKey(BackupKey rotated) throws BackupException {
+        if (lastUsedKey != null && !rotated.opensObjectsOf(lastUsedKey)) {
+            throw lacksKey("the agent's newest objects");
         }
     }
 

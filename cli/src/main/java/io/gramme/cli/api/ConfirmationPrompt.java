@@ -31,6 +31,15 @@ public final class ConfirmationPrompt {
         }
     }
 
+    /** Like {@link #get}, but only warns unless there is a terminal, so that scripts keep working. */
+    public static void getOnTerminal(CliContext cli, String warning, String question, String action) {
+        if (Boolean.getBoolean("gramme.inTerminal") && !cli.yes) {
+            get(cli, warning, question, action);
+        } else {
+            cli.console().warn(warning);
+        }
+    }
+
     private static boolean promptYesNo(CliContext cli, String question) {
         cli.console().err().print(question + " [y/N] ");
         cli.console().err().flush();

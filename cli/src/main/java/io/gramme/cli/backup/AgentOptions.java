@@ -1,6 +1,10 @@
 package io.gramme.cli.backup;
 
 import io.gramme.backup.agent.AgentSettings;
+import io.gramme.backup.catalog.Catalog;
+import io.gramme.backup.format.Repository;
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.ConfirmationPrompt;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.common.text.Units;
@@ -45,6 +49,12 @@ final class AgentOptions {
     }
 
     static long keepMillis(String text) {
+        if (text.matches("[^a-zA-Z]+M\\s*")) {
+            throw new CommandFailure(
+                    ExitCodes.USAGE,
+                    "--keep " + text.strip() + " could mean months or minutes",
+                    "give days, such as 180d, or write minutes as min");
+        }
         String reason = "it would keep nothing";
         try {
             long millis = text.strip().equalsIgnoreCase(FOREVER) ? AgentSettings.FOREVER : Units.parseMillis(text);
@@ -56,6 +66,32 @@ final class AgentOptions {
         }
         throw new CommandFailure(
                 ExitCodes.USAGE, "--keep " + text + " is invalid: " + reason, "give a period such as 14d, or forever");
+    }
+
+    /**
+     * Shows what a shorter retention deletes, and asks on a terminal.
+     *
+     * @param previous {@code null} if the backup's retention is not known on this machine
+     */
+    static void confirmKeep(CliContext cli, Repository repository, @Nullable String previous, String keep)
+            throws IOException {
+        long millis = keepMillis(keep);
+        if (millis >= (previous == null ? AgentSettings.FOREVER : keepMillis(previous))) {
+            return;
+        }
+        long fromMillis = new Catalog(repository).oldestMillis();
+        long untilMillis = System.currentTimeMillis() - millis;
+        if (previous != null || fromMillis < untilMillis) {
+            String loss = fromMillis < untilMillis
+                    ? "the agent may delete the restorable times from " + BackupReport.formatTime(fromMillis) + " to "
+                            + BackupReport.formatTime(untilMillis)
+                    : "no restorable time is that old yet";
+            ConfirmationPrompt.getOnTerminal(
+                    cli,
+                    (previous == null ? "--keep is " : "--keep falls from " + previous + " to ") + keep + "; " + loss,
+                    "keep only " + keep + "?",
+                    "to keep only " + keep);
+        }
     }
 
     static void requireKeyOutside(String location, Path keyFile) throws IOException {

@@ -5,15 +5,18 @@ import io.gramme.backup.agent.Agent;
 import io.gramme.backup.agent.AgentPorts;
 import io.gramme.backup.agent.AgentSettings;
 import io.gramme.backup.agent.Home;
+import io.gramme.backup.format.BackupException;
 import io.gramme.backup.format.BackupKey;
 import io.gramme.backup.format.Repository;
 import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutorService;
@@ -21,6 +24,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -30,8 +34,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class AgentShell implements AgentPorts {
     private static final long TICK_MILLIS = 100;
-    private static final long KEY_CHECK_MILLIS = 5_000;
-    private static final long LAST_COMMIT_MILLIS = 7_000;
     private static final long LAST_REPORT_MILLIS = 2_000;
     private static final int STORE_THREADS = 4;
     private static final int MAX_QUEUED_REPORTS = 4;
@@ -57,7 +59,7 @@ final class AgentShell implements AgentPorts {
     private volatile boolean stopRequested;
     private volatile @Nullable Throwable crash;
     private String keyInUse = "";
-    private String keyFailure = "";
+    private @Nullable String keyProblem;
     private String reportFailure = "";
     private long keyCheckMillis;
 
@@ -71,26 +73,33 @@ final class AgentShell implements AgentPorts {
         stopRequested = true;
     }
 
-    /** Returns after {@link #requestStop} or an interrupt. */
+    /**
+     * Returns after {@link #requestStop} or an interrupt.
+     *
+     * @throws CommandFailure if the last commit does not finish in time
+     */
     void runAgent(Repository repository, AgentSettings settings, Path keyFile) throws InterruptedException {
         Agent agent = new Agent(this, repository, settings);
         keyCheckMillis = monotonicMillis();
         try {
             while (!stopRequested) {
-                checkKey(repository, keyFile);
+                if (monotonicMillis() >= keyCheckMillis) {
+                    checkKey(agent, repository, keyFile, settings.commitMillis() / 2);
+                }
                 tick(agent);
             }
             agent.stop();
-            long deadlineMillis = monotonicMillis() + LAST_COMMIT_MILLIS;
+            long deadlineMillis = monotonicMillis() + settings.commitMillis() * 7 / 10;
             while (!agent.hasStopped() && monotonicMillis() < deadlineMillis) {
                 tick(agent);
             }
+            String unsaved = agent.abandon();
             reports.shutdown();
             reports.awaitTermination(LAST_REPORT_MILLIS, TimeUnit.MILLISECONDS);
-            log(
-                    agent.hasStopped()
-                            ? "Stopped."
-                            : "Stopped before the last commit; the next agent repeats its changes.");
+            if (unsaved != null) {
+                throw new CommandFailure(ExitCodes.ERROR, unsaved, "run an agent again, which continues from there");
+            }
+            log("Stopped.");
         } finally {
             feeds.forEach(FeedReader::close);
             List.of(polls, storeTasks, reports).forEach(ExecutorService::shutdownNow);
@@ -116,10 +125,8 @@ final class AgentShell implements AgentPorts {
         }
     }
 
-    private void checkKey(Repository repository, Path keyFile) {
-        if (monotonicMillis() < keyCheckMillis) {
-            return;
-        }
+    /** A failure of the store decides nothing about the key file, unlike a refusal. */
+    private void checkKey(Agent agent, Repository repository, Path keyFile, long intervalMillis) {
         keyCheckMillis = Long.MAX_VALUE;
         String previous = keyInUse;
         StoreTask<String> task = () -> {
@@ -129,18 +136,23 @@ final class AgentShell implements AgentPorts {
             }
             return key.format();
         };
-        run(task, key -> onKeyChecked(key, ""), failure -> onKeyChecked(previous, "" + failure.getMessage()));
-    }
-
-    private void onKeyChecked(String key, String failure) {
-        if (!keyInUse.isEmpty() && !key.equals(keyInUse)) {
-            log("Switched to the rotated key.");
-        } else if (!failure.isEmpty() && !failure.equals(keyFailure)) {
-            log("Keeping the previous key: " + failure);
-        }
-        keyInUse = key;
-        keyFailure = failure;
-        keyCheckMillis = monotonicMillis() + KEY_CHECK_MILLIS;
+        BiConsumer<String, @Nullable String> onChecked = (key, problem) -> {
+            if (!keyInUse.isEmpty() && !key.equals(keyInUse)) {
+                log("Switched to the rotated key.");
+            }
+            if (!Objects.equals(problem, keyProblem)) {
+                log(problem == null ? "The key file opens the backup again." : "Keeping the previous key: " + problem);
+                agent.onKeyFileChecked(problem);
+            }
+            keyInUse = key;
+            keyProblem = problem;
+            keyCheckMillis = monotonicMillis() + intervalMillis;
+        };
+        run(
+                task,
+                key -> onChecked.accept(key, null),
+                failure -> onChecked.accept(
+                        previous, failure instanceof BackupException ? failure.getMessage() : keyProblem));
     }
 
     private Thread newThread(Runnable task) {

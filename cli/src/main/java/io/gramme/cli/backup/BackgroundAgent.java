@@ -8,15 +8,21 @@ import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.TargetCluster;
 import io.gramme.cli.command.CliDirectory;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.command.PrivateFiles;
 import io.gramme.cli.command.ShellQuoting;
 import io.gramme.cli.local.ManagedNodeDirectory;
 import io.gramme.cli.local.SavedBackup;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
 import java.util.stream.Collectors;
 
 /** The {@code gramme backup run} process that {@code start} launches with the saved settings. */
@@ -42,8 +48,10 @@ record BackgroundAgent(CliContext cli, SavedBackup saved) {
         StoreOptions.put(settings, "ca", target.credentials().ca());
         StoreOptions.put(settings, "cert", target.credentials().cert());
         StoreOptions.put(settings, "key", target.credentials().key());
-        if (settings.remove("aws-roles") != null) {
-            arguments.add("--aws-roles");
+        for (String flag : List.of(StoreOptions.AWS_ROLES, StoreOptions.VIRTUAL_HOST)) {
+            if (settings.remove(flag) != null) {
+                arguments.add("--" + flag);
+            }
         }
         settings.forEach((name, value) -> arguments.addAll(List.of("--" + name, value)));
         return arguments;
@@ -53,12 +61,35 @@ record BackgroundAgent(CliContext cli, SavedBackup saved) {
         return arguments().stream().map(ShellQuoting::quoteIfNeeded).collect(Collectors.joining(" ", "gramme ", ""));
     }
 
-    /** Launches the agent unless it runs, and waits until the cluster has the report of a commit. */
+    /** A hash of the secrets that the agent reads only when it starts. */
+    private String hashOfCredentials() throws IOException {
+        Map<String, String> sources = new TreeMap<>(System.getenv());
+        sources.keySet().removeIf(name -> !name.matches("AWS_.*|(?i)(https|no)_proxy"));
+        String file = saved.settings().get(StoreOptions.CREDENTIALS);
+        if (file != null) {
+            sources.put(file, Files.readString(Path.of(file), StandardCharsets.ISO_8859_1));
+        }
+        return UUID.nameUUIDFromBytes(sources.toString().getBytes(StandardCharsets.UTF_8))
+                .toString();
+    }
+
+    /**
+     * Launches the agent, or replaces one that has other credentials or does not commit. Waits until the cluster has
+     * the report of a commit.
+     */
     void ensureRunning(AdminClient admin) throws IOException {
         ManagedNodeDirectory agent = saved.agent();
+        Path hashFile = saved.directory().resolve("credentials.hash");
+        String hash = hashOfCredentials();
+        if (!Files.exists(hashFile)
+                || !Files.readString(hashFile).equals(hash)
+                || !hasLiveAgent(admin.fetch(BackupRoutes.STATUS))) {
+            saved.stopAgent();
+        }
         JsonNode before = admin.fetch(BackupRoutes.STATUS);
         boolean isNew = agent.managedProcess().isEmpty();
         if (isNew) {
+            PrivateFiles.write(hashFile, hash);
             agent.start(arguments(), environment -> {
                 // The operator's token allows more than the agent needs.
                 environment.remove("GRAMME_TOKEN");

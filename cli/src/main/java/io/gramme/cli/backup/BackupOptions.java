@@ -7,6 +7,7 @@ import io.gramme.backup.format.BackupException;
 import io.gramme.backup.format.Repository;
 import io.gramme.backup.store.ObjectStore;
 import io.gramme.backup.store.StoreRefusedException;
+import io.gramme.backup.store.Stores;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.command.CommandFailure;
@@ -15,6 +16,7 @@ import io.gramme.cli.local.SavedBackup;
 import io.gramme.common.text.FileErrors;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutorService;
@@ -26,6 +28,9 @@ import picocli.CommandLine.Option;
 
 /** The options of the commands that read a backup. */
 final class BackupOptions {
+    /** The store's timeout for commands that read little, or that a monitor runs. */
+    static final Duration SHORT_TIMEOUT = Duration.ofSeconds(30);
+
     private static final int DOWNLOAD_THREADS = 8;
 
     @Option(
@@ -47,6 +52,10 @@ final class BackupOptions {
 
     /** Opens the backup, runs the task and closes the backup. An {@link IOException} becomes a {@link #failure}. */
     <T> T withRepository(CliContext cli, Task<T> task) {
+        return withRepository(cli, Stores.DEFAULT_TIMEOUT, task);
+    }
+
+    <T> T withRepository(CliContext cli, Duration defaultTimeout, Task<T> task) {
         KeyFile.requireNotInTlsOption(cli);
         Map<String, String> given = store.given(from);
         Map<String, String> settings =
@@ -54,7 +63,8 @@ final class BackupOptions {
         StoreOptions.require(settings, LOCATION, "--from LOCATION");
         Path keyFile = Path.of(StoreOptions.require(settings, KEY_FILE, "--key-file"));
         ExecutorService downloads = newDownloadPool();
-        try (ObjectStore objects = StoreOptions.openStore(settings)) {
+        try (ObjectStore objects =
+                StoreOptions.openStore(settings, cli.timeoutOr(defaultTimeout), cli.console()::warn)) {
             return task.run(Repository.open(objects, KeyFile.read(keyFile), downloads));
         } catch (IOException e) {
             throw failure(e);
@@ -79,7 +89,7 @@ final class BackupOptions {
     /** The settings of the first candidate that has the given location, or of the first if none was given. */
     static Map<String, String> savedFor(Map<String, String> given, Stream<SavedBackup> candidates) {
         return candidates
-                .map(SavedBackup::settings)
+                .flatMap(SavedBackup::settingsOfAllLocations)
                 .filter(saved ->
                         !given.containsKey(LOCATION) || given.get(LOCATION).equals(saved.get(LOCATION)))
                 .findFirst()

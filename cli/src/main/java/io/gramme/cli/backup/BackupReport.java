@@ -75,9 +75,7 @@ final class BackupReport {
             String silence = formatSeconds(report.path("agentSilentMillis"));
             line(out, "agent", report.hasNonNull("agent") ? "reported " + silence + " ago" : "none is committing");
         }
-        if (report.has("copied")) {
-            line(out, "copy", (int) (report.path("copied").asDouble() * 100) + "% done");
-        }
+        line(out, "copy", report.has("copied") ? formatCopied(report) : "");
         line(
                 out,
                 "complete",
@@ -88,6 +86,7 @@ final class BackupReport {
             boolean stalled = report.path("stalled").asBoolean();
             line(out, "lag", formatSeconds(report.path("lagMillis")) + (stalled ? " (stalled)" : ""));
         }
+        describeRegions(report).forEach(region -> line(out, "region", region));
         for (int i = 0; i < report.path("ranges").size(); i++) {
             line(out, "gap", i == 0 ? "" : formatRange(report.path("gaps").get(i - 1)));
             line(out, "restorable", formatRange(report.path("ranges").get(i)));
@@ -96,6 +95,20 @@ final class BackupReport {
         line(out, "damage", report.path("damage").asText());
         report.path(report.has("faults") ? "faults" : "damaged").forEach(fault -> line(out, "damaged", fault.asText()));
         return out.toString();
+    }
+
+    static String formatCopied(JsonNode report) {
+        return (int) (report.path("copied").asDouble() * 100) + "% done";
+    }
+
+    static List<String> describeRegions(JsonNode report) {
+        return Json.list(
+                report.path("laggingRegions"),
+                region -> region.path("name").asText()
+                        + (region.has("lagMillis")
+                                ? " is " + formatSeconds(region.path("lagMillis")) + " behind"
+                                : " has an unknown lag")
+                        + ", so the backup may lack its writes");
     }
 
     private static void line(StringBuilder out, String name, String value) {

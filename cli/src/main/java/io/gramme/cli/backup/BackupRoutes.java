@@ -1,9 +1,11 @@
 package io.gramme.cli.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.backup.format.StoreId;
 import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.command.ShellQuoting;
 
 /** The admin routes of backups. */
 final class BackupRoutes {
@@ -26,9 +28,9 @@ final class BackupRoutes {
         return response.orFail();
     }
 
-    /** Whether a status document names this location, in any state. */
-    static boolean hasLocation(JsonNode status, String location) {
-        return status.path("location").asText().equals(location);
+    /** The location in a status document, without the id of its store. */
+    static String locationOf(JsonNode status) {
+        return StoreId.locationOf(status.path("location").asText());
     }
 
     /** The refusal to begin a new backup where the cluster has recorded one. */
@@ -36,6 +38,7 @@ final class BackupRoutes {
         return new CommandFailure(
                 ExitCodes.ERROR,
                 "the cluster was backed up to " + location + ", which is now empty; its volume may not be mounted",
-                "to begin a new backup there: gramme backup stop, then gramme backup start");
+                "to begin a new backup there: gramme backup stop --no-wait, then gramme backup start "
+                        + ShellQuoting.quoteIfNeeded(location) + " with the same options");
     }
 }

@@ -1,7 +1,6 @@
 package io.gramme.cli.backup;
 
 import io.gramme.backup.format.BackupKey;
-import io.gramme.backup.format.DamagedObjectException;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.ConfirmationPrompt;
 import io.gramme.cli.command.CommandFailure;
@@ -50,10 +49,11 @@ final class RotateKeyCommand implements Callable<Integer> {
         BackupKey current = KeyFile.read(named);
         Path file = named.toRealPath();
         Path rotated = file.resolveSibling(file.getFileName() + ".rotated");
-        if (Files.exists(rotated)) {
-            requireSuccessor(rotated, current);
-        } else {
+        if (!Files.exists(rotated)) {
             KeyFile.create(rotated, current.rotate());
+        } else if (!KeyFile.read(rotated).opensObjectsOf(current)) {
+            throw new CommandFailure(
+                    ExitCodes.CONFLICT, rotated + " exists, and lacks the current key", "move it elsewhere");
         }
         copyAccess(file, rotated);
         ConfirmationPrompt.get(
@@ -65,17 +65,10 @@ final class RotateKeyCommand implements Callable<Integer> {
         Files.move(rotated, file, StandardCopyOption.ATOMIC_MOVE);
         KeyFile.syncDirectoryOf(file);
         cli.console().document(Json.object().put("keyFile", file.toString()), () -> "rotated " + file + "\n");
-        cli.console().note("replace every copy of the key file, including those of other agents, with this one");
+        cli.console()
+                .note("replace every copy of the key file, including those of other agents, with this one, unless"
+                        + " that copy has been rotated separately");
         return ExitCodes.OK;
-    }
-
-    private static void requireSuccessor(Path rotated, BackupKey current) throws IOException {
-        try {
-            KeyFile.read(rotated).decrypt(current.encrypt(new byte[0], ""), "", "");
-        } catch (DamagedObjectException e) {
-            throw new CommandFailure(
-                    ExitCodes.CONFLICT, rotated + " exists, and lacks the current key", "move it elsewhere");
-        }
     }
 
     /** The agent may run as another user than this command. */

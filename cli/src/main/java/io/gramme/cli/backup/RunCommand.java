@@ -10,6 +10,7 @@ import io.gramme.backup.agent.AgentSettings;
 import io.gramme.backup.format.BackupKey;
 import io.gramme.backup.format.Repository;
 import io.gramme.backup.store.ObjectStore;
+import io.gramme.backup.store.Stores;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.TargetCluster;
 import io.gramme.cli.command.CliDirectory;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
+import java.util.function.LongFunction;
 import org.jline.utils.Signals;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -36,12 +38,13 @@ import picocli.CommandLine.Option;
 /** Runs the agent in the foreground. */
 @Command(
         name = "run",
-        description = "Runs the backup agent in the foreground until SIGTERM, as a service does. With -o json, each log"
-                + " line is an object with time and message.")
+        description = "Runs the backup agent in the foreground until SIGTERM, as a service does; exits with 1 if its"
+                + " last commit does not finish. With -o json, each log line is an object with time and message.")
 final class RunCommand implements Callable<Integer> {
     private static final long RETRY_MILLIS = 1_000;
 
     private final CliContext cli;
+    private final LongFunction<AgentSettings> settingsForKeep;
 
     @Mixin
     AgentOptions options = new AgentOptions();
@@ -54,34 +57,40 @@ final class RunCommand implements Callable<Integer> {
     String tokenFile;
 
     RunCommand(CliContext cli) {
+        this(cli, AgentSettings::keeping);
+    }
+
+    RunCommand(CliContext cli, LongFunction<AgentSettings> settingsForKeep) {
         this.cli = cli;
+        this.settingsForKeep = settingsForKeep;
     }
 
     @Override
     public Integer call() throws InterruptedException {
         KeyFile.requireNotInTlsOption(cli);
         Map<String, String> given = options.given();
-        Map<String, String> settings =
-                StoreOptions.merge(given, BackupOptions.savedFor(given, SavedBackup.at(cli.baseUris())));
+        Map<String, String> saved = BackupOptions.savedFor(given, SavedBackup.at(cli.baseUris()));
+        Map<String, String> settings = StoreOptions.merge(given, saved);
         String location = StoreOptions.require(settings, LOCATION, "LOCATION");
         Path keyFile = Path.of(StoreOptions.require(settings, KEY_FILE, "--key-file"));
-        long keepMillis =
-                AgentOptions.keepMillis(StoreOptions.require(settings, KEEP, "--keep, such as 14d or forever,"));
+        String keep = StoreOptions.require(settings, KEEP, "--keep, such as 14d or forever,");
         ClusterLink link = new ClusterLink(cli.target(), tokenFile(settings));
         ExecutorService downloads = BackupOptions.newDownloadPool();
-        try (ObjectStore store = StoreOptions.openStore(settings)) {
+        try (ObjectStore store = StoreOptions.openStore(settings, cli.timeoutOr(Stores.DEFAULT_TIMEOUT), this::log)) {
             AgentOptions.requireKeyOutside(location, keyFile);
             BackupKey key = KeyFile.read(keyFile);
             if (!Repository.isEmpty(store)) {
                 // A wrong key is refused without waiting for the cluster.
-                Repository.open(store, key, downloads);
+                Repository existing = Repository.open(store, key, downloads);
+                existing.requireNewestKey();
+                AgentOptions.confirmKeep(cli, existing, saved.getOrDefault(KEEP, keep), keep);
             }
             JsonNode source = awaitCluster(link);
-            if (BackupRoutes.hasLocation(source.path("backup"), location) && Repository.isEmpty(store)) {
+            if (BackupRoutes.locationOf(source.path("backup")).equals(location) && Repository.isEmpty(store)) {
                 throw BackupRoutes.vanished(location);
             }
             String cluster = source.path("cluster").asText();
-            run(link, Repository.create(store, key, downloads, cluster), keepMillis, keyFile);
+            run(link, Repository.create(store, key, downloads, cluster), AgentOptions.keepMillis(keep), keyFile);
             return ExitCodes.OK;
         } catch (IOException e) {
             throw BackupOptions.failure(e);
@@ -123,7 +132,7 @@ final class RunCommand implements Callable<Integer> {
             previousHandlers.put(signal, Signals.register(signal, shell::requestStop));
         }
         try {
-            shell.runAgent(repository, AgentSettings.keeping(keepMillis), keyFile);
+            shell.runAgent(repository, settingsForKeep.apply(keepMillis), keyFile);
         } finally {
             previousHandlers.forEach(Signals::unregister);
         }

@@ -7,30 +7,25 @@ import static io.gramme.cli.backup.StoreOptions.TOKEN_FILE;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.gramme.backup.format.BackupKey;
-import io.gramme.backup.format.Repository;
 import io.gramme.backup.store.ObjectStore;
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
-import io.gramme.cli.api.ConfirmationPrompt;
 import io.gramme.cli.api.NodeHttp;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.TargetCluster;
-import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.command.PrivateFiles;
 import io.gramme.cli.local.SavedBackup;
 import io.gramme.cli.output.Json;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,10 +36,9 @@ import picocli.CommandLine.Option;
         name = "start",
         description =
                 "Starts continuous backups: tests the store, creates a key file unless --key-file names an"
-                        + " existing one, and launches the agent in the background. Repeating it starts an agent that has died, or applies changed options.")
+                        + " existing one, and launches the agent in the background. Repeating it restarts an agent that does not commit, and applies changed options and credentials. Omitted options keep their values, even for a new location.")
 final class StartCommand implements Callable<Integer> {
     private static final String DEFAULT_KEEP = "14d";
-    private static final String TEST_OBJECT = "gramme-store-test";
 
     private final CliContext cli;
 
@@ -65,22 +59,33 @@ final class StartCommand implements Callable<Integer> {
         AdminClient admin = AdminClient.of(cli);
         JsonNode source = BackupRoutes.require(admin.get(BackupRoutes.SOURCE)).json();
         SavedBackup saved = SavedBackup.of(source.path("cluster").asText());
-        Map<String, String> previous = saved.settings();
-        Map<String, String> settings = StoreOptions.merge(given, previous);
+        Map<String, String> last = saved.settings();
+        Map<String, String> previous = BackupOptions.savedFor(given, Stream.of(saved));
+        Map<String, String> settings =
+                StoreOptions.merge(given, previous.isEmpty() ? StoreOptions.carryOver(given, last) : previous);
         String location = StoreOptions.require(settings, LOCATION, "LOCATION");
-        requireNoOtherBackup(source.path("backup"), saved, location);
+        JsonNode status = source.path("backup");
+        String current = BackgroundAgent.hasLiveAgent(status)
+                ? BackupRoutes.locationOf(status)
+                : saved.agent().managedProcess().isPresent() ? last.get(LOCATION) : null;
+        if (current != null && !current.equals(location)) {
+            throw StoreSetup.otherBackup(current);
+        }
         settings.putIfAbsent(KEY_FILE, saved.directory().resolve("backup.key").toString());
+        settings.putIfAbsent(KEEP, DEFAULT_KEEP);
         PrivateFiles.createDirectory(saved.directory());
-        try (ObjectStore store = StoreOptions.openStore(settings)) {
-            prepareStore(store, settings, source, previous.get(KEY_FILE));
+        String recorded;
+        try (ObjectStore store =
+                StoreOptions.openStore(settings, cli.timeoutOr(BackupOptions.SHORT_TIMEOUT), cli.console()::warn)) {
+            recorded = new StoreSetup(cli, store, source, given, previous).prepare(settings, last.get(KEY_FILE));
         } catch (IOException e) {
             throw BackupOptions.failure(e);
         }
         warnOfSharedDisk(admin, location);
         boolean hasNewToken = prepareToken(admin, settings, saved.directory().resolve("token"));
         BackupRoutes.require(admin.send(
-                CliRequest.json("PUT", BackupRoutes.STATUS, Json.object().put("location", location))));
-        if (hasNewToken || !settings.equals(previous) || !saved.hasEndpoints(cli.baseUris())) {
+                CliRequest.json("PUT", BackupRoutes.STATUS, Json.object().put("location", recorded))));
+        if (hasNewToken || !settings.equals(last) || !saved.hasEndpoints(cli.baseUris())) {
             saved.stopAgent();
         }
         saved.save(settings, cli.baseUris());
@@ -90,73 +95,6 @@ final class StartCommand implements Callable<Integer> {
         }
         report(settings, saved, agent);
         return ExitCodes.OK;
-    }
-
-    private static void requireNoOtherBackup(JsonNode status, SavedBackup saved, String location) {
-        String other = BackgroundAgent.hasLiveAgent(status)
-                ? status.path("location").asText()
-                : saved.agent().managedProcess().isPresent() ? saved.settings().get(LOCATION) : null;
-        if (other != null && !other.equals(location)) {
-            throw new CommandFailure(
-                    ExitCodes.CONFLICT,
-                    "an agent is backing up this cluster to " + other,
-                    "gramme backup stop, stop any service that runs an agent, and repeat this command");
-        }
-    }
-
-    /** Writes nothing to the store until the key is known to be the right one, and to be saved. */
-    private void prepareStore(
-            ObjectStore store, Map<String, String> settings, JsonNode source, @Nullable String confirmedKeyFile)
-            throws IOException {
-        String cluster = source.path("cluster").asText();
-        Path keyFile = Path.of(StoreOptions.require(settings, KEY_FILE, "--key-file"));
-        AgentOptions.requireKeyOutside(store.location(), keyFile);
-        boolean isNewKey = !Files.exists(keyFile);
-        JsonNode status = source.path("backup");
-        if (!Repository.isEmpty(store)) {
-            if (isNewKey) {
-                throw new CommandFailure(
-                        ExitCodes.ERROR,
-                        store.location() + " already holds a backup, and the key file " + keyFile + " does not exist",
-                        "pass that backup's key with --key-file, or choose an empty location");
-            }
-            Repository.open(store, KeyFile.read(keyFile), Runnable::run).requireCluster(cluster);
-            // A default could delete generations that an earlier --keep has preserved.
-            StoreOptions.require(settings, KEEP, "--keep, such as 14d or forever,");
-        } else if (status.path("state").asText().equals("on") && BackupRoutes.hasLocation(status, store.location())) {
-            throw BackupRoutes.vanished(store.location());
-        } else if (isNewKey) {
-            KeyFile.create(keyFile, BackupKey.generate());
-            cli.console().note("created the key file " + keyFile);
-            if (cli.yes) {
-                cli.console().warn(KeyFile.warning(keyFile));
-            }
-        }
-        BackupKey key = KeyFile.read(keyFile);
-        if (isNewKey || !keyFile.toString().equals(confirmedKeyFile)) {
-            ConfirmationPrompt.get(
-                    cli, KeyFile.warning(keyFile), "have you saved a copy?", "to start once you have saved a copy");
-        }
-        settings.putIfAbsent(KEEP, DEFAULT_KEEP);
-        Repository.create(store, key, Runnable::run, cluster);
-        test(store, !AgentOptions.FOREVER.equals(settings.get(KEEP)));
-    }
-
-    static void test(ObjectStore store, boolean deletes) throws IOException {
-        byte[] content = "gramme backup start tests the store with this object.\n".getBytes(StandardCharsets.UTF_8);
-        store.put(TEST_OBJECT, content);
-        if (!Arrays.equals(store.get(TEST_OBJECT, 1, 2), Arrays.copyOfRange(content, 1, 3))) {
-            throw new IOException(store.location() + " returned wrong bytes for a ranged read");
-        } else if (!store.list(TEST_OBJECT).containsKey(TEST_OBJECT)) {
-            throw new IOException(store.location() + " does not list an object that it has just stored");
-        }
-        try {
-            if (deletes) {
-                store.delete(TEST_OBJECT);
-            }
-        } catch (IOException e) {
-            throw new IOException(e.getMessage() + "; allow deletes, or pass --keep forever", e);
-        }
     }
 
     private void warnOfSharedDisk(AdminClient admin, String location) throws IOException {

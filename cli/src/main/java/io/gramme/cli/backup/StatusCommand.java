@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "status",
         description =
-                "Shows the restorable times, gaps and lag; exits with 1 if backups are off, stopped, stalled or damaged. Reads"
+                "Shows the restorable times, gaps and lag; exits with 1 if backups are off, stopped, stalled, damaged or unusable. Reads"
                         + " the store instead of the cluster with --from, or if no node responds.")
 final class StatusCommand implements Callable<Integer> {
     /** The lag at which the nodes raise their alert. */
@@ -42,16 +42,20 @@ final class StatusCommand implements Callable<Integer> {
             cli.console().suggestNext("see the agent's log; gramme backup start restarts an agent that it launched");
         }
         boolean isOn = report.path("state").asText("on").equals("on");
-        return !isOn || report.path("stalled").asBoolean() || BackupReport.isDamaged(report)
-                ? ExitCodes.ERROR
-                : ExitCodes.OK;
+        boolean isStalled = report.path("stalled").asBoolean()
+                || report.path("laggingRegions")
+                        .valueStream()
+                        .anyMatch(region -> region.path("lagMillis").asLong() >= STALLED_MILLIS);
+        boolean isUnusable = report.has("problem") && report.path("ranges").isEmpty();
+        return !isOn || isStalled || isUnusable || BackupReport.isDamaged(report) ? ExitCodes.ERROR : ExitCodes.OK;
     }
 
     private ObjectNode fromCluster() {
         try {
             JsonNode status = BackupRoutes.require(AdminClient.of(cli).get(BackupRoutes.STATUS))
                     .json();
-            return Json.object().put("source", "cluster").setAll((ObjectNode) status);
+            ObjectNode report = Json.object().put("source", "cluster").setAll((ObjectNode) status);
+            return status.has("location") ? report.put("location", BackupRoutes.locationOf(status)) : report;
         } catch (CommandFailure failure) {
             boolean isDown = failure.exitCode() == ExitCodes.UNAVAILABLE || failure.exitCode() == ExitCodes.TIMEOUT;
             if (!isDown || SavedBackup.at(cli.baseUris()).findAny().isEmpty()) {
@@ -64,7 +68,8 @@ final class StatusCommand implements Callable<Integer> {
 
     private ObjectNode fromStore() {
         long nowMillis = System.currentTimeMillis();
-        ObjectNode report = options.withRepository(cli, repository -> BackupReport.examine(repository, false));
+        ObjectNode report = options.withRepository(
+                cli, BackupOptions.SHORT_TIMEOUT, repository -> BackupReport.examine(repository, false));
         long lagMillis = nowMillis - report.path("complete").asLong();
         if (report.has("complete")) {
             report.put("lagMillis", Math.max(0, lagMillis));

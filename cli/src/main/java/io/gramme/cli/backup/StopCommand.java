@@ -1,23 +1,41 @@
 package io.gramme.cli.backup;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.api.AdminClient;
+import io.gramme.cli.api.Await;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.NodeHttp;
 import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.api.PrintableName;
+import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.local.SavedBackup;
+import io.gramme.cli.output.ProgressBar;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
-/** Disables backups. */
+/** Disables backups, once they have every acknowledged write. */
 @Command(
         name = "stop",
-        description = "Stops backups, their alert and the agent that start launched. Other agents become idle. The"
-                + " backup remains restorable.")
+        description = "Waits up to 5 minutes until the backup covers the present, and fails if it does not. Then stops"
+                + " backups, their alert and the agent that start launched. Other agents become idle. The backup"
+                + " remains restorable.")
 final class StopCommand implements Callable<Integer> {
+    private static final Duration COVERAGE_TIMEOUT = Duration.ofMinutes(5);
+    /** An agent reports at least twice in this time, even if it cannot commit. */
+    private static final long MAX_SILENCE_MILLIS = 70_000;
+    /** How far another node's time may be ahead of the contacted one's. */
+    private static final long CLOCK_MARGIN_MILLIS = 2_000;
+
     private final CliContext cli;
+
+    @Option(names = "--no-wait", description = "Stops at once, even if the backup lacks acknowledged writes.")
+    boolean noWait;
 
     StopCommand(CliContext cli) {
         this.cli = cli;
@@ -25,12 +43,28 @@ final class StopCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        SavedBackup saved = SavedBackup.of(fetchClusterId());
+        AdminClient admin = AdminClient.of(cli);
+        JsonNode before = BackupRoutes.require(admin.get(BackupRoutes.STATUS)).json();
+        if (!noWait && before.path("state").asText().equals("on")) {
+            awaitCoverage(admin);
+        }
+        JsonNode status = BackupRoutes.require(
+                        admin.send(new CliRequest("DELETE", BackupRoutes.STATUS, Map.of(), null)))
+                .json();
+        saved.stopAgent();
+        if (BackupReport.isDamaged(status)) {
+            cli.console().warn("a verification has found damage; gramme backup verify lists the restorable times");
+        }
+        cli.console()
+                .reportSuccess(
+                        "backups have stopped; " + describeEnd(status) + ", and nothing was deleted from the store");
+        return ExitCodes.OK;
+    }
+
+    private String fetchClusterId() throws IOException {
         try {
-            String cluster =
-                    AdminClient.fetchRing(cli, cli.http()).path("cluster").asText();
-            BackupRoutes.require(
-                    AdminClient.of(cli).send(new CliRequest("DELETE", BackupRoutes.STATUS, Map.of(), null)));
-            SavedBackup.of(cluster).stopAgent();
+            return AdminClient.fetchRing(cli, cli.http()).path("cluster").asText();
         } catch (NodeHttp.NoNodeReachable e) {
             // The agent of a cluster that no longer exists could otherwise not be stopped.
             for (SavedBackup saved : SavedBackup.at(cli.baseUris()).toList()) {
@@ -40,7 +74,63 @@ final class StopCommand implements Callable<Integer> {
             }
             throw e;
         }
-        cli.console().reportSuccess("backups have stopped; nothing was deleted from the store");
-        return ExitCodes.OK;
+    }
+
+    private void awaitCoverage(AdminClient admin) {
+        cli.console().note("waiting until the backup covers the present");
+        try {
+            // Another region's writes reach the backup through the home region.
+            await(admin, status -> String.join(", ", BackupReport.describeRegions(status)));
+            JsonNode source = admin.fetch(BackupRoutes.SOURCE);
+            long presentMillis = source.path("time").asLong()
+                    + (source.path("members").asInt() > 1 ? CLOCK_MARGIN_MILLIS : 0)
+                    + source.path("regionLagMillis")
+                            .valueStream()
+                            .mapToLong(JsonNode::asLong)
+                            .max()
+                            .orElse(0);
+            await(admin, status -> status.path("complete").asLong() >= presentMillis ? "" : describeProgress(status));
+        } catch (CommandFailure failure) {
+            throw new CommandFailure(
+                    failure.exitCode(),
+                    failure.getMessage() + "; backups were not stopped",
+                    "see gramme backup status and repeat this command, or give up the missing writes with gramme backup"
+                            + " stop --no-wait");
+        }
+    }
+
+    private void await(AdminClient admin, Function<JsonNode, String> unmetCondition) {
+        try (ProgressBar progress = new ProgressBar(cli.console(), "", "")) {
+            Await.until("the backup is still behind", ExitCodes.TIMEOUT, cli.timeoutOr(COVERAGE_TIMEOUT), () -> {
+                JsonNode status = admin.fetch(BackupRoutes.STATUS);
+                String unmet = PrintableName.escapeControls(unmetCondition.apply(status));
+                if (!unmet.isEmpty() && !hasAgent(status)) {
+                    throw new CommandFailure(ExitCodes.UNAVAILABLE, "no agent is running: " + unmet);
+                }
+                progress.show(unmet);
+                return unmet;
+            });
+        }
+    }
+
+    /** Before an agent's first report, the lag counts from the start of backups. */
+    private static boolean hasAgent(JsonNode status) {
+        return status.path("state").asText().equals("on")
+                && status.path("agentSilentMillis")
+                                .asLong(status.path("lagMillis").asLong())
+                        < MAX_SILENCE_MILLIS;
+    }
+
+    private static String describeProgress(JsonNode status) {
+        return describeEnd(status)
+                + (status.has("copied") ? ", a copy is " + BackupReport.formatCopied(status) : "")
+                + (status.has("problem") ? " (" + status.path("problem").asText() + ")" : "");
+    }
+
+    private static String describeEnd(JsonNode status) {
+        return status.has("complete")
+                ? "the backup is complete until "
+                        + BackupReport.formatTime(status.path("complete").asLong())
+                : "the backup has no complete copy";
     }
 }

@@ -7,10 +7,14 @@ import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.common.text.FileErrors;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -23,6 +27,10 @@ final class StoreOptions {
     static final String KEY_FILE = "key-file";
     static final String KEEP = "keep";
     static final String TOKEN_FILE = "token-file";
+    static final String ENDPOINT = "s3-endpoint";
+    static final String CREDENTIALS = "s3-credentials";
+    static final String AWS_ROLES = "aws-roles";
+    static final String VIRTUAL_HOST = "s3-virtual-host";
 
     @Option(
             names = "--key-file",
@@ -52,23 +60,27 @@ final class StoreOptions {
     @Option(names = "--aws-roles", description = "Uses the role of the instance, task or service account.")
     boolean awsRoles;
 
+    @Option(
+            names = "--s3-virtual-host",
+            description = "Puts the bucket into the endpoint's host name instead of the path.")
+    boolean virtualHost;
+
     /** The options that were given, with absolute paths. */
     Map<String, String> given(@Nullable String location) {
-        if (location != null
-                && !isS3(location)
-                && (endpoint != null || region != null || credentials != null || awsRoles)) {
+        Map<String, String> settings = new TreeMap<>();
+        put(settings, ENDPOINT, endpoint);
+        put(settings, "s3-region", region);
+        put(settings, CREDENTIALS, credentials);
+        put(settings, AWS_ROLES, awsRoles ? "true" : null);
+        put(settings, VIRTUAL_HOST, virtualHost ? "true" : null);
+        if (location != null && !isS3(location) && !settings.isEmpty()) {
             throw new CommandFailure(
                     ExitCodes.USAGE,
                     "S3 options were given, but " + location
                             + " is a directory; write s3://BUCKET/PREFIX, or omit them");
         }
-        Map<String, String> settings = new TreeMap<>();
         put(settings, LOCATION, location == null ? null : normalize(location));
         put(settings, KEY_FILE, keyFile);
-        put(settings, "s3-endpoint", endpoint);
-        put(settings, "s3-region", region);
-        put(settings, "s3-credentials", credentials);
-        put(settings, "aws-roles", awsRoles ? "true" : null);
         return settings;
     }
 
@@ -79,18 +91,30 @@ final class StoreOptions {
         }
     }
 
-    /** Adds the saved settings to the given ones, unless they are those of another location. */
+    /** Adds the saved settings to the given ones. */
     static Map<String, String> merge(Map<String, String> given, Map<String, String> saved) {
-        Map<String, String> settings = new TreeMap<>();
-        if (!given.containsKey(LOCATION) || given.get(LOCATION).equals(saved.get(LOCATION))) {
-            settings.putAll(saved);
+        Map<String, String> settings = new TreeMap<>(saved);
+        if (given.containsKey(AWS_ROLES) || given.containsKey(CREDENTIALS)) {
+            settings.keySet().removeAll(List.of(AWS_ROLES, CREDENTIALS));
         }
-        if (given.containsKey("aws-roles") || given.containsKey("s3-credentials")) {
-            settings.remove("aws-roles");
-            settings.remove("s3-credentials");
+        if (namesAnotherService(given, saved)) {
+            settings.remove(VIRTUAL_HOST);
         }
         settings.putAll(given);
         return settings;
+    }
+
+    /** The saved settings that also apply to a new location: all of them, except those of another S3 service. */
+    static Map<String, String> carryOver(Map<String, String> given, Map<String, String> saved) {
+        Map<String, String> settings = new TreeMap<>(saved);
+        if (!isS3(given.getOrDefault(LOCATION, "")) || namesAnotherService(given, saved)) {
+            settings.keySet().retainAll(List.of(KEY_FILE, KEEP));
+        }
+        return settings;
+    }
+
+    static boolean namesAnotherService(Map<String, String> given, Map<String, String> saved) {
+        return given.containsKey(ENDPOINT) && !given.get(ENDPOINT).equals(saved.get(ENDPOINT));
     }
 
     /** @param option how the user gives the setting */
@@ -109,25 +133,35 @@ final class StoreOptions {
     }
 
     private static String normalize(String location) {
-        return isS3(location)
-                ? "s3:" + location.substring(3).replaceAll("(?<=[^/])/+", "/").replaceFirst("/$", "")
-                : openStore(Map.of(LOCATION, location)).location();
+        try {
+            return isS3(location)
+                    ? "s3:"
+                            + location.substring(3)
+                                    .replaceAll("(?<=[^/])/+", "/")
+                                    .replaceFirst("/$", "")
+                    : Stores.directoryOf(location).toString();
+        } catch (IOException e) {
+            throw new CommandFailure(ExitCodes.USAGE, FileErrors.describe(e));
+        }
     }
 
-    /** Sends and creates nothing. */
-    static ObjectStore openStore(Map<String, String> settings) {
-        String url = settings.get("s3-endpoint");
-        String file = settings.get("s3-credentials");
+    /** Sends and creates nothing. Call it before any other access to a directory, because only it has a timeout. */
+    static ObjectStore openStore(Map<String, String> settings, Duration timeout, Consumer<String> onRetry) {
+        String url = settings.get(ENDPOINT);
+        String file = settings.get(CREDENTIALS);
         S3Settings s3 = new S3Settings(
                 url == null ? null : URI.create(url),
                 settings.get("s3-region"),
                 file == null ? null : Path.of(file),
-                settings.containsKey("aws-roles"),
+                settings.containsKey(AWS_ROLES),
+                settings.containsKey(VIRTUAL_HOST),
                 System.getenv());
         try {
-            return Stores.open(require(settings, LOCATION, "the location"), s3);
+            return Stores.open(require(settings, LOCATION, "the location"), s3, timeout, onRetry);
         } catch (IOException e) {
-            throw new CommandFailure(ExitCodes.USAGE, FileErrors.describe(e));
+            throw new CommandFailure(
+                    e instanceof InterruptedIOException ? ExitCodes.UNAVAILABLE : ExitCodes.USAGE,
+                    FileErrors.describe(e));
         }
     }
 }

@@ -95,11 +95,11 @@ final class VerifyBackupCommand implements Callable<Integer> {
     }
 
     /** The cluster's backup status, if a node responds and this is its current backup. */
-    private @Nullable JsonNode statusOf(Repository repository) {
+    private @Nullable JsonNode statusOf(Repository repository) throws IOException {
         try {
             JsonNode source = AdminClient.of(cli).fetch(BackupRoutes.SOURCE);
             if (source.path("cluster").asText().equals(repository.cluster())
-                    && BackupRoutes.hasLocation(source.path("backup"), repository.location())) {
+                    && repository.isAt(source.path("backup").path("location").asText())) {
                 return source.path("backup");
             }
             cli.console().note("this is not the cluster's current backup, so the result is not reported to it");

@@ -6,17 +6,22 @@ import java.io.File;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /** The private directory in which {@code gramme backup start} keeps one cluster's settings, and runs its agent. */
 public record SavedBackup(Path directory) {
     private static final String ENDPOINTS = "endpoints";
+    private static final String LOCATION = "location";
+    private static final String EARLIER = "earlier-";
 
     public static SavedBackup of(String clusterId) {
         return new SavedBackup(root().resolve(clusterId.replaceAll("[^A-Za-z0-9-]", "_")));
@@ -58,8 +63,23 @@ public record SavedBackup(Path directory) {
 
     /** The saved options, by their names without the dashes; empty if there are none. */
     public Map<String, String> settings() {
+        return settingsIn(file());
+    }
+
+    /** The options of the current location, followed by those of each earlier one. */
+    public Stream<Map<String, String>> settingsOfAllLocations() {
+        File[] earlier = directory.toFile().listFiles((parent, name) -> name.matches(EARLIER + ".*\\.properties"));
+        return Stream.concat(
+                        Stream.of(file()),
+                        Stream.of(earlier == null ? new File[0] : earlier).map(File::toPath))
+                .map(SavedBackup::settingsIn);
+    }
+
+    private static Map<String, String> settingsIn(Path file) {
         Map<String, String> settings = new TreeMap<>();
-        read().forEach((name, value) -> settings.put(name.toString(), value.toString()));
+        CliDirectory.read(file)
+                .orElseGet(Properties::new)
+                .forEach((name, value) -> settings.put(name.toString(), value.toString()));
         settings.remove(ENDPOINTS);
         return settings;
     }
@@ -75,6 +95,11 @@ public record SavedBackup(Path directory) {
         StringWriter text = new StringWriter();
         properties.store(text, "Saved by gramme backup start");
         PrivateFiles.createDirectory(directory);
+        String location = read().getProperty(LOCATION);
+        if (location != null && !location.equals(settings.get(LOCATION))) {
+            UUID name = UUID.nameUUIDFromBytes(location.getBytes(StandardCharsets.UTF_8));
+            PrivateFiles.write(directory.resolve(EARLIER + name + ".properties"), Files.readString(file()));
+        }
         PrivateFiles.write(file(), text.toString());
     }
 

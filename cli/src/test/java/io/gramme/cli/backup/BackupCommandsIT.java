@@ -1,11 +1,13 @@
 package io.gramme.cli.backup;
 
+import static io.gramme.cli.backup.BackupOperator.assertExit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchIOException;
 import static org.awaitility.Awaitility.await;
 
 import io.gramme.backup.agent.AgentSettings;
+import io.gramme.backup.catalog.Catalog;
 import io.gramme.backup.format.BackupKey;
 import io.gramme.backup.format.Repository;
 import io.gramme.backup.store.DirectoryStore;
@@ -14,23 +16,25 @@ import io.gramme.backup.store.StoreRefusedException;
 import io.gramme.cli.ClosedPort;
 import io.gramme.cli.FakeNode;
 import io.gramme.cli.Gramme;
-import io.gramme.cli.InProcessCli;
 import io.gramme.cli.InProcessCli.Result;
 import io.gramme.cli.api.Credentials;
 import io.gramme.cli.api.TargetCluster;
+import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -46,69 +50,27 @@ class BackupCommandsIT {
     @TempDir
     Path dir;
 
+    private final AtomicInteger failures = new AtomicInteger();
+    private BackupOperator operator;
     private FakeCluster cluster;
     private Path store;
     private Path key;
 
     @BeforeEach
     void start() throws IOException {
-        System.setProperty("gramme.dir", dir.resolve("cli").toString());
-        cluster = new FakeCluster("ours");
-        store = dir.resolve("store");
-        key = dir.resolve("backup.key");
+        operator = new BackupOperator(dir);
+        cluster = operator.cluster;
+        store = operator.store;
+        key = operator.key;
     }
 
     @AfterEach
     void stop() {
-        cluster.close();
-        System.clearProperty("gramme.dir");
+        operator.close();
     }
 
     private Result backup(Object... words) {
-        List<String> args = new ArrayList<>(List.of("backup"));
-        Stream.of(words).map(Object::toString).forEach(args::add);
-        if (!args.contains("-e")) {
-            args.addAll(List.of("-e", cluster.node.address()));
-        }
-        return InProcessCli.run(args);
-    }
-
-    private Result prepare() {
-        return backup("start", store, "--key-file", key, "--no-agent", "--yes");
-    }
-
-    private static void assertExit(Result result, int code, String message) {
-        assertThat(result.code()).as(result.toString()).isEqualTo(code);
-        assertThat(result.out() + result.err()).contains(message);
-    }
-
-    private void setStatus(String state, Path location, String more) {
-        cluster.setStatus("{\"state\":\"%s\",\"location\":\"%s\"%s}".formatted(state, location, more));
-    }
-
-    /** Runs the agent with the saved settings until the condition holds, and stops it. */
-    private Result runAgentUntil(Callable<Boolean> condition) throws Exception {
-        FutureTask<Result> agent = new FutureTask<>(() -> backup("run", "-o", "json"));
-        Thread thread = new Thread(agent);
-        thread.start();
-        try {
-            await().atMost(Duration.ofMinutes(1)).until(() -> agent.isDone() || condition.call());
-        } finally {
-            thread.interrupt();
-        }
-        assertExit(agent.get(), ExitCodes.OK, "\"message\":\"Stopped.\"");
-        return agent.get();
-    }
-
-    private boolean hasCommitted() {
-        return cluster.requests("PUT /v1/admin/backup/progress").stream()
-                .anyMatch(request -> request.body().contains("\"complete\""));
-    }
-
-    private void backUpOneKey() throws Exception {
-        assertExit(prepare(), ExitCodes.OK, "keep: 14d");
-        cluster.setFeed(FakeCluster.value("k", "v"));
-        runAgentUntil(this::hasCommitted);
+        return operator.backup(words);
     }
 
     private List<Path> objects(String kind) throws IOException {
@@ -127,7 +89,7 @@ class BackupCommandsIT {
         assertThat(cluster.requests("PUT")).isEmpty();
         String saved = Files.readString(key);
 
-        assertExit(prepare(), ExitCodes.OK, "no agent was launched");
+        assertExit(operator.prepare(), ExitCodes.OK, "no agent was launched");
         assertExit(backup("start", "--no-agent"), ExitCodes.OK, "location: " + store);
 
         assertThat(key).hasContent(saved);
@@ -138,7 +100,7 @@ class BackupCommandsIT {
 
     @Test
     void refusesTheWrongKeyAndAnotherClustersLocation() throws IOException {
-        prepare();
+        operator.prepare();
         String marker = Files.readString(store.resolve(ObjectStore.MARKER));
         Path wrong = dir.resolve("wrong.key");
         cluster.node.requests.clear();
@@ -174,7 +136,7 @@ class BackupCommandsIT {
 
     @Test
     void savedSettingsDoNotApplyToAnotherCluster() {
-        prepare();
+        operator.prepare();
         assertExit(backup("verify", "-e", ClosedPort.ADDRESS), ExitCodes.USAGE, "--from LOCATION is missing");
         cluster.become("theirs");
         assertExit(backup("verify"), ExitCodes.USAGE, "an earlier cluster at this address was backed up to " + store);
@@ -190,30 +152,30 @@ class BackupCommandsIT {
 
     @Test
     void refusesAnotherLocationOnlyWhileAnAgentIsLive() {
-        setStatus("on", dir.resolve("other"), ",\"agent\":\"a\",\"agentSilentMillis\":29000");
-        assertExit(prepare(), ExitCodes.CONFLICT, "an agent is backing up this cluster to");
-        setStatus("on", dir.resolve("other"), ",\"agent\":\"a\",\"agentSilentMillis\":30000");
-        assertExit(prepare(), ExitCodes.OK, "location: " + store);
+        operator.setStatus("on", dir.resolve("other"), ",\"agent\":\"a\",\"agentSilentMillis\":29000");
+        assertExit(operator.prepare(), ExitCodes.CONFLICT, "an agent is backing up this cluster to");
+        operator.setStatus("on", dir.resolve("other"), ",\"agent\":\"a\",\"agentSilentMillis\":30000");
+        assertExit(operator.prepare(), ExitCodes.OK, "location: " + store);
     }
 
     @Test
     void doesNotBeginAgainWhereTheRecordedBackupHasVanished() {
         backup("create-key", key);
-        setStatus("on", store, "");
+        operator.setStatus("on", store, "");
         assertExit(backup("run", store, "--key-file", key, "--keep", "1d"), ExitCodes.ERROR, "may not be mounted");
-        assertExit(prepare(), ExitCodes.ERROR, "may not be mounted");
+        assertExit(operator.prepare(), ExitCodes.ERROR, "may not be mounted");
         assertThat(store).doesNotExist();
-        setStatus("stopped", store, "");
-        assertExit(prepare(), ExitCodes.OK, "location: " + store);
+        operator.setStatus("stopped", store, "");
+        assertExit(operator.prepare(), ExitCodes.OK, "location: " + store);
     }
 
     @Test
     void neverGuessesTheRetentionOfAnExistingBackup() {
         assertExit(
                 backup("start", store, "--key-file", key, "--keep", "Forever", "--no-agent", "-y"), 0, "keep: forever");
-        assertExit(prepare(), ExitCodes.OK, "keep: forever");
+        assertExit(operator.prepare(), ExitCodes.OK, "keep: forever");
         System.setProperty("gramme.dir", dir.resolve("another machine").toString());
-        assertExit(prepare(), ExitCodes.USAGE, "--keep, such as 14d or forever, is missing");
+        assertExit(operator.prepare(), ExitCodes.USAGE, "--keep, such as 14d or forever, is missing");
         assertExit(
                 backup("run", store, "--key-file", key), ExitCodes.USAGE, "--keep, such as 14d or forever, is missing");
         assertExit(backup("run", store, "--keep", "14"), ExitCodes.USAGE, "the unit is missing");
@@ -222,7 +184,7 @@ class BackupCommandsIT {
 
     @Test
     void createsATokenOnlyIfTheClusterRequiresOne() {
-        prepare();
+        operator.prepare();
         assertThat(cluster.requests("POST")).isEmpty();
 
         cluster.node.enqueue(SOURCE, 401, Map.of(), "{}");
@@ -242,35 +204,45 @@ class BackupCommandsIT {
     @Test
     void explainsALowFeatureLevelAndWarnsOfASharedDisk() {
         cluster.refuse(SOURCE, 409, "older-members");
-        assertExit(prepare(), ExitCodes.ERROR, "gramme cluster upgrade");
+        assertExit(operator.prepare(), ExitCodes.ERROR, "gramme cluster upgrade");
         assertThat(key).doesNotExist();
 
         cluster.become("ours");
         cluster.on(
                 "GET /v1/admin/config", "{\"settings\":[{\"key\":\"node.dataDir\",\"value\":\"%s\"}]}".formatted(dir));
-        assertExit(prepare(), ExitCodes.OK, "same file system as a node's data");
+        assertExit(operator.prepare(), ExitCodes.OK, "same file system as a node's data");
     }
 
     @Test
     void needsToDeleteOnlyIfTheRetentionIsLimited() throws IOException {
-        prepare();
+        operator.prepare();
         ObjectStore appendOnly = failingAt("delete", new IOException("access denied"));
-        StartCommand.test(appendOnly, false);
-        assertThatThrownBy(() -> StartCommand.test(appendOnly, true)).hasMessageContaining("--keep forever");
+        StoreSetup.test(appendOnly, false, warning -> {});
+        assertThatThrownBy(() -> StoreSetup.test(appendOnly, true, warning -> {}))
+                .hasMessageContaining("--keep forever");
+    }
+
+    @Test
+    void testsAWriteOnceStoreWithANewObjectEachTime() throws IOException {
+        operator.prepare();
+        ObjectStore locked = failingAt("delete", new StoreRefusedException("locked", new IllegalStateException()));
+        List<String> warnings = new ArrayList<>();
+        StoreSetup.test(locked, false, warnings::add);
+        StoreSetup.test(locked, true, warnings::add);
+
+        assertThat(locked.list("gramme-store-test")).hasSize(2);
+        assertThat(warnings).singleElement().asString().contains("old generations stay");
     }
 
     @Test
     void exitsAsUnavailableOnlyIfARetryMayCureTheStoresFailure() throws IOException {
-        prepare();
+        operator.prepare();
         IOException denied = new StoreRefusedException("access is denied", new IllegalStateException());
-        for (String method : List.of("put", "delete")) {
-            for (IOException cause : List.of(denied, new IOException("no response"))) {
-                ObjectStore failing = failingAt(method, cause);
-                IOException thrown = catchIOException(() -> StartCommand.test(failing, true));
-                assertThat(BackupOptions.failure(thrown).exitCode())
-                        .as("%s: %s", method, cause)
-                        .isEqualTo(cause == denied ? ExitCodes.ERROR : ExitCodes.UNAVAILABLE);
-            }
+        for (IOException cause : List.of(denied, new IOException("no response"))) {
+            ObjectStore failing = failingAt("put", cause);
+            IOException thrown = catchIOException(() -> StoreSetup.test(failing, true, warning -> {}));
+            assertThat(BackupOptions.failure(thrown).exitCode())
+                    .isEqualTo(cause == denied ? ExitCodes.ERROR : ExitCodes.UNAVAILABLE);
         }
     }
 
@@ -279,6 +251,7 @@ class BackupCommandsIT {
         return (ObjectStore) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {ObjectStore.class}, (proxy, called, arguments) -> {
                     if (called.getName().equals(method)) {
+                        failures.incrementAndGet();
                         throw failure;
                     }
                     return called.invoke(real, arguments);
@@ -287,27 +260,76 @@ class BackupCommandsIT {
 
     @Test
     void theAgentEndsAfterAnUnexpectedErrorOnAnotherThread() throws IOException {
-        prepare();
+        operator.prepare();
         Repository repository =
                 Repository.open(failingAt("put", new OutOfMemoryError("test")), KeyFile.read(key), Runnable::run);
+
+        assertThatThrownBy(() -> newShell().runAgent(repository, AgentSettings.keeping(1), key))
+                .hasCauseInstanceOf(OutOfMemoryError.class);
+    }
+
+    private AgentShell newShell() {
         TargetCluster target =
                 new TargetCluster(List.of(TargetCluster.parseAddress(cluster.node.address())), null, Credentials.NONE);
-        AgentShell shell = new AgentShell(new ClusterLink(target, null), message -> {});
+        return new AgentShell(new ClusterLink(target, null), message -> {});
+    }
 
-        assertThatThrownBy(() -> shell.runAgent(repository, AgentSettings.keeping(1), key))
-                .hasCauseInstanceOf(OutOfMemoryError.class);
+    @Test
+    void anAgentThatIsTerminatedBeforeItsLastCommitFailsAndReportsTheEndOfTheBackup() throws Exception {
+        operator.backUpOneKey();
+        Repository repository =
+                Repository.open(failingAt("put", new IOException("no response")), KeyFile.read(key), Runnable::run);
+        String end = "the backup is complete until "
+                + Instant.ofEpochMilli(new Catalog(repository).newestMark().complete());
+        AgentShell shell = newShell();
+        FutureTask<Void> agent = new FutureTask<>(() -> {
+            shell.runAgent(repository, FastAgent.settings(AgentSettings.FOREVER), key);
+            return null;
+        });
+        new Thread(agent).start();
+        try {
+            await().atMost(Duration.ofMinutes(1)).until(() -> failures.get() > 0);
+        } finally {
+            shell.requestStop();
+        }
+
+        assertThatThrownBy(agent::get)
+                .cause()
+                .isInstanceOf(CommandFailure.class)
+                .hasMessageContaining(end);
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> operator.lastReport().path("problem").asText().contains(end));
+    }
+
+    @Test
+    void theAgentClaimsNoTimeWhileItsKeyFileLacksTheKeyInUse() throws Exception {
+        operator.prepare();
+        Path separate = Files.copy(key, dir.resolve("separate.key"));
+        backup("rotate-key", "--key-file", separate, "--yes");
+        backup("rotate-key", "--yes");
+        Path right = Files.copy(key, dir.resolve("right.key"));
+        try (FastAgent agent = new FastAgent("-e", cluster.node.address())) {
+            agent.await(() -> !operator.lastReport().path("ranges").isEmpty());
+            Files.move(separate, key, StandardCopyOption.ATOMIC_MOVE);
+            agent.await(() -> operator.lastReport().path("problem").asText().contains("lacks a key"));
+            assertThat(operator.lastReport().get("ranges")).isEmpty();
+
+            Files.move(right, key, StandardCopyOption.ATOMIC_MOVE);
+            agent.await(() -> !operator.lastReport().path("ranges").isEmpty());
+        }
+        assertExit(backup("verify"), ExitCodes.OK, "the backup is intact");
     }
 
     @Test
     void theAgentWaitsForTheClusterAndExplainsAMissingToken() throws Exception {
-        prepare();
+        operator.prepare();
         cluster.node.requests.clear();
         cluster.refuse(SOURCE, 401, "unauthorized");
-        Result result = runAgentUntil(() -> {
+        Result result = operator.runAgentUntil(() -> {
             if (!cluster.requests(SOURCE).isEmpty()) {
                 cluster.become("ours");
             }
-            return hasCommitted();
+            return operator.hasCommitted();
         });
 
         assertThat(result.out()).contains("Waiting for the cluster", "--allow backup");
@@ -319,15 +341,15 @@ class BackupCommandsIT {
 
     @Test
     void aRotatedKeyTakesEffectAfterTheConfirmationAndOpensOlderData() throws Exception {
-        backUpOneKey();
+        operator.backUpOneKey();
         Path old = Files.copy(key, dir.resolve("old.key"));
         assertExit(backup("rotate-key"), ExitCodes.USAGE, "confirm with --yes");
         assertThat(key).hasSameTextualContentAs(old);
         String saved = Files.readString(dir.resolve("backup.key.rotated"));
 
         cluster.node.requests.clear();
-        Result agent = runAgentUntil(() -> {
-            if (hasCommitted() && Files.mismatch(key, old) < 0) {
+        Result agent = operator.runAgentUntil(() -> {
+            if (operator.hasCommitted() && Files.mismatch(key, old) < 0) {
                 assertExit(backup("rotate-key", "--yes"), ExitCodes.OK, "rotated");
             }
             return Files.mismatch(key, old) >= 0
@@ -341,11 +363,11 @@ class BackupCommandsIT {
 
     @Test
     void aVerificationWithAnOutdatedKeyReportsNoDamageToTheCluster() throws Exception {
-        prepare();
+        operator.prepare();
         Path old = Files.copy(key, dir.resolve("old.key"));
         assertExit(backup("rotate-key", "--yes"), ExitCodes.OK, "rotated");
-        backUpOneKey();
-        setStatus("on", store, "");
+        operator.backUpOneKey();
+        operator.setStatus("on", store, "");
 
         assertExit(backup("verify", "--key-file", old), ExitCodes.ERROR, "does not open all of the backup");
         assertThat(cluster.requests("PUT /v1/admin/backup/verification")).isEmpty();
@@ -362,8 +384,8 @@ class BackupCommandsIT {
 
     @Test
     void anEmptyBackupIsNoSuccessAndClearsNoAlert() {
-        prepare();
-        setStatus("on", store, "");
+        operator.prepare();
+        operator.setStatus("on", store, "");
         assertExit(backup("verify"), ExitCodes.ERROR, "no complete copy");
         assertExit(backup("status", "--from", store), ExitCodes.ERROR, "no complete copy");
         assertThat(cluster.requests("PUT /v1/admin/backup/verification")).isEmpty();
@@ -371,21 +393,21 @@ class BackupCommandsIT {
 
     @Test
     void namesEachDamagedObjectAndReportsItOnlyToItsOwnCluster() throws Exception {
-        backUpOneKey();
+        operator.backUpOneKey();
         Path object = objects("data").get(0);
         Files.write(object, new byte[(int) Files.size(object)]);
         Files.delete(store.resolve(ObjectStore.MARKER));
         String name = store.relativize(object).toString();
 
-        setStatus("on", dir.resolve("other"), "");
+        operator.setStatus("on", dir.resolve("other"), "");
         assertExit(backup("verify"), ExitCodes.ERROR, name + " is damaged");
         cluster.become("theirs");
-        setStatus("on", store, "");
+        operator.setStatus("on", store, "");
         assertExit(backup("verify", "--from", store), ExitCodes.ERROR, ObjectStore.MARKER + " is missing");
         assertThat(cluster.requests("PUT /v1/admin/backup/verification")).isEmpty();
 
         cluster.become("ours");
-        setStatus("on", store, "");
+        operator.setStatus("on", store, "");
         assertExit(backup("verify"), ExitCodes.ERROR, "the backup is damaged");
         String report =
                 cluster.requests("PUT /v1/admin/backup/verification").get(0).body();
@@ -394,10 +416,10 @@ class BackupCommandsIT {
 
     @Test
     void noticesMissingNewestCommitsAndWorksWithoutTheCluster() throws Exception {
-        backUpOneKey();
+        operator.backUpOneKey();
         String generation =
                 objects("commits").get(0).getParent().getParent().getFileName().toString();
-        setStatus("on", store, ",\"generation\":\"%s\",\"complete\":%d".formatted(generation, Long.MAX_VALUE));
+        operator.setStatus("on", store, ",\"generation\":\"%s\",\"complete\":%d".formatted(generation, Long.MAX_VALUE));
         assertExit(backup("verify"), ExitCodes.ERROR, "lacks its newest commits");
 
         cluster.node.dropConnectionOn("GET /v1/ring");
