@@ -45,6 +45,8 @@ class IndexRouteTest {
         JsonNode withoutOne = cluster.data(1).get("/v1/indexes/users/by-city").json();
         assertThat(withoutOne.path("state").asText()).isEqualTo("ready");
         assertThat(withoutOne.path("pendingNodes").toString()).isEqualTo("[\"n3\"]");
+        Response created = cluster.data(0).send("PUT", "/v1/indexes/others/by-zip", "{\"fields\":[\"/zip\"]}");
+        assertThat(created.json().at("/warnings/0").asText()).startsWith("not yet applied on n3 (unreachable)");
 
         assertThat(client(cluster, 0)
                         .expect(200, "DELETE /v1/indexes/users/by-city")

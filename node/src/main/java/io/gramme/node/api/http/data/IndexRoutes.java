@@ -135,7 +135,7 @@ public final class IndexRoutes {
         indexes.create(index.name(), spec, exchange.withErrorResponse(result -> {
             if (result instanceof ShardIndexes.Saved saved) {
                 status(index.name(), spec, saved.pending(), exchange.withErrorResponse(status -> {
-                    addWarnings(status.putArray("warnings"), spec);
+                    addWarnings(status.putArray("warnings"), spec, saved.pending());
                     exchange.json(saved.changed() ? 201 : 200, status);
                 }));
             } else {
@@ -154,7 +154,11 @@ public final class IndexRoutes {
         return fields;
     }
 
-    private void addWarnings(ArrayNode warnings, IndexSpec spec) {
+    private void addWarnings(ArrayNode warnings, IndexSpec spec, List<String> withoutDefinition) {
+        if (!withoutDefinition.isEmpty()) {
+            warnings.add("not yet applied on " + String.join(", ", withoutDefinition)
+                    + " (unreachable); finds through such a node fail until it reconnects and has built the index");
+        }
         if (services.buckets().settings(spec.bucket()).siblings() == BucketSettings.Siblings.MERGE) {
             warnings.add(COUNTER_WARNING);
             if (spec.fields().size() > 1) {
