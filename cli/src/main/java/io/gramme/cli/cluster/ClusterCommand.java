@@ -10,6 +10,7 @@ import io.gramme.cli.api.Member;
 import io.gramme.cli.api.Membership;
 import io.gramme.cli.api.Region;
 import io.gramme.cli.command.CliDirectory;
+import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.local.LocalCluster;
 import io.gramme.cli.local.LocalNode;
@@ -60,7 +61,12 @@ public final class ClusterCommand {
         JsonNode document = admin.fetch(ClusterStatus.ROUTE);
         boolean allResponded = admin.addHintCounts(document.path("members"));
         ClusterStatus cluster = ClusterStatus.of(document);
-        cli.console().document(document, () -> summary(cluster, document) + membersTable(cluster.membership()));
+        cli.console()
+                .document(
+                        document,
+                        () -> summary(cluster, document)
+                                + movesLine(admin, document)
+                                + membersTable(cluster.membership()));
         advise(cluster, document.has("reasons"));
         if (allResponded && cluster.featureLevel() > 0) {
             adviseUpgrade(admin, cluster.featureLevel());
@@ -88,6 +94,23 @@ public final class ClusterCommand {
                 + (cluster.node().isEmpty() ? "" : "; reported by " + cluster.node()) + "\n"
                 + (cluster.strongKeys() == null ? "" : "strong keys: " + strongKeys + "\n")
                 + regionLines(cluster.membership().regions());
+    }
+
+    /** The problems that follow the table name the nodes that block a move. */
+    private String movesLine(AdminClient admin, JsonNode status) {
+        long moving = status.path("movingPartitions").asLong();
+        if (moving == 0) {
+            return "";
+        }
+        String progress;
+        try {
+            progress = new MoveProgress().fetch(admin, Ring.of(admin.fetch("/v1/admin/ring")));
+        } catch (CommandFailure unavailable) {
+            progress = "";
+        }
+        return "moves: " + moving + " partitions, "
+                + (progress.isEmpty() ? "progress unknown, because a receiving node has not reported it" : progress)
+                + "\n";
     }
 
     private static String regionLines(List<Region> regions) {
@@ -246,9 +269,11 @@ public final class ClusterCommand {
         return row.toArray();
     }
 
-    /** The member's liveness, followed by the conditions that it reports. */
+    /** The member's liveness, followed by its removal and the conditions that it reports. */
     private static String state(Member member) {
-        return member.state() + (member.conditions().isEmpty() ? "" : ", " + String.join(", ", member.conditions()));
+        return member.state()
+                + (member.isBeingRemoved() ? ", " + member.removal() : "")
+                + (member.conditions().isEmpty() ? "" : ", " + String.join(", ", member.conditions()));
     }
 
     @Command(

@@ -105,7 +105,7 @@ public final class MoveProgress {
         String copied =
                 (100 * totalPartitions - missingPercent) / totalPartitions + "% copied (" + formatSize(bytes) + ")";
         if (paused) {
-            return copied + ", paused because a receiving node's disk is full; see gramme cluster status";
+            return copied + ", paused because a receiving node's disk is full";
         } else if (missingPercent == 0) {
             return copied + ", verifying and switching";
         }

@@ -1884,7 +1884,7 @@ paths:
       tags: [operations]
       operationId: cluster
       summary: Returns this node's view of the cluster.
-      responses: {"200": {description: "Epoch, feature level, `strongKeys`, N, R, W, health, members."}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {description: "Epoch, feature level, `strongKeys`, N, R, W, health, members, and `movingPartitions` while there are any."}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /v1/admin/cluster, status: 200, contains: '"healthy"'}]
   /v1/admin/cluster/strong:
     parameters: [{$ref: "#/components/parameters/node"}]

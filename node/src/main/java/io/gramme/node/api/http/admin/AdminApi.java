@@ -303,6 +303,12 @@ public final class AdminApi {
             json.put("n", replicas);
             json.put("r", services.quorum().readQuorum(replicas));
             json.put("w", services.quorum().writeQuorum(replicas));
+            int moving = ring.regions().all().stream()
+                    .mapToInt(region -> region.ownership().movingCount())
+                    .sum();
+            if (moving > 0) {
+                json.put("movingPartitions", moving);
+            }
             ClusterHealth health = healthTracker.evaluate(view, ring);
             json.put("healthy", health.isHealthy());
             putHealth(json, health, true);
