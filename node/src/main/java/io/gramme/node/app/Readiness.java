@@ -40,6 +40,7 @@ final class Readiness {
             conditions.add(new UnmetCondition(code, "a ring: " + status.text()));
         } else {
             checkMembership(ring, view, node.membership().profile())
+                    .or(() -> checkStall(ring, view))
                     .or(() -> checkStartup(node, view))
                     .or(() -> checkRejoin(ring, view, node.shards.rejoins().partitionsToRejoin()))
                     .ifPresent(conditions::add);
@@ -57,6 +58,13 @@ final class Readiness {
             }
         }
         return conditions;
+    }
+
+    /** Peers regard a stalled member as dead. A sole member stays ready, because it may still serve reads. */
+    private static Optional<UnmetCondition> checkStall(Ring ring, ClusterView view) {
+        return view.isStuck() && ring.members().all().size() > 1
+                ? unmet("shard-stuck", "its disk or an event loop, which has stalled")
+                : Optional.empty();
     }
 
     private static Optional<UnmetCondition> checkStartup(Node node, ClusterView view) {
@@ -100,8 +108,7 @@ final class Readiness {
     }
 
     private static Optional<UnmetCondition> checkMembership(Ring ring, ClusterView view, NodeProfile profile) {
-        if (ring.members().hasDeparted(view.self())
-                || view.otherClusterEvidence().removedBy(ring) != null) {
+        if (view.otherClusterEvidence().isRemoved(ring, view.self())) {
             return unmet(
                     "removed",
                     "an empty data directory: this node was removed from the ring; stop it, and empty its data"

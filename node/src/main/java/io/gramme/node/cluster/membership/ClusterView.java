@@ -155,6 +155,11 @@ public final class ClusterView {
         return view == null ? PeerView.UNKNOWN : view;
     }
 
+    /** Whether this node is a ring member with {@link Condition#SHARD_STUCK}. */
+    public boolean isStuck() {
+        return selfIndex != NOT_JOINED && peer(selfIndex).conditions().contains(Condition.SHARD_STUCK);
+    }
+
     /** Returns a node's name for messages, or its index if the ring does not list it. */
     public String name(int nodeIndex) {
         Member member = ring == null ? null : ring.member(nodeIndex);

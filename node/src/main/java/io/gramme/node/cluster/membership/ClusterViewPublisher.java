@@ -53,6 +53,7 @@ public final class ClusterViewPublisher {
     private @Nullable Ring ring;
     private OtherClusterEvidence otherClusters = OtherClusterEvidence.NONE;
     private boolean diskConfirmed;
+    private boolean stuck;
     private boolean publishScheduled;
 
     /**
@@ -138,6 +139,12 @@ public final class ClusterViewPublisher {
         publish();
     }
 
+    /** Sets this node's {@link Condition#SHARD_STUCK}. Gossiping it would refute the peers' verdict that it is dead. */
+    void setStuck(boolean isStuck) {
+        stuck = isStuck;
+        publish();
+    }
+
     /** Sets or clears a write block. */
     public void setWriteBlock(WriteBlock block, boolean blocked) {
         if (blocked ? writeBlocks.add(block) : writeBlocks.remove(block)) {
@@ -201,7 +208,12 @@ public final class ClusterViewPublisher {
     }
 
     private Set<Condition> conditions(NodeId node) {
-        return members.apply(node).map(state -> Condition.of(state.meta())).orElse(Set.of());
+        Set<Condition> conditions = EnumSet.noneOf(Condition.class);
+        members.apply(node).ifPresent(state -> conditions.addAll(Condition.of(state.meta())));
+        if (stuck && node.equals(self)) {
+            conditions.add(Condition.SHARD_STUCK);
+        }
+        return Collections.unmodifiableSet(conditions);
     }
 
     private Set<Integer> abstainingMembers() {

@@ -12,7 +12,7 @@ public enum Condition {
     READ_ONLY("read-only", MemberFlag.READ_ONLY),
     /** The store refuses writes. */
     DISK_FULL("disk-full", MemberFlag.DISK_FULL),
-    /** An event loop or the log writer has stalled for a second. */
+    /** An event loop or the log writer has stalled for five seconds. Only the node itself reports this. */
     SHARD_STUCK("shard-stuck", MemberFlag.SHARD_STUCK),
     /** The node serves no clients because it is drained or about to stop. */
     DRAINING("draining", MemberFlag.DRAINING),

@@ -112,7 +112,8 @@ public final class Membership {
                 parts.publisher(),
                 new AnnouncedLogPosition(ports.startupLogPosition(), ports.syncedLogPosition()));
         this.parts = parts;
-        this.stallDetector = new StallDetector(ports.viewPorts(), ports.watched(), this::onHealth);
+        this.stallDetector =
+                new StallDetector(ports.viewPorts(), ports.watched(), this::onHealth, parts.publisher()::setStuck);
         this.driver = new GossipDriver(ports.viewPorts(), ports.transport(), parts.identity(), this::onEffect);
         this.peers = new PeerAddressBook(parts.identity().current().node(), ports.transport());
         this.regions = new PeerRegions(self(), driver, peers);

@@ -1,6 +1,7 @@
 package io.gramme.node.cluster.membership;
 
 import io.gramme.ring.Epoch;
+import io.gramme.ring.NodeId;
 import io.gramme.ring.Ring;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param caller the last node of such a cluster that mistook this node for one of its members, or {@code null}
  * @param foreignAddresses the peer addresses of ring members at which a node of another cluster responds
- * @param removal the last refusal of this node as removed by a member of another region, or {@code null}
+ * @param removal the last refusal of this node as removed, or {@code null}
  */
 public record OtherClusterEvidence(
         @Nullable Caller caller,
@@ -37,6 +38,11 @@ public record OtherClusterEvidence(
     /** Returns the name of the member that has refused this node as removed in the ring's term, or {@code null}. */
     public @Nullable String removedBy(Ring ring) {
         return removal != null && removal.term == ring.epoch().term() ? removal.reporter : null;
+    }
+
+    /** Whether a node's own ring, or the refusal of a member, shows that it was removed. */
+    public boolean isRemoved(Ring ring, NodeId self) {
+        return ring.members().hasDeparted(self) || removedBy(ring) != null;
     }
 
     /** Returns the caller if it belongs to another cluster than this node, rather than one that it may have joined. */

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the evidence that two clusters claim the same address, which happens if a node has lost its data and
- * bootstrapped again. Evidence expires when the contacts stop. It also records that another region has removed this
+ * bootstrapped again. Evidence expires when the contacts stop. It also records that a member has removed this
  * node, which does not expire. Confined to the control loop.
  */
 final class OtherClusterMonitor implements OtherClusterListener {
@@ -65,12 +65,15 @@ final class OtherClusterMonitor implements OtherClusterListener {
         }
     }
 
-    /** The nodes of a lost region that return still reach each other, and would accept writes that never leave it. */
+    /**
+     * A removed node that returns would serve outdated values, and accept writes that never reach the cluster. A peer
+     * of an earlier term is ignored: the cluster may have been restored to a time before the removal.
+     */
     @Override
-    public void onRemovedBy(NodeId peer) {
+    public void onRemovedBy(NodeId peer, Epoch peerEpoch) {
         Ring ring = views.current().ring();
         Member member = ring == null ? null : ring.members().byId(peer).orElse(null);
-        if (ring != null && member != null && !ring.isLocal(member.index())) {
+        if (ring != null && member != null && peerEpoch.term() >= ring.epoch().term()) {
             removal = new Removal(member.name(), ring.epoch().term());
             publish();
         }

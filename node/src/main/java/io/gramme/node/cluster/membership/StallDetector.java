@@ -14,6 +14,10 @@ import java.util.function.Consumer;
  */
 final class StallDetector {
     static final long STALL_MILLIS = 1_000;
+
+    /** A shorter stall, such as a garbage collection, is no reason to take the node out of a load balancer. */
+    static final long STUCK_MILLIS = 5_000;
+
     private static final long CHECK_INTERVAL_MILLIS = 250;
 
     private final Clock clock;
@@ -21,18 +25,29 @@ final class StallDetector {
     private final List<SerialExecutor> watched;
     private final SerialExecutor control;
     private final Consumer<Boolean> onHealth;
+    private final Consumer<Boolean> onStuck;
     private final long[] lastRunMillis;
     private final boolean[] probePending;
     private boolean healthy = true;
+    private long lastHealthyMillis;
+    private boolean stuck;
     private boolean stopped;
 
-    /** @param watched the executors that must stay responsive */
-    StallDetector(ClusterViewPublisher.Ports ports, List<SerialExecutor> watched, Consumer<Boolean> onHealth) {
+    /**
+     * @param watched the executors that must stay responsive
+     * @param onStuck receives whether a stall has lasted for {@link #STUCK_MILLIS}
+     */
+    StallDetector(
+            ClusterViewPublisher.Ports ports,
+            List<SerialExecutor> watched,
+            Consumer<Boolean> onHealth,
+            Consumer<Boolean> onStuck) {
         this.clock = ports.clock();
         this.timers = ports.timers();
         this.control = ports.control();
         this.watched = watched;
         this.onHealth = onHealth;
+        this.onStuck = onStuck;
         this.lastRunMillis = new long[watched.size()];
         this.probePending = new boolean[watched.size()];
     }
@@ -55,6 +70,12 @@ final class StallDetector {
         for (int i = 0; i < lastRunMillis.length; i++) {
             allResponsive &= now - lastRunMillis[i] <= STALL_MILLIS;
             probe(i);
+        }
+        // The stall is timed from its detection, so that a pause of the whole process does not count.
+        lastHealthyMillis = healthy ? now : lastHealthyMillis;
+        if (stuck != (!allResponsive && now - lastHealthyMillis >= STUCK_MILLIS - STALL_MILLIS)) {
+            stuck = !stuck;
+            onStuck.accept(stuck);
         }
         if (allResponsive != healthy) {
             healthy = allResponsive;

@@ -58,8 +58,8 @@ public interface NodeTransport {
         /** The node at an address refused a connection because it belongs to another cluster. */
         void onRefused(PeerAddress address);
 
-        /** An authenticated peer refused a connection because its ring has removed this node. */
-        void onRemovedBy(NodeId peer);
+        /** An authenticated peer refused a connection because its ring, of this epoch, has removed this node. */
+        void onRemovedBy(NodeId peer, Epoch peerEpoch);
     }
 
     /** Refuses new requests from peers with {@link Refusal.Reason#DRAINING}. Replies are still sent. */

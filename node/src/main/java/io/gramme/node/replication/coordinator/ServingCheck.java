@@ -14,9 +14,7 @@ public final class ServingCheck {
 
     private ServingCheck() {}
 
-    /**
-     * Like {@link #refusal(Ring)}, but also refuses requests once another region reports that this node was removed.
-     */
+    /** Like {@link #refusal(Ring)}, but also refuses requests once a member reports that this node was removed. */
     public static @Nullable RequestFailure refusal(ClusterView view, Ring ring) {
         String reporter = view.otherClusterEvidence().removedBy(ring);
         return reporter == null

@@ -26,6 +26,27 @@ final class HealthReasons {
     static List<HealthReason> of(ClusterView view, Ring ring, List<String> unjoinedWithKeys, ReplicationLag lag) {
         List<HealthReason> reasons = new ArrayList<>();
         String selfName = view.selfName();
+        // In these two states the node's verdicts on its peers are wrong, and would blame them or the network.
+        if (view.otherClusterEvidence().isRemoved(ring, view.self())) {
+            add(
+                    reasons,
+                    selfName,
+                    "removed",
+                    "was removed from the ring and serves nothing",
+                    "stop it, and empty its data directory if it should join again");
+            return reasons;
+        } else if (view.isStuck()) {
+            addCondition(reasons, selfName, Condition.SHARD_STUCK);
+            return reasons;
+        }
+        if (ClusterHealth.isDrained(view, ring)) {
+            String region = ring.region().name();
+            reasons.add(new HealthReason(
+                    region,
+                    "all-drained",
+                    "all running nodes of region " + region + " are drained, so none serves clients",
+                    "gramme node undrain NODE"));
+        }
         if (!view.lostMajorityMessage().isEmpty()) {
             reasons.add(
                     new HealthReason(
@@ -50,12 +71,7 @@ final class HealthReasons {
             if (absence != null) {
                 reasons.add(absence);
             }
-            for (Condition condition : peer.conditions()) {
-                String text = describe(condition);
-                if (!text.isEmpty()) {
-                    add(reasons, member.name(), condition.text(), text, remedy(condition, member.name()));
-                }
-            }
+            peer.conditions().forEach(condition -> addCondition(reasons, member.name(), condition));
             addPausedMove(reasons, ring, member, peer);
             for (PeerProblem problem : peer.problems()) {
                 add(
@@ -76,6 +92,13 @@ final class HealthReasons {
                     "gramme plan join " + name + ", then gramme plan commit");
         }
         return reasons;
+    }
+
+    private static void addCondition(List<HealthReason> reasons, String member, Condition condition) {
+        String text = describe(condition);
+        if (!text.isEmpty()) {
+            add(reasons, member, condition.text(), text, remedy(condition, member));
+        }
     }
 
     private static void addPausedMove(List<HealthReason> reasons, Ring ring, Member member, PeerView peer) {

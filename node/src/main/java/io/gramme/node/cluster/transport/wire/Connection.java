@@ -5,7 +5,6 @@ import io.gramme.node.cluster.transport.Hello;
 import io.gramme.node.cluster.transport.Message;
 import io.gramme.node.cluster.transport.wire.FrameReader.PeerProtocolException;
 import io.gramme.node.cluster.transport.wire.PeerLog.Problem;
-import io.gramme.ring.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -355,8 +354,9 @@ final class Connection implements Pipe.Events {
         encryptionMismatch = verdict == Verdict.NOT_ENCRYPTED;
         otherCluster = verdict == Verdict.OTHER_CLUSTER;
         if (verdict == Verdict.REMOVED && handshake.wasRefusedByAuthenticatedPeer()) {
-            NodeId remover = handshake.peer().process().node();
-            shard.reportMembershipConflict(listener -> listener.onRemovedBy(remover));
+            Hello remover = handshake.peer();
+            shard.reportMembershipConflict(listener -> listener.onRemovedBy(
+                    remover.process().node(), remover.ring().epoch()));
         }
         if (!encryptionMismatch || !dialed) {
             String prefix = failure.notifyPeer() ? "refused: " : "the peer refused the connection: ";
