@@ -24,7 +24,7 @@ class StoreIdTest {
     void onlyTheAgentOfTheChosenStoreWritesEvenIfThatIsACopy() throws IOException {
         MemoryStore copy = backup.store.copy();
         Repository moved = Repository.open(copy, KEY, Runnable::run);
-        backup.cluster.requiredLocation = StoreId.assign(copy);
+        backup.cluster.requiredLocation = StoreId.assign(copy, backup.random);
         backup.agents.add(new ModelAgent(backup.cluster, moved, DEFAULTS, backup.random));
         backup.run(10);
         int objects = backup.store.objects.size();
@@ -38,7 +38,7 @@ class StoreIdTest {
 
     @Test
     void anAgentFindsItsStoresIdAfterAnOutageAndAcceptsTheBareLocationAgain() throws IOException {
-        backup.cluster.requiredLocation = StoreId.assign(backup.store);
+        backup.cluster.requiredLocation = StoreId.assign(backup.store, backup.random);
         backup.store.hook = (operation, name) -> {
             throw new IOException("no response");
         };

@@ -73,7 +73,7 @@ public final class Catalog {
         String damage = null;
         boolean isCommitted = false;
         for (String name : newestFirst()) {
-            Generation generation = read(name);
+            Generation generation = Overlap.read(repository, name, atMillis);
             isCommitted |= generation.lastMillis() >= atMillis;
             RestorePoint point = generation.at(atMillis);
             if (generation.hides(atMillis)) {

@@ -3,8 +3,8 @@ package io.gramme.backup.format;
 import io.gramme.backup.store.ObjectStore;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.util.HexFormat;
+import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -20,8 +20,8 @@ public final class StoreId {
     private StoreId() {}
 
     /** Gives the store a new id, which no earlier copy of it has. Returns the location for the cluster to record. */
-    public static String assign(ObjectStore store) throws IOException {
-        String id = HexFormat.of().toHexDigits(new SecureRandom().nextLong());
+    public static String assign(ObjectStore store, RandomGenerator random) throws IOException {
+        String id = HexFormat.of().toHexDigits(random.nextLong());
         store.put(PREFIX + id, "Identifies this store to the backup agents.\n".getBytes(StandardCharsets.UTF_8));
         return store.location() + " #" + id;
     }

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.UUID;
@@ -111,7 +112,7 @@ record StoreSetup(
         cli.console()
                 .warn("another store may have the location " + store.location() + "; its agents stay idle, as do all"
                         + " agents of release 0.5.0");
-        return StoreId.assign(store);
+        return StoreId.assign(store, new SecureRandom());
     }
 
     /** The object's name is unique, because a write-once store refuses to replace one. */
