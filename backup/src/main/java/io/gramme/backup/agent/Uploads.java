@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores a generation's objects one after another, so that a commit follows everything that it names. A failed upload
- * is repeated under the same name until it succeeds, so a lost response does no harm.
+ * is repeated under the same name until it succeeds, so a lost response does no harm, even in a write-once store.
  */
 final class Uploads {
     /** @param task is created when the earlier uploads have finished */

@@ -17,7 +17,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The proxy that {@code HTTPS_PROXY} names. TLS runs through its tunnel, and no message quotes its password. */
+/**
+ * The proxy that {@code HTTPS_PROXY} names. TLS runs through its tunnel, and no message quotes its password. The JDK
+ * sends that password only if {@code jdk.http.auth.tunneling.disabledSchemes} is cleared, as the CLI does at its start.
+ */
 final class HttpsProxy extends Authenticator {
     private static final Pattern URL = Pattern.compile(
             "(?i)(?:http://)?(?:([^:/]*)(?::(?!//)(.*))?@)?([\\w.-]+|\\[[\\da-f:.]+])(?::(\\d{1,5}))?/?");
@@ -35,10 +38,6 @@ final class HttpsProxy extends Authenticator {
                 : new PasswordAuthentication(
                         decode(url.group(1)),
                         decode(Objects.toString(url.group(2), "")).toCharArray());
-        if (login != null) {
-            // By default, the JDK sends no password for a tunnel. It reads this property before its first connection.
-            System.getProperties().putIfAbsent("jdk.http.auth.tunneling.disabledSchemes", "");
-        }
     }
 
     /**
