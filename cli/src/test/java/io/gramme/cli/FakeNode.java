@@ -21,6 +21,9 @@ public final class FakeNode implements AutoCloseable {
     /** @param node the id of the target node of an admin request, or an empty string; not part of the line */
     public record Request(String line, Map<String, String> headers, String body, String node) {}
 
+    /** In place of a status, closes the connection. */
+    public static final int NO_RESPONSE = 0;
+
     private static final Pattern NODE_PARAMETER = Pattern.compile("(?:^|&)node=([^&]*)");
 
     private record Reply(int status, Map<String, String> headers, String body) {}
@@ -111,7 +114,7 @@ public final class FakeNode implements AutoCloseable {
         if (hung || targetNode.equals(unreachableNode)) {
             return;
         }
-        if (line.equals(droppedRequestLine)) {
+        if (line.equals(droppedRequestLine) || reply.status == NO_RESPONSE) {
             exchange.close();
             return;
         }

@@ -283,11 +283,11 @@ class RestoreIT {
     void aKeyThatCannotBeWrittenFailsTheRestoreWhichResumesAtTheSameTime() throws IOException {
         backup.commit(then, value("resume", "a", "old"), event("resume", "b", "{'metadata':{'a b':'c'},'text':''}"));
         String printed = "--at " + Instant.ofEpochMilli(then);
-        assertRefused("resume --latest --into resumed", "conflict: resumed/b", "repeat the command with " + printed);
+        assertRefused("resume --latest --into resumed", "conflict: resumed/b", printed);
         backup.commit(then + 1_000, value("resume", "a", "newer"));
         put("resumed", "b", "written meanwhile");
 
-        assertRefused("resume --latest --into resumed", "is not empty", "the --at that it printed");
+        assertRefused("resume --latest --into resumed", "is not empty", "the command that it printed");
         Result again = run("backup restore -y -o json resume --into resumed " + printed + backup.options());
 
         assertThat(again.code()).isEqualTo(1);
@@ -377,9 +377,111 @@ class RestoreIT {
                 "backup restore -y -o json undo --in-place --at " + then, value("undo", "k", "present"));
 
         assertThat(texts("undo", "k")).containsExactly("old");
-        String undo = Json.read(restored.out()).path("undo").asText();
-        succeed(undo.substring("gramme ".length()) + " -y --no-undo");
+        put("undo", "later", "of a client");
+        long later = send(1, CliRequest.get("/v1/admin/backup")).path("time").asLong() + 1;
+        String sibling = "{'contentType':'text/plain; charset=utf-8','text':'of a client','lastModified':'%s'}";
+        backup.commit(
+                later,
+                value("undo", "k", "old"),
+                event("undo", "later", sibling.formatted(Instant.ofEpochMilli(later))));
+        follow(Json.read(restored.out()).path("undo").asText() + " --no-undo");
         assertThat(texts("undo", "k")).containsExactly("present");
+        assertThat(texts("undo", "later")).containsExactly("of a client");
+    }
+
+    @Test
+    void theUndoCommandAlsoRevertsTheSettings() throws IOException {
+        backup.commit(then, value("undo settings", "k", "old"));
+        follow("gramme bucket set 'undo settings' ttl=1h -e 127.0.0.1:" + nodes.basePort());
+        backup.settings("undo settings", "{'ttl':'3600000ms'}");
+        enableBackups();
+        String undo = Json.read(runWhileCommitting("backup restore -y -o json 'undo settings' --in-place --at " + then)
+                        .out())
+                .path("undo")
+                .asText();
+        CliRequest settings = CliRequest.get("/v1/buckets/undo%20settings");
+        assertThat(send(0, settings).hasNonNull("ttl")).isFalse();
+        commitLiveState("undo settings", "k");
+
+        follow(undo + " --no-undo");
+
+        assertThat(send(0, settings).path("ttl").asText()).isEqualTo("3600000ms");
+    }
+
+    /** Runs a command that the CLI has printed. */
+    private static Result follow(String advice) {
+        Result result = InProcessCli.run(ShellWords.of(advice.substring("gramme ".length()) + " -y"));
+        assertThat(result.code()).as("%s: %s", advice, result).isZero();
+        return result;
+    }
+
+    /** Commits the present state of these keys, as the agent would. */
+    private void commitLiveState(String bucket, String... keys) throws IOException {
+        backup.commit(
+                send(1, CliRequest.get("/v1/admin/backup")).path("time").asLong(),
+                Stream.of(keys)
+                        .map(key -> get(bucket, key).has("siblings")
+                                ? event(
+                                        bucket,
+                                        key,
+                                        get(bucket, key).at("/siblings/0").toString())
+                                : deleted(bucket, key))
+                        .toArray(String[]::new));
+    }
+
+    @Test
+    void aCorrectedRestoreOverwritesTheEarlierRestoresButNoClient() throws IOException {
+        succeed("bucket set price siblings=lww");
+        backup.settings("price", "{'siblings':'lww'}");
+        List<String> keys = List.of("tea", "changed", "same-again", "dropped");
+        for (int step = 0; step < 4; step++) {
+            String text = step == 0 ? "good" : "bad-" + step;
+            boolean isDropped = step == 1;
+            backup.commit(
+                    then + step * 1_000L,
+                    keys.stream()
+                            .map(key -> isDropped && key.equals("dropped")
+                                    ? deleted("price", key)
+                                    : value("price", key, text))
+                            .toArray(String[]::new));
+        }
+        keys.forEach(key -> put("price", key, "bad-3"));
+        String arguments = "price --in-place --no-undo --until " + (then + 3_000) + " --at ";
+
+        restore(arguments + (then + 2_000));
+        put("price", "changed", "of a client");
+        put("price", "same-again", "bad-3");
+        commitLiveState("price", keys.toArray(String[]::new));
+        assertThat(counts(restore(arguments + (then + 1_000)))).isEqualTo("1 replacements, 1 deletes, 2 spared");
+        Result third = succeed("backup restore -y " + arguments + then + backup.options());
+
+        assertThat(keys.stream().map(key -> String.join("", texts("price", key))))
+                .containsExactly("good", "of a client", "bad-3", "good");
+        assertThat(third.err()).contains("! keys that changed after --until are left as they are (2)");
+    }
+
+    @Test
+    void theCommandForResumingKeepsTheTimeAndTheOptions() throws IOException {
+        backup.commit(then, event("kept", "a b", expiring("x", then + 600_000)), value("kept", "other", "x"));
+        Result first =
+                succeed("backup restore -y kept --prefix a --latest --shift-ttl --into kept-copy" + backup.options());
+        succeed("clear kept-copy -y");
+        backup.commit(then + 1_000, value("kept", "added", "x"));
+
+        follow(first.err().replaceFirst("(?s).*resume it with: ([^\n]*).*", "$1"));
+
+        assertThat(succeed("list kept-copy").out()).isEqualTo("a b\n");
+    }
+
+    @Test
+    void refusesToExportABucketThatTheBackupDoesNotKnow() throws IOException {
+        backup.settings("configured", "{'r':1}");
+        backup.commit(then, value("spelt", "k", "v"), deleted("emptied", "k"));
+
+        assertThat(Stream.of("misspelt", "spelt/x", "spelt --prefix x", "emptied/k", "emptied", "configured", "--all")
+                        .map(name -> run("backup export --latest " + name + backup.options())
+                                .code()))
+                .containsExactly(3, 3, 3, 3, 0, 0, 0);
     }
 
     @Test
@@ -412,7 +514,8 @@ class RestoreIT {
     private Result runWhileCommitting(String line, String... events) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
-        String[] arguments = (line + backup.options() + " -e 127.0.0.1:" + nodes.basePort()).split(" ");
+        String[] arguments = ShellWords.of(line + backup.options() + " -e 127.0.0.1:" + nodes.basePort())
+                .toArray(String[]::new);
         CliContext context = new CliContext(new PrintStream(out, true), new PrintStream(err, true));
         CompletableFuture<Integer> code =
                 CompletableFuture.supplyAsync(() -> Gramme.configure(Commands.forArguments(context, arguments), context)

@@ -6,12 +6,15 @@ import static io.gramme.cli.WrittenBackup.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.cli.InProcessCli.Result;
+import io.gramme.cli.api.StrongSupport;
+import io.gramme.cli.output.Json;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -26,6 +29,7 @@ class RestorePlanIT {
     private static final long UNTIL = BEFORE + 2_000;
     private static final long NOW = BEFORE + 600_000;
     private static final String UNDO = "b --in-place --dry-run -v --at " + BEFORE + " --until " + UNTIL;
+    private static final String TOKENS = "POST /v1/admin/backup/tokens";
     private static final String LACKS_CHANGES = "may lack changes after ";
 
     @TempDir
@@ -170,5 +174,96 @@ class RestorePlanIT {
         setTime(NOW + Duration.ofDays(1).toMillis());
 
         assertThat(restore(arguments).err()).contains("resuming");
+    }
+
+    private List<String> bodies(String request) {
+        return node.requests.stream()
+                .filter(sent -> sent.line().startsWith(request))
+                .map(FakeNode.Request::body)
+                .toList();
+    }
+
+    private static String session(long expiryMillis) {
+        return "{'text':'signed in','expires':'" + Instant.ofEpochMilli(expiryMillis) + "'}";
+    }
+
+    @Test
+    void aShiftedLifetimeCountsFromTheWriteHoweverLongTheDownloadTakes() throws IOException {
+        backup.commit(BEFORE, event("saved", "k", session(BEFORE + 11_000)));
+        long afterDownload = NOW + 3_600_000;
+        node.enqueue("GET /v1/admin/backup/source", 200, Map.of(), "{\"time\":" + afterDownload + "}");
+        on("POST /v1/batch", "{'results':[{'status':204}]}");
+
+        Result result = restore("saved --into b -y --shift-ttl --at " + BEFORE);
+
+        assertThat(result.out()).as("%s", result).contains("keys written: 1");
+        assertThat(Instant.parse(Json.read(bodies("POST /v1/batch").get(0))
+                        .at("/0/expires")
+                        .asText()))
+                .isBetween(
+                        Instant.ofEpochMilli(afterDownload + 11_000), Instant.ofEpochMilli(afterDownload + 3_600_000));
+    }
+
+    @Test
+    void aResumedRestoreRecognizesTheLifetimesThatItShifted() throws IOException {
+        String saved = session(BEFORE + 600_000);
+        backup.commit(BEFORE, event("saved", "written", saved), event("saved", "renewed", saved));
+        on("POST /v1/batch", "{'results':[{'status':412},{'status':412}]}");
+        String arguments = "saved --into b -y --shift-ttl --at " + BEFORE;
+        restore(arguments);
+        setTime(NOW + 60_000);
+        setLiveKeys("{'key':'written','siblings':[" + session(NOW + 630_000) + "]},{'key':'renewed','siblings':["
+                + session(NOW + 700_000) + "]}");
+
+        assertThat(restore(arguments).err()).contains("spared: 1, unchanged: 1", "conflict: b/renewed");
+    }
+
+    @Test
+    void restoresTheTokensAfterTheKeys() throws IOException {
+        backup.commit(BEFORE, value("b", "k", "old"));
+        on(TOKENS, "{'added':[]}");
+        String restored = "{'key':'k','siblings':[{'contentType':'text/plain; charset=utf-8','text':'old'}]}";
+        setLiveKeys(restored);
+        assertThat(restore("--all --latest -y").err()).contains("is not empty");
+        assertThat(restore("--all --latest --tokens -y").code()).isZero();
+        assertThat(bodies(TOKENS)).hasSize(1);
+
+        setLiveKeys(restored + ",{'key':'new','siblings':[{'text':'of a client'}]}");
+        Result refused = restore("--all --latest --tokens -y");
+        assertThat(refused.code()).isEqualTo(1);
+        List<String> advice =
+                ShellWords.of(refused.err().replaceFirst("(?s).*only the tokens: gramme ([^\n]*).*", "$1"));
+        assertThat(InProcessCli.run(advice).err()).contains("confirm with --yes");
+        assertThat(restore("--tokens --dry-run").code()).isZero();
+        assertThat(bodies(TOKENS)).hasSize(1);
+
+        assertThat(InProcessCli.run(
+                                Stream.concat(advice.stream(), Stream.of("-y")).toList())
+                        .code())
+                .isZero();
+        assertThat(bodies(TOKENS)).hasSize(2);
+        assertThat(bodies("POST /v1/batch")).isEmpty();
+    }
+
+    @Test
+    void anOutdatedKeyFileRestoresNeitherTokensNorFences() throws IOException {
+        backup.commit(BEFORE, value("b", "k", "old"));
+        backup.commit(ACCIDENT);
+        backup.rotateKeyInAnotherFile();
+        backup.commit(UNTIL);
+        setRing(",'%s':true".formatted(StrongSupport.ENABLED_FIELD));
+        on("GET /v1/strong/b", "{'keys':[]}");
+        on("POST /v1/batch", "{'results':[{'status':204}]}");
+        on(TOKENS, "{'added':[]}");
+        String all = "--all -y --at " + BEFORE;
+
+        for (String arguments : List.of(all + " --tokens --no-strong", "--tokens -y", all)) {
+            Result refused = restore(arguments);
+            assertThat(refused.code()).as("%s", refused).isEqualTo(1);
+            assertThat(refused.err()).contains("nothing was changed", "the newest key file");
+        }
+        assertThat(bodies("POST")).isEmpty();
+
+        assertThat(restore(all + " --no-strong").out()).contains("keys written: 1");
     }
 }

@@ -52,6 +52,11 @@ final class WrittenBackup {
         return " --from " + location + " --key-file " + keyFile;
     }
 
+    /** Encrypts the following commits with a key that the key file lacks. */
+    void rotateKeyInAnotherFile() throws IOException {
+        repository.useKey(BackupKey.parse(Files.readString(keyFile), "key").rotate());
+    }
+
     /** Gives a bucket settings in the following commits. */
     void settings(String bucket, String settings) {
         buckets += (buckets.isEmpty() ? "" : ",") + "{'bucket':'" + bucket + "','settings':" + settings + "}";

@@ -1,5 +1,7 @@
 package io.gramme.cli.api;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.NodeHttp.ReadTimeouts;
 import io.gramme.cli.command.AmountConverters;
 import io.gramme.cli.command.CliDirectory;
@@ -196,6 +198,16 @@ public final class CliContext {
     /** The data addresses to try, in this order. */
     public List<URI> baseUris() {
         return target().baseUris();
+    }
+
+    /** Sends a request to the first endpoint that serves it. */
+    public CliResponse send(CliRequest request) {
+        return http().send(baseUris(), request);
+    }
+
+    /** Returns the document at a path of the data port, or fails. */
+    public JsonNode fetch(String path) {
+        return send(CliRequest.get(path)).orFail().json();
     }
 
     /** An HTTP client with the deadline of {@code --timeout}, 5 s by default. */

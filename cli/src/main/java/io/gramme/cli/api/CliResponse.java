@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,13 @@ public record CliResponse(URI baseUri, int status, Map<String, String> headers, 
     private static final String CERTIFICATE_REQUIRED = "client-certificate-required";
     private static final String NO_MAJORITY = "no-majority";
     private static final String NO_VOTER_MAJORITY = "no-voter-majority";
+
+    /** Converts a response of the SDK's client. */
+    public static CliResponse of(URI baseUri, RawAnswer response) {
+        Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        headers.putAll(response.headers());
+        return new CliResponse(baseUri, response.status(), headers, response.body());
+    }
 
     @Nullable
     public String header(String name) {
@@ -76,6 +84,11 @@ public record CliResponse(URI baseUri, int status, Map<String, String> headers, 
     /** Whether a retry, possibly on another node, may succeed. */
     public boolean isRetryable() {
         return RetryRules.isRetryable(raw());
+    }
+
+    /** Whether the node is overloaded, or the token has exceeded its rate limit. */
+    public boolean isBusy() {
+        return isRateLimited() || problemType().equals("overloaded");
     }
 
     public boolean isRateLimited() {

@@ -8,6 +8,7 @@ import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /** Prompts the operator for confirmation before a disruptive action. */
 public final class ConfirmationPrompt {
@@ -38,6 +39,19 @@ public final class ConfirmationPrompt {
         } else {
             cli.console().warn(warning);
         }
+    }
+
+    /** Confirms a lifetime with the unit {@code M}, which other tools read as months. */
+    public static void checkLifetime(CliContext cli, @Nullable String lifetime) {
+        if (isAmbiguous(lifetime)) {
+            String warning =
+                    "the lifetime " + lifetime + " means minutes, not months; write m for minutes, or days as in 180d";
+            getOnTerminal(cli, warning, "use minutes?", "to use minutes");
+        }
+    }
+
+    public static boolean isAmbiguous(@Nullable String duration) {
+        return duration != null && duration.matches("\\s*[0-9.]+\\s*M\\s*");
     }
 
     private static boolean promptYesNo(CliContext cli, String question) {

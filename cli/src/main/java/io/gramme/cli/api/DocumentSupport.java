@@ -1,7 +1,6 @@
 package io.gramme.cli.api;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.command.ShellQuoting;
@@ -28,10 +27,7 @@ public final class DocumentSupport {
      */
     public static @Nullable String siblingsSetting(CliContext cli, String bucket) {
         try {
-            return siblingsSetting(cli.http()
-                    .send(cli.baseUris(), CliRequest.get(settingsPath(bucket)))
-                    .orFail()
-                    .json());
+            return siblingsSetting(cli.fetch(settingsPath(bucket)));
         } catch (CommandFailure e) {
             return null;
         }

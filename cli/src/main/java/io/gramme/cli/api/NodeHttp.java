@@ -409,9 +409,7 @@ public final class NodeHttp {
                             request,
                             timeout.plus(TIMEOUT_MARGIN).plus(CLIENT_STARTUP_MARGIN))
                     .join();
-            Map<String, String> responseHeaders = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-            responseHeaders.putAll(response.headers());
-            return new CliResponse(baseUri, response.status(), responseHeaders, response.body());
+            return CliResponse.of(baseUri, response);
         } catch (CompletionException e) {
             if (e.getCause() instanceof GrammeException cause) {
                 TlsFault fault = TlsFault.of(cause).orElse(TlsFault.OTHER);

@@ -7,9 +7,9 @@ import io.gramme.backup.catalog.RestorePoint;
 import io.gramme.backup.format.KeyId;
 import io.gramme.backup.format.Repository;
 import io.gramme.cli.api.CliContext;
-import io.gramme.cli.backup.ScratchTable.Column;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.data.ExportCommand;
+import io.gramme.cli.importer.ScratchTable;
 import io.gramme.cli.output.Json;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -25,7 +25,8 @@ import picocli.CommandLine.Mixin;
         name = "export",
         description = {
             "Writes a key, a prefix, a bucket or everything, as it was at an earlier time, as NDJSON for gramme import.",
-            "Needs no cluster, and writes nothing until the selection has been verified. Locks are never included."
+            "Needs no cluster, and writes nothing until the selection has been verified. Locks are never included.",
+            "Exits with 3 if the backup has no such bucket or key."
         })
 final class BackupExportCommand implements Callable<Integer> {
     private final CliContext cli;
@@ -37,6 +38,7 @@ final class BackupExportCommand implements Callable<Integer> {
     BackupOptions backup = new BackupOptions();
 
     private long exported;
+    private boolean hasEvents;
 
     BackupExportCommand(CliContext cli) {
         this.cli = cli;
@@ -54,9 +56,10 @@ final class BackupExportCommand implements Callable<Integer> {
         OutputStream out = new BufferedOutputStream(cli.console().out());
         try (ScratchTable table = new ScratchTable()) {
             selection.download(
-                    cli.console(), repository, point, entry -> table.put(Column.SAVED, entry.key(), entry.line()));
+                    cli.console(), repository, point, entry -> table.put(RestorePlan.SAVED, entry.key(), entry.line()));
             table.drain((key, row) -> {
-                JsonNode event = StoredValue.parseLine(row.get(Column.SAVED));
+                hasEvents = true;
+                JsonNode event = StoredValue.parseLine(row.get(RestorePlan.SAVED));
                 List<JsonNode> siblings = StoredValue.visibleSiblings(event, settings.siblings(key), point.atMillis());
                 if (!siblings.isEmpty()) {
                     out.write((Json.compact(toLine(key, (ObjectNode) event, siblings)) + "\n")
@@ -66,6 +69,11 @@ final class BackupExportCommand implements Callable<Integer> {
             });
         }
         out.flush();
+        // A whole bucket that the backup knows may well be empty.
+        boolean isKnown = hasEvents || settings.byBucket().containsKey(String.valueOf(selection.bucket()));
+        if (exported == 0 && !selection.all && (!isKnown || selection.commonPrefix() != null)) {
+            throw selection.notFound(point);
+        }
         cli.console().note("keys exported: " + exported + ", " + BackupSelection.describe(point));
         return ExitCodes.OK;
     }

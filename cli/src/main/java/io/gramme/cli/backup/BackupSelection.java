@@ -16,7 +16,6 @@ import io.gramme.cli.output.ProgressBar;
 import io.gramme.common.text.Units;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.ZoneId;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
@@ -103,17 +102,24 @@ final class BackupSelection {
         if (at == null) {
             return catalog.latest();
         }
-        long atMillis = PointInTime.parse(at, nowMillis, ZoneId.systemDefault());
+        long atMillis = PointInTime.parse(at, nowMillis);
         awaitCommit(catalog, atMillis, nowMillis);
         try {
             return catalog.at(atMillis, allowGap);
         } catch (BackupException e) {
             boolean isLocal = PointInTime.dependsOnZone(at);
             throw isLocal
-                    ? new BackupException(
-                            e.getMessage() + "; '" + at + "' was read in the time zone " + ZoneId.systemDefault())
+                    ? new BackupException(e.getMessage() + "; '" + at + "' was read in the time zone "
+                            + PointInTime.zoneOf(System.getenv("TZ")))
                     : e;
         }
+    }
+
+    CommandFailure notFound(RestorePoint point) {
+        return new CommandFailure(
+                ExitCodes.NOT_FOUND,
+                "the backup has no selected key of " + name + " at " + PointInTime.format(point.atMillis()),
+                "check the name; for a deleted key, pass --at with a time before the delete");
     }
 
     /** Gives the agent time to commit a moment that has only just passed. */

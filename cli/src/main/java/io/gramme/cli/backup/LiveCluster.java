@@ -26,6 +26,7 @@ import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.data.ExportCommand;
 import io.gramme.cli.data.GetCommand;
 import io.gramme.cli.data.JsonNames;
+import io.gramme.cli.data.Pager;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.ProgressBar;
 import io.gramme.ring.Key;
@@ -56,6 +57,7 @@ final class LiveCluster {
     private final AdminClient admin;
     private final JsonNode ring;
     private final List<Integer> liveMembers;
+    private volatile long clockOffsetMillis;
 
     LiveCluster(CliContext cli) {
         this.cli = cli;
@@ -149,7 +151,22 @@ final class LiveCluster {
     }
 
     long timeMillis() {
-        return source().path("time").asLong();
+        long millis = source().path("time").asLong();
+        clockOffsetMillis = millis - System.nanoTime() / 1_000_000;
+        return millis;
+    }
+
+    /** The result of the last {@link #timeMillis}, plus the time since then. May be called by several threads. */
+    long estimateMillis() {
+        return clockOffsetMillis + System.nanoTime() / 1_000_000 + 1;
+    }
+
+    long timeOrEstimateMillis() {
+        try {
+            return timeMillis();
+        } catch (CommandFailure unavailable) {
+            return estimateMillis();
+        }
     }
 
     /** The highest lag towards the home region or the contacted one; {@link Long#MAX_VALUE} if one is not known. */
@@ -241,23 +258,22 @@ final class LiveCluster {
         try (ProgressBar bar = new ProgressBar(cli.console(), "list " + PrintableName.escapeControls(bucket), "keys")) {
             long count = 0;
             for (boolean strong : withStrong && hasStrongKeys() ? List.of(false, true) : List.of(false)) {
-                String cursor = null;
-                do {
-                    JsonNode page = page(bucket, prefix, strong, cursor);
-                    for (JsonNode entry : page.path("keys")) {
-                        KeyId key = keyOf(entry, bucket, strong);
+                Pager pager = new Pager("keys", (limit, cursor) -> page(bucket, prefix, strong, cursor));
+                while (pager.hasNext()) {
+                    for (JsonNode entry : pager.next()) {
                         if (!strong || !GetCommand.isLock(entry.path("siblings").path(0))) {
-                            reader.accept(key, Json.compact(entry).getBytes(StandardCharsets.UTF_8));
+                            reader.accept(
+                                    keyOf(entry, bucket, strong),
+                                    Json.compact(entry).getBytes(StandardCharsets.UTF_8));
                         }
                         bar.show(++count, 0);
                     }
-                    cursor = page.path("cursor").textValue();
-                } while (cursor != null);
+                }
             }
         }
     }
 
-    private JsonNode page(String bucket, @Nullable String prefix, boolean strong, @Nullable String cursor) {
+    private CliResponse page(String bucket, @Nullable String prefix, boolean strong, @Nullable String cursor) {
         QueryStringBuilder query = new QueryStringBuilder()
                 .add("prefix", prefix)
                 .add("limit", PAGE_SIZE)
@@ -266,22 +282,16 @@ final class LiveCluster {
                 .add("timeout", requestTimeout())
                 .add("items", strong ? null : "true")
                 .add("r", strong ? null : Integer.toString(majority()));
-        String path = (strong ? "/v1/strong/" : "/v1/kv/") + KeyName.percentEncode(bucket) + query;
-        for (int attempt = 1; ; attempt++) {
-            CliResponse response = send(CliRequest.get(path));
-            boolean partial = "partial".equals(response.header("Gramme-Coverage"));
-            if ((partial || response.isRetryable()) && attempt < 4) {
-                Await.pause(response.retryAfter(Duration.ofSeconds(1)));
-            } else if (partial) {
-                throw new CommandFailure(
-                        ExitCodes.UNAVAILABLE,
-                        "the bucket " + bucket + " cannot be listed completely, because some partitions lack a majority"
-                                + " of their owners; nothing was changed",
-                        "gramme cluster health");
-            } else {
-                return response.orFail().storedJson();
-            }
+        CliResponse response = Pager.fetch(
+                cli, Pager.keysPath(bucket, strong) + query, page -> Pager.isPartial(page) || page.isRetryable());
+        if (Pager.isPartial(response)) {
+            throw new CommandFailure(
+                    ExitCodes.UNAVAILABLE,
+                    "the bucket " + bucket + " cannot be listed completely, because some partitions lack a majority"
+                            + " of their owners; nothing was changed",
+                    "gramme cluster health");
         }
+        return response;
     }
 
     /**

@@ -7,10 +7,10 @@ import io.gramme.backup.format.KeyId;
 import io.gramme.backup.format.Repository;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.DocumentSupport;
-import io.gramme.cli.backup.ScratchTable.Column;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.data.JsonNames;
+import io.gramme.cli.importer.ScratchTable;
 import io.gramme.cli.output.Console;
 import java.io.IOException;
 import java.time.Duration;
@@ -27,6 +27,11 @@ import java.util.TreeSet;
  */
 final class LiveComparison {
     private static final int MAX_REPORTED_KEYS = 20;
+
+    // The columns of the table.
+    private static final int SAVED = 0;
+    private static final int LIVE = 1;
+    private static final int CHANGED = 2;
 
     private final List<String> examples = new ArrayList<>();
     private long compared;
@@ -66,10 +71,10 @@ final class LiveComparison {
         try (ScratchTable table = new ScratchTable()) {
             new BackupSelection().download(cli.console(), repository, before, entry -> {
                 buckets.add(LiveCluster.text(entry.key().bucket()));
-                table.put(Column.SAVED, entry.key(), entry.line());
+                table.put(SAVED, entry.key(), entry.line());
             });
             for (String bucket : buckets) {
-                cluster.list(bucket, null, true, (key, line) -> table.put(Column.LIVE, key, line));
+                cluster.list(bucket, null, true, (key, line) -> table.put(LIVE, key, line));
             }
             RestorePoint after = cluster.awaitBackup(repository, "see gramme backup status, or verify without --live");
             RestorePoint changes = after.since(before);
@@ -79,12 +84,12 @@ final class LiveComparison {
                         "the backup changed to another generation or agent during the comparison",
                         "run the same command again");
             }
-            changes.read(repository, null, entry -> table.put(Column.CHANGED, entry.key(), new byte[0]), bytes -> {});
+            changes.read(repository, null, entry -> table.put(CHANGED, entry.key(), new byte[0]), bytes -> {});
             SavedSettings settings = SavedSettings.read(repository, after);
             SavedSettings earlier = SavedSettings.read(repository, before);
             LiveComparison comparison = new LiveComparison();
             table.drain((key, row) -> {
-                if (row.containsKey(Column.CHANGED) || !settings.siblings(key).equals(earlier.siblings(key))) {
+                if (row.containsKey(CHANGED) || !settings.siblings(key).equals(earlier.siblings(key))) {
                     comparison.skipped++;
                 } else {
                     comparison.compare(
@@ -99,10 +104,10 @@ final class LiveComparison {
     }
 
     /** @param atMillis values that expire before this time are ignored, because a node may have considered them expired */
-    private void compare(KeyId key, Map<Column, byte[]> row, String siblings, long atMillis) throws IOException {
-        JsonNode savedLine = StoredValue.parseLine(row.get(Column.SAVED));
+    private void compare(KeyId key, Map<Integer, byte[]> row, String siblings, long atMillis) throws IOException {
+        JsonNode savedLine = StoredValue.parseLine(row.get(SAVED));
         List<StoredValue> saved = StoredValue.visible(savedLine, siblings, atMillis);
-        List<StoredValue> live = StoredValue.visible(StoredValue.parseLine(row.get(Column.LIVE)), siblings, atMillis);
+        List<StoredValue> live = StoredValue.visible(StoredValue.parseLine(row.get(LIVE)), siblings, atMillis);
         JsonNode savedSiblings = savedLine.path("siblings");
         if (StoredValue.same(saved, live)) {
             compared += saved.isEmpty() ? 0 : 1;

@@ -1,5 +1,6 @@
 package io.gramme.cli.backup;
 
+import io.gramme.cli.api.ConfirmationPrompt;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.common.text.Units;
@@ -9,10 +10,12 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.zone.ZoneOffsetTransition;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Parses the time of a restore. A text that could mean two times, or none, is refused rather than guessed. */
 final class PointInTime {
@@ -21,7 +24,31 @@ final class PointInTime {
     private static final String FORMS = "give a time such as 10:42, 10:42:30, '2026-01-31 10:42', 2026-01-31T10:42:00Z"
             + " or '15m ago', or 13 digits of epoch milliseconds";
 
+    /** A zone in POSIX's syntax: a name, the offset west of Greenwich, and optionally a rule for summer time. */
+    private static final Pattern POSIX_ZONE =
+            Pattern.compile(":?(?:[A-Za-z]{3,}|<[^>]+>)([+-]?)(\\d\\d?)((?::\\d\\d){0,2})(.*)");
+
     private PointInTime() {}
+
+    static long parse(String text, long nowMillis) {
+        return parse(text, nowMillis, dependsOnZone(text) ? zoneOf(System.getenv("TZ")) : ZoneOffset.UTC);
+    }
+
+    /** The zone that {@code date} uses. Java would invert the offset of {@code GMT+3}, and ignore a rule. */
+    static ZoneId zoneOf(@Nullable String variable) {
+        Matcher posix = POSIX_ZONE.matcher(String.valueOf(variable));
+        if (!posix.matches()
+                || ZoneId.getAvailableZoneIds().contains(posix.group().replace(":", ""))) {
+            return ZoneId.systemDefault();
+        }
+        int hours = Integer.parseInt(posix.group(2));
+        BackupSelection.require(
+                posix.group(4).isEmpty() && hours < 18,
+                "TZ=" + variable
+                        + " is not supported; give the time with its offset, as in 10:42+01:00, or set TZ to a name such as Europe/Berlin");
+        return ZoneOffset.of(
+                (posix.group(1).equals("-") ? "+" : "-") + (hours < 10 ? "0" : "") + hours + posix.group(3));
+    }
 
     /** Returns epoch milliseconds. A time without an offset is in {@code zone}, and one without a date is today's. */
     static long parse(String text, long nowMillis, ZoneId zone) {
@@ -31,6 +58,9 @@ final class PointInTime {
             if (upper.equals("NOW")) {
                 return nowMillis;
             } else if (upper.endsWith("AGO")) {
+                BackupSelection.require(
+                        !ConfirmationPrompt.isAmbiguous(text.replaceFirst("(?i)ago\\s*$", "")),
+                        "'" + text + "' could mean months; write minutes as in '6m ago', or days as in '180d ago'");
                 String amount = upper.toLowerCase(Locale.ROOT)
                         .replaceAll("\\s|ago$", "")
                         .replaceAll("(?<=\\d)(?:(s)ec(?:ond)?|(m)in(?:ute)?|(h)our|(d)ay)s?", "$1$2$3$4");

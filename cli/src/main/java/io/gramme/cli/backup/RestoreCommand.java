@@ -2,7 +2,11 @@ package io.gramme.cli.backup;
 
 import static io.gramme.cli.backup.BackupSelection.require;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.backup.catalog.Catalog;
 import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.ConfirmationPrompt;
+import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.command.ShellQuoting;
 import java.util.List;
 import java.util.Objects;
@@ -20,9 +24,13 @@ import picocli.CommandLine.Spec;
         description = {
             "Restores a key, a prefix, a bucket or everything to its state at an earlier time.",
             "Verifies the backup, shows what will change and asks before it writes. Locks are never restored. To resume"
-                    + " an interrupted restore, repeat the command with the times that it printed. Exits with 1 if a key was not restored."
+                    + " an interrupted restore, run the command that it printed. Exits with 1 if a key was not restored."
         })
 final class RestoreCommand implements Callable<Integer> {
+    private static final List<String> SELECTION_OPTIONS = List.of("--prefix", "--strong", "--no-strong");
+    private static final List<String> MODE_OPTIONS =
+            List.of("--all", "--in-place", "--into", "--shift-ttl", "--tokens", "--no-undo");
+
     /** The options that another command needs to reach the same backup and cluster. The token is never printed. */
     private static final List<String> CONNECTION_OPTIONS = List.of(
             "--from",
@@ -75,12 +83,14 @@ final class RestoreCommand implements Callable<Integer> {
     @Option(names = "--no-strong", description = "Leaves strong keys out.")
     boolean noStrong;
 
-    @Option(names = "--shift-ttl", description = "Gives expiring values the lifetime that they had left at that time.")
+    @Option(
+            names = "--shift-ttl",
+            description = "Gives expiring values the lifetime that they had left at that time, from their write.")
     boolean shiftTtl;
 
     @Option(
             names = "--tokens",
-            description = "With --all, also restores the access tokens, with their newest revocations.")
+            description = "With --all or alone, restores the access tokens, with their newest revocations.")
     boolean tokens;
 
     @Option(
@@ -97,6 +107,18 @@ final class RestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (tokens && selection.name == null && !selection.all) {
+            require(
+                    selection.at == null
+                            && formatOptions(SELECTION_OPTIONS).isEmpty()
+                            && until == null
+                            && formatOptions(MODE_OPTIONS).equals(" --tokens"),
+                    "--tokens alone restores the newest tokens, and takes no time and no option for keys");
+            return backup.withRepository(
+                    cli,
+                    repository ->
+                            restoreOnlyTokens(new LiveCluster(cli), AccessRestore.readTokens(new Catalog(repository))));
+        }
         selection.validate();
         if (selection.all) {
             require(
@@ -104,7 +126,7 @@ final class RestoreCommand implements Callable<Integer> {
                     "--all restores into an empty cluster, and takes neither --in-place nor --into");
         } else {
             require(inPlace == (into == null), "give either --in-place or --into BUCKET");
-            require(!tokens, "--tokens applies only to --all");
+            require(!tokens, "--tokens applies only to --all, or alone");
         }
         require(
                 into == null || (!into.isEmpty() && !into.contains("/")),
@@ -119,12 +141,46 @@ final class RestoreCommand implements Callable<Integer> {
         return into == null ? bucket : into;
     }
 
-    /** The command that restores the same selection in place, to another time. */
-    String commandFor(long atMillis) {
-        StringBuilder line = new StringBuilder("gramme backup restore --in-place --at " + PointInTime.format(atMillis));
-        line.append(strong ? " --strong" : noStrong ? " --no-strong" : "");
-        line.append(selection.prefix == null ? "" : ShellQuoting.formatOption("--prefix", selection.prefix));
-        for (String option : CONNECTION_OPTIONS) {
+    void confirm() {
+        ConfirmationPrompt.get(
+                cli, "this writes to the cluster at " + cli.baseUris().get(0), "restore?", "to restore");
+    }
+
+    int restoreOnlyTokens(LiveCluster cluster, JsonNode saved) {
+        if (!dryRun) {
+            confirm();
+            cluster.mergeTokens(saved);
+        }
+        cli.console().reportSuccess("the saved access tokens " + (dryRun ? "would be merged" : "are merged"));
+        return ExitCodes.OK;
+    }
+
+    String tokensCommand() {
+        return "gramme backup restore --tokens" + formatOptions(CONNECTION_OPTIONS);
+    }
+
+    /** This command with absolute times. */
+    String resumeCommand(String times) {
+        return commandWith(formatOptions(MODE_OPTIONS) + " " + times
+                + (selection.allowGap && !times.endsWith("--allow-gap") ? " --allow-gap" : ""));
+    }
+
+    /** The command that reverts the changes of the same selection between two times, and spares later ones. */
+    String undoCommand(long startMillis, long endMillis) {
+        return commandWith(
+                " --in-place --at " + PointInTime.format(startMillis) + " --until " + PointInTime.format(endMillis));
+    }
+
+    private String commandWith(String options) {
+        String name = selection.name;
+        return "gramme backup restore" + options + formatOptions(SELECTION_OPTIONS) + formatOptions(CONNECTION_OPTIONS)
+                + (name == null ? "" : (name.startsWith("-") ? " -- " : " ") + ShellQuoting.quoteIfNeeded(name));
+    }
+
+    /** Those of the named options that this command has. */
+    private String formatOptions(List<String> names) {
+        StringBuilder line = new StringBuilder();
+        for (String option : names) {
             Object value = Objects.requireNonNull(spec).findOption(option).getValue();
             if (value instanceof Boolean isSet) {
                 line.append(isSet ? " " + option : "");
@@ -133,7 +189,6 @@ final class RestoreCommand implements Callable<Integer> {
                 values.forEach(each -> line.append(ShellQuoting.formatOption(option, each.toString())));
             }
         }
-        String name = String.valueOf(selection.name);
-        return line + (name.startsWith("-") ? " -- " : " ") + ShellQuoting.quoteIfNeeded(name);
+        return line.toString();
     }
 }

@@ -3,10 +3,12 @@ package io.gramme.cli.backup;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.gramme.backup.format.BackupKey;
 import io.gramme.backup.format.KeyId;
 import io.gramme.cli.api.DocumentSupport;
+import io.gramme.cli.command.ArgumentBytes;
 import io.gramme.cli.data.JsonNames;
+import io.gramme.cli.importer.ScratchTable;
+import io.gramme.cli.importer.Spill;
 import io.gramme.cli.output.Console;
 import io.gramme.cli.output.Json;
 import java.io.Closeable;
@@ -16,6 +18,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,12 +26,17 @@ import org.jspecify.annotations.Nullable;
  * conditional on the listed state and the others add siblings. They are kept in a temporary file.
  */
 final class RestorePlan implements Closeable {
+    /** The first columns of the {@link ScratchTable} from which a plan is made. */
+    static final int SAVED = 0;
+
+    static final int LIVE = 1;
+
     /**
      * The inputs of the plan, apart from the keys' states.
      *
      * @param atMillis the time of the saved state
-     * @param untilMillis a key that was written after this time is spared
-     * @param shiftMillis is added to every saved expiry time
+     * @param later the changes to spare
+     * @param shiftMillis moves the saved expiry times to the start of the first run; each write moves them further
      * @param newFence replaces every fence that is not 0, unless it is 0 itself
      * @param majority the owners that must store each write
      */
@@ -36,7 +44,7 @@ final class RestorePlan implements Closeable {
             RestoreCommand command,
             SavedSettings settings,
             long atMillis,
-            long untilMillis,
+            @Nullable LaterChanges later,
             long nowMillis,
             long shiftMillis,
             long newFence,
@@ -44,7 +52,7 @@ final class RestorePlan implements Closeable {
 
     private final Rules rules;
     private final Console console;
-    private final Spill changes = new Spill(BackupKey.generate());
+    private final Spill changes = new Spill();
     private final Map<RestoreAction, Long> counts = new EnumMap<>(RestoreAction.class);
     long expiredKeys;
     long changedKeys;
@@ -58,29 +66,25 @@ final class RestorePlan implements Closeable {
         this.console = console;
     }
 
-    void add(KeyId key, Map<ScratchTable.Column, byte[]> row) throws IOException {
-        JsonNode savedLine = StoredValue.parseLine(row.get(ScratchTable.Column.SAVED));
-        JsonNode liveLine = StoredValue.parseLine(row.get(ScratchTable.Column.LIVE));
+    void add(KeyId key, Map<Integer, byte[]> row) throws IOException {
+        JsonNode savedLine = StoredValue.parseLine(row.get(SAVED));
+        JsonNode liveLine = StoredValue.parseLine(row.get(LIVE));
         String siblings = rules.settings.siblings(key);
         List<StoredValue> atTheTime = StoredValue.visible(savedLine, siblings, rules.atMillis);
         List<StoredValue> saved = atTheTime.stream()
                 .map(value -> value.expiringLater(rules.shiftMillis))
-                .filter(value -> value.expiryMillis() == 0 || value.expiryMillis() > rules.nowMillis)
+                .filter(value ->
+                        rules.command.shiftTtl || value.expiryMillis() == 0 || value.expiryMillis() > rules.nowMillis)
                 .toList();
-        List<StoredValue> live = StoredValue.visible(liveLine, siblings, rules.nowMillis);
+        List<StoredValue> live = StoredValue.visible(liveLine, siblings, rules.nowMillis).stream()
+                .map(value -> beforeItsWrite(value, saved))
+                .toList();
         expiredKeys += saved.size() < atTheTime.size() ? 1 : 0;
-        boolean isMerge = siblings.equals(DocumentSupport.MERGE);
         // A merge bucket shows siblings as one value, which cannot be compared with them.
-        boolean mayOverwrite = rules.command.inPlace ? rules.command.until == null : isMerge && saved.size() > 1;
-        JsonNode untilLine = StoredValue.parseLine(row.get(ScratchTable.Column.LATER));
-        RestoreAction action = RestoreAction.decide(
-                saved,
-                mayOverwrite ? null : StoredValue.visible(untilLine, siblings, rules.nowMillis),
-                live,
-                row.containsKey(ScratchTable.Column.CHANGED));
-        if (action != RestoreAction.KEEP && StoredValue.lastModifiedMillis(untilLine) > rules.untilMillis) {
-            action = RestoreAction.SPARE;
-        }
+        boolean mayOverwrite = rules.command.inPlace || (siblings.equals(DocumentSupport.MERGE) && saved.size() > 1);
+        RestoreAction action = rules.later == null
+                ? RestoreAction.decide(saved, mayOverwrite ? null : List.of(), live, false)
+                : rules.later.decide(row, siblings, saved, live, rules.nowMillis);
         long fence = savedLine.path("fence").asLong();
         boolean isAbsent = saved.isEmpty() && live.isEmpty();
         if (!isAbsent) {
@@ -100,14 +104,42 @@ final class RestorePlan implements Closeable {
         }
     }
 
+    /** Returns the saved value whose lifetime an interrupted run has shifted to that of a live one, or the live one. */
+    private StoredValue beforeItsWrite(StoredValue live, List<StoredValue> saved) {
+        long maxDelayMillis = rules.command.shiftTtl ? rules.nowMillis - rules.atMillis - rules.shiftMillis : 0;
+        for (StoredValue value : saved) {
+            long delayMillis = live.expiryMillis() - value.expiryMillis();
+            if (delayMillis > 0
+                    && delayMillis <= maxDelayMillis
+                    && value.expiringLater(delayMillis).equals(live)) {
+                return value;
+            }
+        }
+        return live;
+    }
+
     private void count(KeyId key, RestoreAction action, boolean isSaved) {
         counts.merge(action, 1L, Long::sum);
         if (action == RestoreAction.SPARE && isSaved && !rules.command.inPlace) {
             occupiedKeys++;
-            console.warn("conflict: " + LiveCluster.describe(key) + ": the key already has another value");
+            console.warn("conflict: " + describeTarget(key) + ": the key already has another value");
         } else if (action != RestoreAction.KEEP && console.isVerbose()) {
-            console.detail(action.name().toLowerCase(Locale.ROOT) + " " + LiveCluster.describe(key));
+            console.detail(action.name().toLowerCase(Locale.ROOT) + " " + describeTarget(key));
         }
+    }
+
+    private String describeTarget(KeyId key) {
+        byte[] bucket = ArgumentBytes.bytes(rules.command.targetOf(LiveCluster.text(key.bucket())));
+        return LiveCluster.describe(new KeyId(bucket, key.key(), key.sort(), key.strong()));
+    }
+
+    long count(RestoreAction action) {
+        return counts.getOrDefault(action, 0L);
+    }
+
+    /** Whether a key of the target differs from its saved state. */
+    boolean differs() {
+        return counts.size() > (counts.containsKey(RestoreAction.KEEP) ? 1 : 0);
     }
 
     private ArrayNode operations(KeyId key, List<StoredValue> values, long fence) {
@@ -141,16 +173,23 @@ final class RestorePlan implements Closeable {
         }
     }
 
-    /** Passes each changed key's operations to the writer. */
-    void writeTo(RestoreWriter writer) throws IOException {
-        changes.forEach(fields -> writer.add(fields[0]));
+    /** @param elapsedMillis the time since the first run began, by which shifted lifetimes begin later */
+    void writeTo(RestoreWriter writer, LongSupplier elapsedMillis) throws IOException {
+        changes.forEach(fields -> {
+            ArrayNode operations = (ArrayNode) Json.read(fields[0]);
+            if (rules.command.shiftTtl) {
+                operations.forEach(
+                        operation -> StoredValue.postponeExpiry((ObjectNode) operation, elapsedMillis.getAsLong()));
+            }
+            writer.add(operations, fields[0].length);
+        });
     }
 
     /** The counts, by their names in the output. */
     ObjectNode counts() {
         ObjectNode json = Json.object();
         for (RestoreAction action : RestoreAction.values()) {
-            json.put(action.label, counts.getOrDefault(action, 0L));
+            json.put(action.label, count(action));
         }
         return json.put("expired", expiredKeys);
     }

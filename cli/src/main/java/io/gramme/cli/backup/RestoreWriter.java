@@ -3,9 +3,9 @@ package io.gramme.cli.backup;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.gramme.cli.api.Await;
 import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.DocumentSupport;
+import io.gramme.cli.api.RetryPolicy;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.command.UnexpectedErrors;
@@ -13,11 +13,11 @@ import io.gramme.cli.data.JsonNames;
 import io.gramme.cli.output.Console;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.ProgressBar;
-import java.io.IOException;
-import java.time.Duration;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -41,7 +41,6 @@ final class RestoreWriter implements AutoCloseable {
     private static final int THREADS = 8;
     private static final int BATCH_KEYS = 200;
     private static final int BATCH_BYTES = 1 << 20;
-    private static final int MAX_ATTEMPTS = 10;
     private static final int MAX_REPORTED_CONFLICTS = 100;
 
     /** The statuses that concern one key, and do not stop the restore. */
@@ -55,16 +54,7 @@ final class RestoreWriter implements AutoCloseable {
     }
 
     /** One key's remaining operations. */
-    private static final class Change {
-        final ArrayNode operations;
-        final int bytes;
-        int attempts;
-
-        Change(ArrayNode operations, int bytes) {
-            this.bytes = bytes;
-            this.operations = operations;
-        }
-
+    private record Change(ArrayNode operations, int bytes) {
         ObjectNode next() {
             return (ObjectNode) operations.get(0);
         }
@@ -96,18 +86,17 @@ final class RestoreWriter implements AutoCloseable {
         this.bar = new ProgressBar(console, "restore", "keys");
     }
 
-    /** Adds one key's operations, as a JSON array. Blocks while too much is in flight. */
-    void add(byte[] operations) throws IOException {
-        if (unsentBytes + operations.length > BATCH_BYTES) {
+    /** Adds one key's operations, which have this size as JSON. Blocks while too much is in flight. */
+    void add(ArrayNode operations, int bytes) {
+        if (unsentBytes + bytes > BATCH_BYTES) {
             submitAll();
         }
         while (running.size() >= 2 * THREADS
                 || (!running.isEmpty()
-                        && running.stream().mapToLong(Running::bytes).sum() + operations.length
-                                > (long) THREADS * BATCH_BYTES)) {
+                        && running.stream().mapToLong(Running::bytes).sum() + bytes > (long) THREADS * BATCH_BYTES)) {
             awaitOldest();
         }
-        Change change = new Change((ArrayNode) Json.read(operations), operations.length);
+        Change change = new Change(operations, bytes);
         int owner = ownerOf.applyAsInt(change.next());
         List<Change> batch = batchesByOwner.computeIfAbsent(owner, unused -> new ArrayList<>());
         batch.add(change);
@@ -155,7 +144,7 @@ final class RestoreWriter implements AutoCloseable {
             throw new CommandFailure(
                     cause.exitCode(),
                     "the restore is incomplete: " + cause.getMessage(),
-                    "to resume, repeat the command with the times that it printed");
+                    "resume it with the command that it printed");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CommandFailure(ExitCodes.ERROR, "interrupted");
@@ -164,54 +153,59 @@ final class RestoreWriter implements AutoCloseable {
         bar.show(finishedKeys, totalKeys);
     }
 
+    /** Each round sends the next operation of every change, and repeats those that fail transiently. */
     private void write(int owner, List<Change> changes) {
         while (!changes.isEmpty()) {
-            ArrayNode operations = Json.array();
-            for (Change change : changes) {
-                operations.add(
-                        change.attempts++ == 0
-                                ? change.next().put("idempotencyKey", runId + requestIds.incrementAndGet())
-                                : change.next().put("repeat", true));
-            }
-            int attempts =
-                    changes.stream().mapToInt(change -> change.attempts).max().orElseThrow();
-            Await.pause(Duration.ofMillis(attempts == 1 ? 0 : Math.min(25L << attempts, 5_000)));
-            JsonNode results = trySend(owner, operations, attempts);
-            for (int i = 0; i < results.size(); i++) {
-                onResult(changes.get(i), results.get(i));
-            }
+            changes.forEach(change -> change.next()
+                    .put("idempotencyKey", runId + requestIds.incrementAndGet())
+                    .remove("repeat"));
+            List<Change> pending = new ArrayList<>(changes);
+            new RetryPolicy()
+                    .send((number, headers) -> attempt(owner + number, pending, number > 0))
+                    .orFail();
             changes.removeIf(change -> change.operations.isEmpty());
         }
     }
 
-    /** Returns no results after a failure that another attempt may cure. */
-    private JsonNode trySend(int owner, ArrayNode operations, int attempts) {
-        try {
-            CliResponse response = sender.send(owner + attempts - 1, operations);
-            return response.isRetryable() && attempts < MAX_ATTEMPTS
-                    ? Json.array()
-                    : response.orFail().storedJson().path("results");
-        } catch (CommandFailure e) {
-            if (attempts >= MAX_ATTEMPTS
-                    || (e.exitCode() != ExitCodes.UNAVAILABLE && e.exitCode() != ExitCodes.TIMEOUT)) {
-                throw e;
-            }
-            return Json.array();
+    /** Removes the changes with a final result. Returns the failure of another one as if it were the response. */
+    private CliResponse attempt(int turn, List<Change> pending, boolean isRepeat) {
+        ArrayNode operations = Json.array();
+        pending.forEach(change -> operations.add(isRepeat ? change.next().put("repeat", true) : change.next()));
+        CliResponse response = sender.send(turn, operations);
+        if (!response.isSuccess()) {
+            return response;
         }
+        Iterator<Change> changes = pending.iterator();
+        for (JsonNode result : response.storedJson().path("results")) {
+            Change change = changes.next();
+            if (settle(change, result)) {
+                changes.remove();
+            } else if (response.isSuccess() || response.isRetryable()) {
+                String detail = describe(change.next()) + ": "
+                        + result.path("problem").path("detail").asText();
+                byte[] problem =
+                        Json.compact(Json.object().put("detail", detail)).getBytes(StandardCharsets.UTF_8);
+                response = new CliResponse(
+                        response.baseUri(), result.path("status").asInt(), Map.of(), problem);
+            }
+        }
+        if (changes.hasNext()) {
+            throw new CommandFailure(ExitCodes.ERROR, response.baseUri() + " returned too few results for a batch");
+        }
+        return response;
     }
 
-    private void onResult(Change change, JsonNode result) {
+    /** Returns false if the result is a failure that does not concern only this key. */
+    private boolean settle(Change change, JsonNode result) {
         int status = result.path("status").asInt();
         String detail = result.path("problem").path("detail").asText();
+        boolean isInvalidDocument =
+                DocumentSupport.isInvalidDocument(result.at("/problem/type").asText());
         if (status / 100 == 2 || (status == 412 && isAlreadyApplied(change))) {
             change.operations.remove(0);
-            change.attempts = 0;
-        } else if (DocumentSupport.isInvalidDocument(
-                        result.path("problem").path("type").asText())
-                && change.next().remove("document") != null) {
+        } else if (isInvalidDocument && change.next().remove("document") != null) {
             // A document that has outgrown every limit is still readable as a plain value.
             console.warn(describe(change.next()) + " is restored as a plain value, not as a document: " + detail);
-            change.attempts = 0;
         } else if (KEY_FAILURES.contains(status)) {
             String key = describe(change.next());
             console.warn("conflict: " + key + ": " + (status == 412 ? "it changed during the restore" : detail));
@@ -219,23 +213,28 @@ final class RestoreWriter implements AutoCloseable {
                 conflicts.add(key);
             }
             change.operations.removeAll();
-        } else if ((status < 500 && status != 429) || change.attempts >= MAX_ATTEMPTS) {
-            throw new CommandFailure(ExitCodes.ofStatus(status), describe(change.next()) + ": " + detail);
+        } else {
+            return false;
         }
+        return true;
     }
 
     /** Whether a failed condition hides a success: a node forgot an earlier attempt, or a key to delete has expired. */
     private boolean isAlreadyApplied(Change change) {
         boolean isPut = change.next().path("op").asText().equals("put");
-        if (isPut && change.attempts == 1) {
+        if (isPut && !change.next().has("repeat")) {
             return false;
         }
         ObjectNode get = Json.object().put("op", "get");
         change.next().properties().stream()
                 .filter(member -> member.getKey().matches("(bucket|key|sort)(Base64)?|strong|pw"))
                 .forEach(member -> get.set(member.getKey().replace("pw", "r"), member.getValue()));
-        JsonNode current = trySend(ownerOf.applyAsInt(get), Json.array().add(get), MAX_ATTEMPTS)
-                .path(0);
+        JsonNode current = new RetryPolicy()
+                .send((number, headers) -> sender.send(
+                        ownerOf.applyAsInt(get) + number, Json.array().add(get)))
+                .orFail()
+                .storedJson()
+                .at("/results/0");
         return isPut
                 ? Json.list(current.path("siblings"), StoredValue::of).equals(List.of(StoredValue.of(change.next())))
                 : current.path("status").asInt() == ExitCodes.HTTP_NOT_FOUND;

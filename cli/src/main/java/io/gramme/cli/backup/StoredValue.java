@@ -45,7 +45,7 @@ record StoredValue(ByteBuffer bytes, String contentType, JsonNode metadata, long
                 .orElse(0);
     }
 
-    /** Parses a line of a {@link ScratchTable}. A key without one has no siblings. */
+    /** Parses a saved or a listed line. A key without one has no siblings. */
     static JsonNode parseLine(byte @Nullable [] line) throws IOException {
         return line == null ? MissingNode.getInstance() : StoredJson.read(line);
     }
@@ -74,6 +74,19 @@ record StoredValue(ByteBuffer bytes, String contentType, JsonNode metadata, long
     static boolean same(List<StoredValue> first, List<StoredValue> second) {
         List<StoredValue> unmatched = new ArrayList<>(second);
         return first.size() == second.size() && first.stream().allMatch(unmatched::remove);
+    }
+
+    static List<StoredValue> withoutExpiry(List<StoredValue> values) {
+        return values.stream()
+                .map(value -> value.expiringLater(-value.expiryMillis))
+                .toList();
+    }
+
+    /** Changes the expiry time of a batch's put, if it has one. */
+    static void postponeExpiry(ObjectNode put, long millis) {
+        if (put.has("expires")) {
+            put.put("expires", PointInTime.format(expiryOf(put) + millis));
+        }
     }
 
     StoredValue expiringLater(long millis) {

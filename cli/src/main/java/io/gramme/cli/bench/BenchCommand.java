@@ -2,15 +2,16 @@ package io.gramme.cli.bench;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.CliContext;
-import io.gramme.cli.api.KeyName;
+import io.gramme.cli.api.DocumentSupport;
 import io.gramme.cli.api.NodeHttp.CliRequest;
-import io.gramme.cli.api.QueryStringBuilder;
 import io.gramme.cli.api.Sdk;
 import io.gramme.cli.command.AmountConverters;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.data.Pager;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.ProgressBar;
 import io.gramme.cli.output.TextTable;
@@ -151,42 +152,27 @@ public final class BenchCommand implements Callable<Integer> {
 
     /** Sets last writer wins, because blind writes would otherwise accumulate siblings. */
     private void prepareBucket() {
-        if (!bucket.equals(DEFAULT_BUCKET) && !cli.yes && isUsedByOthers()) {
+        JsonNode settings = cli.fetch("/v1/buckets")
+                .path("buckets")
+                .valueStream()
+                .filter(listed -> listed.path("bucket").asText().equals(bucket))
+                .findAny()
+                .orElse(MissingNode.getInstance());
+        if (settings.path("siblings").asText().equals("lww")
+                && settings.path("ttl").asText().equals("3600000ms")) {
+            // An earlier benchmark has prepared it, and the user may have changed its quorums since.
+            return;
+        }
+        if (!bucket.equals(DEFAULT_BUCKET) && !cli.yes && (settings.isObject() || Pager.hasKeys(cli, bucket))) {
             throw new CommandFailure(
                     ExitCodes.CONFLICT,
                     "bucket " + bucket + " has keys or settings; the benchmark would replace its settings with"
                             + " siblings=lww and ttl=1h",
                     "choose an unused bucket, or confirm with --yes");
         }
-        ObjectNode settings = Json.object().put("siblings", "lww").put("ttl", "1h");
-        cli.http()
-                .send(cli.baseUris(), CliRequest.json("PUT", "/v1/buckets/" + KeyName.percentEncode(bucket), settings))
+        ObjectNode wanted = Json.object().put("siblings", "lww").put("ttl", "1h");
+        cli.send(CliRequest.json("PUT", DocumentSupport.settingsPath(bucket), wanted))
                 .orFail();
-    }
-
-    /** Whether the bucket has keys or settings, unless they are the settings of an earlier benchmark. */
-    private boolean isUsedByOthers() {
-        for (JsonNode settings : get("/v1/buckets").path("buckets")) {
-            if (settings.path("bucket").asText().equals(bucket)) {
-                return !settings.path("siblings").asText().equals("lww")
-                        || !settings.path("ttl")
-                                .asText()
-                                .equals(Duration.ofHours(1).toMillis() + "ms");
-            }
-        }
-        JsonNode page = get("/v1/kv/" + KeyName.percentEncode(bucket) + "?limit=1");
-        // A page may be empty although later partitions have keys.
-        while (page.path("keys").isEmpty() && page.hasNonNull("cursor")) {
-            page = get("/v1/kv/" + KeyName.percentEncode(bucket)
-                    + new QueryStringBuilder()
-                            .add("limit", 1)
-                            .add("cursor", page.path("cursor").asText()));
-        }
-        return !page.path("keys").isEmpty();
-    }
-
-    private JsonNode get(String path) {
-        return cli.http().send(cli.baseUris(), CliRequest.get(path)).orFail().json();
     }
 
     private BenchRun.Result loadAndRun(BenchRun run) {

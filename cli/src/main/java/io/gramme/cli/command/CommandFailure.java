@@ -26,6 +26,11 @@ public class CommandFailure extends RuntimeException {
         return exitCode;
     }
 
+    /** Whether the same request may succeed later. */
+    public boolean isTransient() {
+        return exitCode == ExitCodes.UNAVAILABLE || exitCode == ExitCodes.TIMEOUT;
+    }
+
     public @Nullable String nextStep() {
         return nextStep;
     }

@@ -5,11 +5,13 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.ConfirmationPrompt;
 import io.gramme.cli.api.DocumentSupport;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.command.ShellQuoting;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.TextTable;
 import io.gramme.common.text.Units;
@@ -113,11 +115,11 @@ public final class BucketCommand {
                 throw new CommandFailure(
                         ExitCodes.CONFLICT,
                         "bucket " + bucket + " already has settings",
-                        "gramme bucket set " + bucket + " NAME=VALUE changes them");
+                        "gramme bucket set " + ShellQuoting.quoteIfNeeded(bucket) + " NAME=VALUE changes them");
             }
         }
         // A PUT would also reset the settings that another client has set since, or beyond a network partition.
-        CliResponse response = patchSettings(bucket, document);
+        CliResponse response = patchSettings(bucket, document, settings);
         cli.console().note((response.status() == HTTP_CREATED ? "created " : "changed ") + bucket);
         show(response.json());
         warnOfPendingNodes(response);
@@ -134,7 +136,7 @@ public final class BucketCommand {
         if (document.isEmpty()) {
             throw new CommandFailure(ExitCodes.USAGE, "no setting is given; add NAME=VALUE, such as r=1");
         }
-        CliResponse response = patchSettings(bucket, document);
+        CliResponse response = patchSettings(bucket, document, settings);
         show(response.json());
         warnOfPendingNodes(response);
         return ExitCodes.OK;
@@ -151,11 +153,16 @@ public final class BucketCommand {
     }
 
     private CliResponse execute(CliRequest request) {
-        return cli.http().send(cli.baseUris(), request).orFail();
+        return cli.send(request).orFail();
     }
 
-    private CliResponse patchSettings(String bucket, ObjectNode settings) {
-        CliResponse response = cli.http().send(cli.baseUris(), CliRequest.json("PATCH", path(bucket), settings));
+    private CliResponse patchSettings(String bucket, ObjectNode settings, @Nullable List<String> arguments) {
+        for (String argument : arguments == null ? List.<String>of() : arguments) {
+            ConfirmationPrompt.checkLifetime(
+                    cli, argument.startsWith("ttl=") ? argument.substring("ttl=".length()) : null);
+        }
+        SiblingLoss.confirm(cli, bucket, DocumentSupport.siblingsSetting(settings));
+        CliResponse response = cli.send(CliRequest.json("PATCH", path(bucket), settings));
         boolean enablesMerge = DocumentSupport.siblingsSetting(settings).equals(DocumentSupport.MERGE);
         String otherFeature = settings.hasNonNull("expiryEvents") ? "expiry events" : "quorums across regions";
         return DocumentSupport.requireLevel(response, enablesMerge ? "documents" : otherFeature)

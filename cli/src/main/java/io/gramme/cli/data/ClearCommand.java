@@ -80,7 +80,7 @@ public final class ClearCommand implements Callable<Integer> {
             clear(selection, sender);
         } catch (CommandFailure failure) {
             cli.console().fail(failure);
-            if (!Objects.equals(cursor, startCursor) || StepSender.isTransient(failure)) {
+            if (!Objects.equals(cursor, startCursor) || failure.isTransient()) {
                 reportIncomplete();
             }
             return failure.exitCode();

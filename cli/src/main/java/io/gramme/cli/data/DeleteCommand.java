@@ -63,8 +63,6 @@ public final class DeleteCommand implements Runnable {
         }
         CliRequest request = new CliRequest("DELETE", name.valuePath() + query, writeOptions.headers(cli), null);
         WriteOptions.report(
-                cli,
-                "deleted " + name,
-                name.requireSupported(cli.http().send(cli.baseUris(), request)).orFail());
+                cli, "deleted " + name, name.requireSupported(cli.send(request)).orFail());
     }
 }

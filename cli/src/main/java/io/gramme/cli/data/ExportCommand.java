@@ -147,10 +147,7 @@ public final class ExportCommand implements Callable<Integer> {
 
     /** An export resumes only for the same file, cluster, bucket, prefix and {@code --strong}. */
     private ResumeCheckpoint checkpointFor(Path outputFile) {
-        JsonNode ring = cli.http()
-                .send(cli.baseUris(), CliRequest.get("/v1/ring"))
-                .orFail()
-                .json();
+        JsonNode ring = cli.fetch("/v1/ring");
         return new ResumeCheckpoint(
                 cli.console(),
                 onlyStrong ? "export-strong" : "export",
@@ -173,8 +170,8 @@ public final class ExportCommand implements Callable<Integer> {
             };
         }
 
-        Totals withCoverageOf(KeyLister.Page page) {
-            return new Totals(keys, items, strongKeys, fullCoverage && page.fullCoverage());
+        Totals withCoverageOf(Pager pager) {
+            return new Totals(keys, items, strongKeys, fullCoverage && pager.isCoverageFull());
         }
     }
 
@@ -203,12 +200,12 @@ public final class ExportCommand implements Callable<Integer> {
 
         /** The cursor to resume a list from; {@code null} if the export was not interrupted in that list. */
         @Nullable
-        String cursor(KeyLister.Scope scope) {
+        String cursor(Pager.Scope scope) {
             return saved == null ? null : saved.getProperty(cursorProperty(scope));
         }
 
-        private static String cursorProperty(KeyLister.Scope scope) {
-            return scope == KeyLister.Scope.STRONG ? "strongCursor" : "cursor";
+        private static String cursorProperty(Pager.Scope scope) {
+            return scope == Pager.Scope.STRONG ? "strongCursor" : "cursor";
         }
 
         void truncate(Path file) throws IOException {
@@ -218,7 +215,7 @@ public final class ExportCommand implements Callable<Integer> {
             }
         }
 
-        void save(Path file, Totals totals, KeyLister.Scope scope, String cursor) throws IOException {
+        void save(Path file, Totals totals, Pager.Scope scope, String cursor) throws IOException {
             long length = Files.size(file);
             Properties properties = new Properties();
             properties.setProperty(cursorProperty(scope), cursor);
@@ -239,41 +236,39 @@ public final class ExportCommand implements Callable<Integer> {
         if (totals.total() > 0) {
             cli.console().note("resuming after " + describe(totals));
         }
-        boolean plainDone = state != null && state.cursor(KeyLister.Scope.STRONG) != null;
+        boolean plainDone = state != null && state.cursor(Pager.Scope.STRONG) != null;
         try (ProgressBar bar = new ProgressBar(cli.console(), "export " + bucket, "keys")) {
             if (!onlyStrong && !plainDone) {
                 totals = exportPages(
-                        withItems ? KeyLister.Scope.PLAIN_AND_ITEMS : KeyLister.Scope.PLAIN, totals, out, state, bar);
+                        withItems ? Pager.Scope.PLAIN_AND_ITEMS : Pager.Scope.PLAIN, totals, out, state, bar);
             }
-            return noItems ? totals : exportPages(KeyLister.Scope.STRONG, totals, out, state, bar);
+            return noItems ? totals : exportPages(Pager.Scope.STRONG, totals, out, state, bar);
         }
     }
 
     private Totals exportPages(
-            KeyLister.Scope scope, Totals initialTotals, OutputStream out, @Nullable ResumeState state, ProgressBar bar)
+            Pager.Scope scope, Totals initialTotals, OutputStream out, @Nullable ResumeState state, ProgressBar bar)
             throws IOException {
-        KeyLister listing = new KeyLister(cli, bucket, prefix, true, scope);
+        boolean isOptional = scope == Pager.Scope.STRONG && !onlyStrong;
+        Pager pager = Pager.ofKeys(cli, bucket, prefix, true, isOptional ? Pager.Scope.STRONG_IF_SUPPORTED : scope)
+                .from(state == null ? null : state.cursor(scope), Long.MAX_VALUE);
         Totals totals = initialTotals;
-        String cursor = state == null ? null : state.cursor(scope);
-        do {
-            KeyLister.Page page = onlyStrong
-                    ? listing.page(KeyLister.MAX_PAGE_SIZE, cursor)
-                    : listing.pageIfSupported(KeyLister.MAX_PAGE_SIZE, cursor);
-            for (JsonNode key : page.keys()) {
-                ObjectNode line = toLine(key, scope == KeyLister.Scope.STRONG);
+        while (pager.hasNext()) {
+            for (JsonNode key : pager.next()) {
+                ObjectNode line = toLine(key, scope == Pager.Scope.STRONG);
                 if (line != null) {
                     out.write((Json.compact(line) + "\n").getBytes(StandardCharsets.UTF_8));
                     totals = totals.plus(line);
                 }
             }
             out.flush();
-            totals = totals.withCoverageOf(page);
-            cursor = page.cursor();
+            totals = totals.withCoverageOf(pager);
+            String cursor = pager.cursor();
             bar.show(totals.total(), 0);
             if (state != null && cursor != null && file != null) {
                 state.save(file, totals, scope, cursor);
             }
-        } while (cursor != null);
+        }
         return totals;
     }
 
@@ -325,7 +320,7 @@ public final class ExportCommand implements Callable<Integer> {
                 JsonNames.get(listEntry, "sort"),
                 strong);
         CliRequest read = new CliRequest("GET", name.valuePath(), Map.of("Accept", GetCommand.SIBLINGS_TYPE), null);
-        CliResponse response = name.requireSupported(cli.http().send(cli.baseUris(), read));
+        CliResponse response = name.requireSupported(cli.send(read));
         return response.status() == ExitCodes.HTTP_NOT_FOUND
                 ? null
                 : (ObjectNode) response.orFail().storedJson();

@@ -5,15 +5,12 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
-import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.PrintableName;
 import io.gramme.cli.api.QueryStringBuilder;
 import io.gramme.cli.command.ArgumentBytes;
 import io.gramme.cli.command.ShellQuoting;
-import io.gramme.cli.output.Console;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.TextTable;
-import io.gramme.client.transport.StoredJson;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -23,6 +20,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -73,31 +71,9 @@ public final class FindCommand implements Runnable {
     @Nullable
     String to;
 
-    @Option(names = "--reverse", description = "Starts with the highest term. The bounds keep their meaning.")
-    boolean reverse;
+    @Mixin
+    OrderedQuery options = new OrderedQuery();
 
-    @Option(names = "--limit", paramLabel = "N", description = "Maximum number of rows (default: 100).")
-    @Nullable
-    Integer limitOption;
-
-    @Option(names = "--all", description = "Reads all matching rows, without a limit.")
-    boolean all;
-
-    @Option(
-            names = "--cursor",
-            paramLabel = "CURSOR",
-            description = "Continues an earlier find, with the same condition and direction, from its cursor.")
-    @Nullable
-    String cursor;
-
-    @Option(names = "--keys-only", description = "Prints only the keys, one per line; a tab precedes a sort key.")
-    boolean keysOnly;
-
-    @Option(names = "--r", paramLabel = "N", description = "Number of replica responses to wait for.")
-    @Nullable
-    Integer r;
-
-    private boolean headerPrinted;
     private boolean siblingsHidden;
 
     public FindCommand(CliContext cli) {
@@ -106,28 +82,9 @@ public final class FindCommand implements Runnable {
 
     @Override
     public void run() {
-        long limit = KeyLister.totalLimit(limitOption, all);
-        boolean inChunks = cli.console().isTable() || cli.format == Console.Format.ndjson;
         ObjectNode document = Json.object();
         JsonNames.put(document, "bucket", bucket);
-        ArrayNode rows = document.put("index", index).putArray("rows");
-        long count = 0;
-        long bufferedBytes = 0;
-        String nextCursor = cursor;
-        do {
-            CliResponse response = fetchPage(Math.min(limit - count, KeyLister.MAX_PAGE_SIZE), nextCursor);
-            JsonNode page = parse(response);
-            page.path("rows").forEach(rows::add);
-            count += page.path("rows").size();
-            nextCursor = page.path("next").textValue();
-            bufferedBytes += response.body().length;
-            if (inChunks && bufferedBytes >= RangeCommand.CHUNK_BYTES) {
-                cli.console().document(document, () -> formatRows(rows));
-                rows.removeAll();
-                bufferedBytes = 0;
-            }
-        } while (nextCursor != null && count < limit);
-        cli.console().document(document.put("cursor", nextCursor), () -> formatRows(rows));
+        String nextCursor = options.print(cli, document.put("index", index), "rows", this::fetchPage, this::formatRows);
         if (siblingsHidden) {
             cli.console()
                     .warn("some rows have siblings from concurrent writes, and the value shown may not be the one that"
@@ -135,7 +92,7 @@ public final class FindCommand implements Runnable {
         }
         if (nextCursor != null) {
             cli.console().suggestNext(formatCommand() + ShellQuoting.formatOption("--cursor", nextCursor));
-        } else if (count == 0 && cursor == null) {
+        } else if (options.foundNothing()) {
             explainNoRows();
         }
     }
@@ -150,27 +107,13 @@ public final class FindCommand implements Runnable {
     }
 
     private CliResponse fetchPage(long limit, @Nullable String pageCursor) {
-        QueryStringBuilder query = condition()
-                .add("reverse", reverse ? "true" : null)
-                .add("limit", limit)
-                .add("cursor", pageCursor)
-                .add("values", keysOnly ? "false" : null)
-                .add("r", r)
-                .add("timeout", cli.timeout);
-        CliRequest request = CliRequest.get(IndexCommand.path("/v1/find/", bucket, index) + query);
-        CliResponse response = KeyLister.sendPageRequest(cli, request);
+        CliResponse response = Pager.fetch(
+                cli,
+                IndexCommand.path("/v1/find/", bucket, index) + options.query(cli, condition(), limit, pageCursor));
         if (response.status() == 400 && from != null && to != null) {
             explainBounds(from, to);
         }
         return IndexCommand.requireSuccess(response, bucket);
-    }
-
-    private static JsonNode parse(CliResponse response) {
-        try {
-            return StoredJson.readWithTerms(response.body());
-        } catch (IOException e) {
-            return response.json();
-        }
     }
 
     /** Returns the JSON of an argument. A number keeps its digits. */
@@ -249,10 +192,7 @@ public final class FindCommand implements Runnable {
                 + (prefix == null ? "" : PrintableName.escapeControls(ShellQuoting.formatOption("--prefix", prefix)))
                 + (from == null ? "" : ShellQuoting.formatOption("--from", asArgument(from)))
                 + (to == null ? "" : ShellQuoting.formatOption("--to", asArgument(to)))
-                + (reverse ? " --reverse" : "")
-                + (limitOption == null ? "" : " --limit " + limitOption)
-                + (keysOnly ? " --keys-only" : "")
-                + (r == null ? "" : " --r " + r);
+                + options.toCliArguments();
     }
 
     /** Uses the JSON form of a value that resembles an option or has control characters. */
@@ -268,7 +208,7 @@ public final class FindCommand implements Runnable {
     }
 
     private String formatRows(ArrayNode rows) {
-        if (keysOnly || rows.isEmpty()) {
+        if (options.keysOnly || rows.isEmpty()) {
             return rows.valueStream().map(row -> formatName(row, "\t") + "\n").collect(Collectors.joining());
         }
         siblingsHidden |=
@@ -278,16 +218,13 @@ public final class FindCommand implements Runnable {
                 formatName(row, " --sort "),
                 PrintableName.escapeControls(String.join(" ", Json.list(row.path("term"), Json::compact))),
                 row.path("siblings").size(),
-                PrintableName.escapeControls(KeyLister.formatFirstValue(row))));
-        String text = table.text();
-        int start = headerPrinted ? text.indexOf('\n') + 1 : 0;
-        headerPrinted = true;
-        return text.substring(start);
+                PrintableName.escapeControls(EntryText.formatFirstValue(row))));
+        return options.text(table);
     }
 
     private static String formatName(JsonNode row, String beforeSort) {
         String key = String.valueOf(JsonNames.get(row, "key"));
         return (ArgumentBytes.isPrintable(key) ? key : "base64:" + ArgumentBytes.toBase64(key))
-                + (JsonNames.has(row, "sort") ? beforeSort + KeyLister.formatSortKey(row) : "");
+                + (JsonNames.has(row, "sort") ? beforeSort + EntryText.formatSortKey(row) : "");
     }
 }

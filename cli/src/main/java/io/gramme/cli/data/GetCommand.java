@@ -88,7 +88,7 @@ public final class GetCommand implements Callable<Integer> {
         if (name.strong()) {
             return showStrong(RetryingSender.strongRead(cli, request));
         }
-        CliResponse response = name.requireSupported(cli.http().send(cli.baseUris(), request));
+        CliResponse response = name.requireSupported(cli.send(request));
         cli.console().detail("context " + response.header("Gramme-Context"));
         cli.console().detail("replies " + response.header("Gramme-Replies") + RegionsOption.messageSuffix(response));
         ServerTiming.print(cli.console(), response);

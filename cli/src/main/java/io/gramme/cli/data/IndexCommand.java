@@ -108,7 +108,7 @@ public final class IndexCommand {
                     cli.console().note(progress);
                 }
                 Await.pause(POLL_INTERVAL);
-                CliResponse response = cli.http().send(cli.baseUris(), CliRequest.get(path));
+                CliResponse response = cli.send(CliRequest.get(path));
                 if (!response.isRetryable()) {
                     status.setAll((ObjectNode) requireSuccess(response, bucket).json());
                 }
@@ -195,7 +195,7 @@ public final class IndexCommand {
     }
 
     private CliResponse send(CliRequest request, String bucket) {
-        return requireSuccess(cli.http(KeyLister.TIMEOUT).send(cli.baseUris(), request), bucket);
+        return requireSuccess(cli.http(Pager.TIMEOUT).send(cli.baseUris(), request), bucket);
     }
 
     /** Returns a successful response, or throws its failure with the exit code and remedy that suit an index. */

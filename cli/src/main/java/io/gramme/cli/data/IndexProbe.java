@@ -67,9 +67,7 @@ record IndexProbe(CliContext cli, String bucket, String index) {
 
     private JsonNode get(String path, QueryStringBuilder query) {
         try {
-            return cli.http()
-                    .send(cli.baseUris(), CliRequest.get(path + query.add("limit", 1)))
-                    .json();
+            return cli.send(CliRequest.get(path + query.add("limit", 1))).json();
         } catch (CommandFailure unavailable) {
             return MissingNode.getInstance();
         }

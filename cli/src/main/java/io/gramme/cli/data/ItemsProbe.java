@@ -5,6 +5,7 @@ import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.CollectionSupport;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.api.RetryPolicy;
 import java.util.Set;
 
 /** Finds out whether a cluster can store items, by reading a range. */
@@ -21,8 +22,8 @@ final class ItemsProbe {
     static boolean supportsItems(CliContext cli, String bucket) {
         // Any collection will do, whether or not it exists.
         CliRequest probe = CliRequest.get("/v1/items/" + KeyName.percentEncode(bucket) + "/-?limit=1&values=false");
-        CliResponse response = StepSender.sendWithRetries(
-                () -> cli.http().send(cli.baseUris(), probe), ItemsProbe::needsRetry, failure -> {});
+        CliResponse response =
+                new RetryPolicy().onlyAfter(ItemsProbe::needsRetry).send((number, headers) -> cli.send(probe));
         return !CollectionSupport.isUnsupported(response);
     }
 

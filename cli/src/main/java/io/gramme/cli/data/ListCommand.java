@@ -13,6 +13,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -33,16 +34,8 @@ public final class ListCommand implements Callable<Integer> {
     @Nullable
     String prefix;
 
-    @Option(names = "--limit", paramLabel = "N", description = "Maximum number of keys (default: 100).")
-    @Nullable
-    Integer limitOption;
-
-    @Option(names = "--all", description = "Lists all keys, without a limit.")
-    boolean all;
-
-    @Option(names = "--cursor", paramLabel = "CURSOR", description = "Continues an earlier list from its cursor.")
-    @Nullable
-    String cursor;
+    @Mixin
+    PageOptions pages = new PageOptions();
 
     @Option(names = "--values", description = "Includes the values.")
     boolean values;
@@ -61,18 +54,14 @@ public final class ListCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        long limit = KeyLister.totalLimit(limitOption, all);
-        KeyLister listing = new KeyLister(cli, bucket, prefix, values, scope());
+        Pager pager = pages.applyTo(Pager.ofKeys(cli, bucket, prefix, values, scope()));
         ObjectNode document = Json.object().put("bucket", bucket);
         ArrayNode keys = document.putArray("keys");
-        boolean fullCoverage = true;
-        String nextCursor = cursor;
-        do {
-            KeyLister.Page page = listing.page(limit - keys.size(), nextCursor);
-            page.keys().forEach(keys::add);
-            fullCoverage &= page.fullCoverage();
-            nextCursor = page.cursor();
-        } while (nextCursor != null && keys.size() < limit);
+        while (pager.hasNext()) {
+            pager.next().forEach(keys::add);
+        }
+        boolean fullCoverage = pager.isCoverageFull();
+        String nextCursor = pager.cursor();
         document.put("coverage", fullCoverage ? "full" : "partial").put("cursor", nextCursor);
         cli.console().document(document, () -> formatKeys(keys));
         if (!fullCoverage) {
@@ -80,23 +69,23 @@ public final class ListCommand implements Callable<Integer> {
         }
         if (nextCursor != null) {
             // A cursor is valid only with the same --prefix, --items and --strong.
-            String prefixOption = prefix == null ? "" : " --prefix " + ShellQuoting.quoteIfNeeded(prefix);
+            String prefixOption = prefix == null ? "" : ShellQuoting.formatOption("--prefix", prefix);
             cli.console()
                     .suggestNext("gramme list " + ShellQuoting.quoteIfNeeded(bucket) + prefixOption
                             + (values ? " --values" : "") + (items ? " --items" : "") + (strong ? " --strong" : "")
                             + " --cursor " + nextCursor);
-        } else if (keys.isEmpty() && fullCoverage && cursor == null) {
+        } else if (keys.isEmpty() && fullCoverage && pages.cursor == null) {
             reportEmpty();
         }
         return fullCoverage ? ExitCodes.OK : ExitCodes.UNAVAILABLE;
     }
 
-    private KeyLister.Scope scope() {
+    private Pager.Scope scope() {
         if (strong && items) {
             throw new CommandFailure(
                     ExitCodes.USAGE, "collections have no strong items; pass only one of --items and --strong");
         }
-        return strong ? KeyLister.Scope.STRONG : items ? KeyLister.Scope.PLAIN_AND_ITEMS : KeyLister.Scope.PLAIN;
+        return strong ? Pager.Scope.STRONG : items ? Pager.Scope.PLAIN_AND_ITEMS : Pager.Scope.PLAIN;
     }
 
     private void reportEmpty() {
@@ -107,8 +96,8 @@ public final class ListCommand implements Callable<Integer> {
         if (slash > 0 && prefix == null) {
             String keyPrefix = bucket.substring(slash + 1);
             cli.console()
-                    .suggestNext("gramme list " + bucket.substring(0, slash)
-                            + (keyPrefix.isEmpty() ? "" : " --prefix " + keyPrefix)
+                    .suggestNext("gramme list " + ShellQuoting.quoteIfNeeded(bucket.substring(0, slash))
+                            + (keyPrefix.isEmpty() ? "" : ShellQuoting.formatOption("--prefix", keyPrefix))
                             + (strong ? " --strong" : "")
                             + (keyPrefix.isEmpty() || strong
                                     ? ""
@@ -123,14 +112,14 @@ public final class ListCommand implements Callable<Integer> {
     private String formatKeys(ArrayNode keys) {
         if (!values && !items) {
             return keys.valueStream()
-                    .map(key -> KeyLister.formatKey(key) + "\n")
+                    .map(key -> EntryText.formatKey(key) + "\n")
                     .collect(Collectors.joining());
         }
         TextTable table = new TextTable(cells("KEY", "SORT", "SIBLINGS", "VALUE"));
         for (JsonNode key : keys) {
             String siblings = Integer.toString(key.path("siblings").size());
             table.row((Object[]) cells(
-                    KeyLister.formatKey(key), KeyLister.formatSortKey(key), siblings, KeyLister.formatFirstValue(key)));
+                    EntryText.formatKey(key), EntryText.formatSortKey(key), siblings, EntryText.formatFirstValue(key)));
         }
         return table.text();
     }

@@ -36,8 +36,7 @@ public final class LocateCommand implements Runnable {
         KeyName name = strong.applyTo(sort.parseKey(key));
         CliRequest request = CliRequest.get("/v1/locate/" + name.path()
                 + new QueryStringBuilder().add("sort", name.sort()).add("strong", name.strong() ? "true" : null));
-        CliResponse response =
-                name.requireSupported(cli.http().send(cli.baseUris(), request)).orFail();
+        CliResponse response = name.requireSupported(cli.send(request)).orFail();
         JsonNode location = response.json();
         // Older nodes ignore the parameter and locate the plain key.
         if (name.sort() != null && !JsonNames.has(location, "sort")) {

@@ -121,14 +121,14 @@ public final class PutCommand implements Runnable {
 
     /** A value is stored byte for byte, but a document must be UTF-8, so one that was saved as UTF-16 is converted. */
     private CliResponse send(CliRequest put, byte[] body) {
-        CliResponse response = cli.http().send(cli.baseUris(), put);
+        CliResponse response = cli.send(put);
         if (!response.problemType().equals("invalid-patch")
                 || TextDecoding.detectCharset(body).equals(StandardCharsets.UTF_8)) {
             return response;
         }
         try {
             byte[] utf8 = TextDecoding.decode(body).getBytes(StandardCharsets.UTF_8);
-            return cli.http().send(cli.baseUris(), new CliRequest(put.method(), put.path(), put.headers(), utf8));
+            return cli.send(new CliRequest(put.method(), put.path(), put.headers(), utf8));
         } catch (IOException notText) {
             return response;
         }

@@ -107,8 +107,7 @@ public final class ResolveCommand implements Callable<Integer> {
         KeyName name = sort.parseKey(key);
         String path = name.valuePath() + new QueryStringBuilder().add("regions", regions.value);
         CliRequest read = new CliRequest("GET", path, Map.of("Accept", GetCommand.SIBLINGS_TYPE), null);
-        CliResponse response =
-                name.requireSupported(cli.http().send(cli.baseUris(), read)).orFail();
+        CliResponse response = name.requireSupported(cli.send(read)).orFail();
         List<JsonNode> siblings = StreamSupport.stream(
                         response.storedJson().path("siblings").spliterator(), false)
                 .toList();
@@ -179,9 +178,7 @@ public final class ResolveCommand implements Callable<Integer> {
     private ResolvedValue fetchSibling(KeyName name, JsonNode sibling) {
         QueryStringBuilder query =
                 new QueryStringBuilder().add("sibling", sibling.path("tag").asText());
-        CliResponse raw = cli.http()
-                .send(cli.baseUris(), CliRequest.get(name.valuePath() + query))
-                .orFail();
+        CliResponse raw = cli.send(CliRequest.get(name.valuePath() + query)).orFail();
         Map<String, String> metadataHeaders = new LinkedHashMap<>();
         raw.headers().forEach((header, value) -> {
             if (header.regionMatches(true, 0, "Gramme-Meta-", 0, "Gramme-Meta-".length())) {
@@ -359,8 +356,7 @@ public final class ResolveCommand implements Callable<Integer> {
                 .add("regions", regions.value)
                 .add("ttl", resolved.ttl())
                 .add("timeout", cli.timeout);
-        CliResponse response = cli.http()
-                .send(cli.baseUris(), new CliRequest("PUT", name.valuePath() + query, headers, resolved.value()))
+        CliResponse response = cli.send(new CliRequest("PUT", name.valuePath() + query, headers, resolved.value()))
                 .orFail();
         WriteOptions.report(cli, "resolved " + name + ": " + siblingCount + " siblings became one", response);
     }

@@ -92,7 +92,7 @@ public final class ResumeCheckpoint {
         }
     }
 
-    public static MessageDigest sha256() {
+    private static MessageDigest sha256() {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException impossible) {

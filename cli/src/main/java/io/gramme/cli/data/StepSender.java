@@ -1,22 +1,18 @@
 package io.gramme.cli.data;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.gramme.cli.api.Await;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.CollectionSupport;
 import io.gramme.cli.api.NodeHttp;
 import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.api.RetryPolicy;
 import io.gramme.cli.api.TargetCluster;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import java.net.URI;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,11 +21,8 @@ import org.jspecify.annotations.Nullable;
  * fails is sent to another node: an endpoint, or a member of the ring.
  */
 final class StepSender {
-    static final int MAX_ATTEMPTS = 6;
-
     private static final CliRequest RING_REQUEST = CliRequest.get("/v1/ring");
     private static final int MAX_OTHER_NODES = 8;
-    private static final long INITIAL_BACKOFF_MILLIS = 125;
 
     private final CliContext cli;
     private final NodeHttp http;
@@ -37,12 +30,13 @@ final class StepSender {
     private final Deque<URI> otherNodes = new ArrayDeque<>();
     private URI node;
     private boolean retried;
+    private boolean isRateLimited;
 
     /** Connects to the first endpoint that responds. */
     StepSender(CliContext cli) {
         this.cli = cli;
-        this.http = cli.http(KeyLister.TIMEOUT);
-        CliResponse response = cli.http().send(cli.baseUris(), RING_REQUEST).orFail();
+        this.http = cli.http(Pager.TIMEOUT);
+        CliResponse response = cli.send(RING_REQUEST).orFail();
         JsonNode ring = response.json();
         this.node = response.baseUri();
         this.clusterId = ring.path("cluster").asText();
@@ -67,47 +61,21 @@ final class StepSender {
 
     /** Returns the step's result, or throws the failure of the last attempt. */
     JsonNode send(CliRequest step) {
-        CliResponse response = sendWithRetries(() -> http.send(node, step), CliResponse::isRetryable, failure -> {
-            retried = true;
-            switchNode();
-            cli.console().note("retrying at " + node + " after: " + failure.getMessage());
+        RetryPolicy policy = new RetryPolicy();
+        CliResponse response = policy.send((number, headers) -> {
+            if (number > 0 && !isRateLimited) {
+                retried = true;
+                switchNode();
+                cli.console()
+                        .note("retrying at " + node + " after: "
+                                + policy.failure().getMessage());
+            }
+            isRateLimited = false;
+            CliResponse received = http.send(node, step);
+            isRateLimited = received.isRateLimited();
+            return received;
         });
         return CollectionSupport.requireSupported(response).orFail().json();
-    }
-
-    /**
-     * Repeats an idempotent request with growing pauses, and returns its last response.
-     *
-     * @param beforeRetry receives each failure that is retried, unless it is a rate limit
-     */
-    static CliResponse sendWithRetries(
-            Supplier<CliResponse> send, Predicate<CliResponse> needsRetry, Consumer<CommandFailure> beforeRetry) {
-        for (int attempt = 1; ; attempt++) {
-            Duration pause = Duration.ofMillis(INITIAL_BACKOFF_MILLIS << (attempt - 1));
-            CommandFailure failure;
-            try {
-                CliResponse response = send.get();
-                if (attempt == MAX_ATTEMPTS || !needsRetry.test(response)) {
-                    return response;
-                }
-                pause = response.retryAfter(pause);
-                failure = response.isRateLimited() ? null : response.failure();
-            } catch (CommandFailure noResponse) {
-                if (attempt == MAX_ATTEMPTS || !isTransient(noResponse)) {
-                    throw noResponse;
-                }
-                failure = noResponse;
-            }
-            Await.pause(pause);
-            if (failure != null) {
-                beforeRetry.accept(failure);
-            }
-        }
-    }
-
-    /** Whether the same request may succeed later. */
-    static boolean isTransient(CommandFailure failure) {
-        return failure.exitCode() == ExitCodes.UNAVAILABLE || failure.exitCode() == ExitCodes.TIMEOUT;
     }
 
     /** Moves to the next node that responds, or stays if there is none. */

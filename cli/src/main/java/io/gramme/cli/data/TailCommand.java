@@ -100,7 +100,7 @@ public final class TailCommand implements Runnable {
         String cursor = file == null ? null : file.savedCursor();
         From start = cursor != null ? From.cursor(cursor) : from == Start.start ? From.start() : From.now();
         // Reports wrong addresses, certificates and tokens at once, and with the same messages as other commands.
-        cli.http().send(cli.baseUris(), CliRequest.get("/v1/ring")).orFail();
+        cli.send(CliRequest.get("/v1/ring")).orFail();
         try (GrammeClient client = Sdk.builder(cli).build();
                 Changes<byte[], byte[]> feed =
                         client.bucket(bucket, Codec.bytes(), Codec.bytes()).changes(start, options);

@@ -61,7 +61,7 @@ final class WriteOptions {
     @Nullable
     String readContext(CliContext cli, KeyName name) {
         String path = name.valuePath() + new QueryStringBuilder().add("regions", regions.value);
-        CliResponse response = name.requireSupported(cli.http().send(cli.baseUris(), CliRequest.get(path)));
+        CliResponse response = name.requireSupported(cli.send(CliRequest.get(path)));
         if (response.status() != ExitCodes.HTTP_NOT_FOUND) {
             response.orFail();
         }

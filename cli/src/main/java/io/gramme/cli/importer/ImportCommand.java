@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.ConfirmationPrompt;
-import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.Sdk;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
@@ -36,6 +35,9 @@ import picocli.CommandLine.Parameters;
             "To resume an import, run the same command again."
         })
 public final class ImportCommand implements Callable<Integer> {
+    /** Each write in flight has a thread. */
+    private static final int MAX_IN_FLIGHT = 1_024;
+
     private final CliContext cli;
 
     @Parameters(index = "0", paramLabel = "FILE", description = "The file; - reads stdin.")
@@ -71,7 +73,7 @@ public final class ImportCommand implements Callable<Integer> {
     @Option(
             names = "--outstanding",
             paramLabel = "N",
-            description = "Maximum number of writes in flight (default: 64).")
+            description = "Maximum number of writes in flight (default: 64; at most 1024 are used).")
     int maxInFlight = 64;
 
     @Option(
@@ -93,12 +95,7 @@ public final class ImportCommand implements Callable<Integer> {
         format.validate(bucket, conversion());
         ImportInput.requireExists(file);
         // An unreachable cluster is reported before a pipe is consumed.
-        JsonNode ring = dryRun
-                ? null
-                : cli.http()
-                        .send(cli.baseUris(), CliRequest.get("/v1/ring"))
-                        .orFail()
-                        .json();
+        JsonNode ring = dryRun ? null : cli.fetch("/v1/ring");
         try (ImportInput input = ImportInput.open(file, cli.console());
                 ImportPlan plan = new ImportPlan(
                         format.open(input, bucket, conversion(), cli.console()), format.hasRecords(), cli.console())) {
@@ -141,7 +138,7 @@ public final class ImportCommand implements Callable<Integer> {
     }
 
     private void runImport(ImportPlan plan, ResumeCheckpoint checkpoint, JsonNode ring) throws IOException {
-        int inFlight = Math.max(1, maxInFlight);
+        int inFlight = Math.min(Math.max(1, maxInFlight), MAX_IN_FLIGHT);
         try (GrammeClient client = Sdk.builder(cli).maxInFlightPerNode(inFlight).build()) {
             ImportRequests requests = new ImportRequests(client, cli, ring);
             Set<String> lwwBuckets = new TreeSet<>();
@@ -153,6 +150,7 @@ public final class ImportCommand implements Callable<Integer> {
                 }
             });
             confirmOverwriting(lwwBuckets);
+            ConfirmationPrompt.checkLifetime(cli, plan.ambiguousTtl());
             ImportWrites writes = new ImportWrites(
                     requests,
                     new ImportWrites.Settings(run.start(requests), format.hasRecords(), skipExisting, replace, w),
@@ -162,7 +160,7 @@ public final class ImportCommand implements Callable<Integer> {
                 reportStop(writes);
             });
             try (hook) {
-                run.run(plan, writes, requests.maxWriteDuration());
+                run.run(plan, writes);
             } catch (CommandFailure failure) {
                 if (writes.written.get() > 0) {
                     reportStop(writes);
@@ -180,18 +178,13 @@ public final class ImportCommand implements Callable<Integer> {
                         + clause(writes.replaced.get(), "values replaced") + "; to continue, run the command again");
     }
 
-    /** Scripts rely on an import that overwrites, so only a terminal is asked. */
     private void confirmOverwriting(Set<String> lwwBuckets) {
         if (lwwBuckets.isEmpty() || skipExisting || replace) {
             return;
         }
         String warning = "the import overwrites existing values in " + String.join(", ", lwwBuckets)
                 + " (siblings=lww), even newer ones; --skip-existing keeps them";
-        if (Boolean.getBoolean("gramme.inTerminal") && !cli.yes) {
-            ConfirmationPrompt.get(cli, warning, "import now?", "to import");
-        } else {
-            cli.console().warn(warning);
-        }
+        ConfirmationPrompt.getOnTerminal(cli, warning, "import now?", "to import");
     }
 
     private void printSummary(ImportPlan plan, ImportWrites writes, ImportRun run) {

@@ -8,6 +8,7 @@ import java.io.Closeable;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -53,7 +54,7 @@ final class ImportInput implements Closeable {
                 ProgressBar bar = new ProgressBar(console, "read", "bytes")) {
             byte[] buffer = new byte[1 << 16];
             for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-                copy.appender().write(buffer, 0, count);
+                copy.write(ByteBuffer.wrap(buffer, 0, count), copy.channel().size());
                 bar.show(copy.channel().size(), 0);
             }
             return new ImportInput(copy.channel(), file, console);

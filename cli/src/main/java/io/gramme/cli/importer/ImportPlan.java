@@ -1,5 +1,6 @@
 package io.gramme.cli.importer;
 
+import io.gramme.cli.api.ConfirmationPrompt;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.output.Console;
 import java.io.Closeable;
@@ -23,10 +24,11 @@ final class ImportPlan implements Closeable {
     private final ImportFormat format;
     private final boolean hasRecords;
     private final Console console;
-    private final Duplicates duplicates = new Duplicates(Duplicates.MAX_KEYS_IN_MEMORY);
+    private final Duplicates duplicates = new Duplicates(ScratchTable.MEMORY_BYTES);
     private long recordCount;
     private long duplicateCount;
     private long position;
+    private @Nullable String ambiguousTtl;
     private @Nullable String firstNumericSortKey;
     private @Nullable String longerOrShorterSortKey;
 
@@ -43,6 +45,9 @@ final class ImportPlan implements Closeable {
             recordCount++;
             duplicates.add(record.name());
             observeSortKey(record.name().sort());
+            for (ImportValue value : record.values()) {
+                ambiguousTtl = ConfirmationPrompt.isAmbiguous(value.ttl()) ? value.ttl() : ambiguousTtl;
+            }
             onKey.accept(record.name());
         });
         if (longerOrShorterSortKey != null) {
@@ -89,6 +94,12 @@ final class ImportPlan implements Closeable {
         console.warn(message
                 + (canBeItem ? "; to keep all records of a key, pass --sort-field FIELD" : "")
                 + (console.isVerbose() ? "" : "; -v lists all duplicates"));
+    }
+
+    /** A TTL of the input that could mean months, once {@link #check} has returned. */
+    @Nullable
+    String ambiguousTtl() {
+        return ambiguousTtl;
     }
 
     long recordCount() {

@@ -6,16 +6,17 @@ import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.data.ResumeCheckpoint;
 import io.gramme.cli.output.Console;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,7 @@ final class ImportRun {
     private final int maxInFlight;
     private final Semaphore recordPermits;
     private final Semaphore bytePermits = new Semaphore(MAX_BYTES_IN_FLIGHT);
+    private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Properties saved;
 
     /** The last record of each bucket that the checkpoint covers. */
@@ -97,19 +99,15 @@ final class ImportRun {
         return id;
     }
 
-    /** @param maxWriteDuration how long to wait for the last responses */
-    void run(ImportPlan plan, ImportWrites writes, Duration maxWriteDuration) throws IOException {
+    void run(ImportPlan plan, ImportWrites writes) throws IOException {
         try {
             plan.forEach("import", entry -> send(entry, writes));
         } catch (CommandFailure failure) {
             firstFailure.compareAndSet(null, failure);
         } finally {
-            if (!awaitResponses(maxWriteDuration)) {
-                firstFailure.compareAndSet(
-                        null,
-                        new CommandFailure(
-                                ExitCodes.TIMEOUT, "timed out waiting for the responses to the last writes"));
-            }
+            // Every write ends, because its attempts and their timeouts are bounded.
+            recordPermits.acquireUninterruptibly(maxInFlight);
+            threads.shutdown();
             if (storedImplicitItems) {
                 console.note("lines with a sort field were stored as items of collections; to store plain keys, remove"
                         + " that field");
@@ -171,7 +169,7 @@ final class ImportRun {
         try {
             throwFirstFailure();
             completed.onStarted(entry.number(), entry.lineNumber());
-            writes.write(entry).whenComplete((done, failure) -> {
+            CompletableFuture.runAsync(writes.prepare(entry), threads).whenComplete((done, failure) -> {
                 onResult(entry, failure);
                 bytePermits.release(bytes);
                 recordPermits.release();
@@ -220,15 +218,6 @@ final class ImportRun {
             properties.setProperty("records", Long.toString(records));
             properties.setProperty("line", Long.toString(line));
             checkpoint.save(properties);
-        }
-    }
-
-    private boolean awaitResponses(Duration timeout) {
-        try {
-            return recordPermits.tryAcquire(maxInFlight, timeout.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
         }
     }
 }

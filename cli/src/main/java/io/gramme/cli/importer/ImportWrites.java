@@ -1,28 +1,28 @@
 package io.gramme.cli.importer;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.DocumentSupport;
 import io.gramme.cli.api.KeyName;
+import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.QueryStringBuilder;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.data.GetCommand;
 import io.gramme.cli.output.Console;
 import io.gramme.cli.output.Json;
-import io.gramme.client.transport.RawAnswer;
-import io.gramme.client.transport.RawRequest;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes import lines idempotently. A key's first value is written only if the key is absent. Otherwise the key is
  * read, and only the missing values are written, so a line that is imported again has no further effect. {@link Target}
- * lists what happens to a different value. Only the command's thread calls {@link #write}.
+ * lists what happens to a different value. Only the command's thread calls {@link #prepare}.
  */
 final class ImportWrites {
     static final String LWW = "lww";
@@ -106,22 +106,15 @@ final class ImportWrites {
         this.console = console;
     }
 
-    /** Imports one line. The future fails with a {@link CommandFailure}. */
-    CompletableFuture<Void> write(ImportPlan.Entry entry) {
+    /** Returns the work that imports one line, which any thread may run. It fails with a {@link CommandFailure}. */
+    Runnable prepare(ImportPlan.Entry entry) {
         KeyName name = entry.content().name();
         List<ValueWithId> values = unexpired(entry);
         if (values.isEmpty()) {
-            return CompletableFuture.completedFuture(null);
+            return () -> {};
         }
         Target target = targetOf(entry.content());
-        if (target == Target.DOCUMENT && values.size() > 1) {
-            return CompletableFuture.failedFuture(new RejectedRecord(
-                    ExitCodes.CONFLICT,
-                    "the line has " + values.size() + " siblings, but a key in the merge bucket " + name.bucket()
-                            + " holds one document",
-                    "keep one of them, or " + ImportRequests.NEW_BUCKET_ADVICE));
-        }
-        return store(name, target, target == Target.LAST_WRITER ? newest(values) : values);
+        return () -> store(name, target, target == Target.LAST_WRITER ? newest(values) : values);
     }
 
     private List<ValueWithId> unexpired(ImportPlan.Entry entry) {
@@ -181,42 +174,47 @@ final class ImportWrites {
         return List.of(siblings.stream().reduce(newer).orElseThrow());
     }
 
-    private CompletableFuture<Void> store(KeyName name, Target target, List<ValueWithId> values) {
-        return put(name, values.get(0), Map.of("If-None-Match", "*")).thenCompose(first -> {
-            if (first.status() != ImportRequests.HTTP_PRECONDITION_FAILED) {
-                requireStored(first);
-                return completeNewKey(name, values, first.header(CONTEXT));
-            }
-            if (settings.skipExisting()) {
-                skipped.addAndGet(values.size());
-                return CompletableFuture.completedFuture(null);
-            }
-            return read(name).thenCompose(stored -> writeMissing(name, target, values, stored));
-        });
+    private void store(KeyName name, Target target, List<ValueWithId> values) {
+        if (target == Target.DOCUMENT && values.size() > 1) {
+            throw new RejectedRecord(
+                    ExitCodes.CONFLICT,
+                    "the line has " + values.size() + " siblings, but a key in the merge bucket " + name.bucket()
+                            + " holds one document",
+                    "keep one of them, or " + ImportRequests.NEW_BUCKET_ADVICE);
+        }
+        CliResponse first = put(name, values.get(0), Map.of("If-None-Match", "*"));
+        if (first.status() != ImportRequests.HTTP_PRECONDITION_FAILED) {
+            requireStored(first);
+            completeNewKey(name, values, first.header(CONTEXT));
+        } else if (settings.skipExisting()) {
+            skipped.addAndGet(values.size());
+        } else {
+            CliResponse stored = requests.read(
+                    name, new CliRequest("GET", name.valuePath(), Map.of("Accept", GetCommand.SIBLINGS_TYPE), null));
+            writeMissing(name, target, values, stored.isSuccess() ? stored.storedJson() : Json.object());
+        }
     }
 
     /**
      * Adds the other siblings to a key that the first one created. If the bucket requires a context, all siblings are
      * written with that of the first write, which covers no other value, so they replace only it.
      */
-    private CompletableFuture<Void> completeNewKey(KeyName name, List<ValueWithId> values, @Nullable String context) {
+    private void completeNewKey(KeyName name, List<ValueWithId> values, @Nullable String context) {
         if (values.size() == 1) {
-            return CompletableFuture.completedFuture(null);
+            return;
         }
-        return put(name, values.get(1), Map.of()).thenCompose(second -> {
-            if (second.status() != ImportRequests.HTTP_PRECONDITION_REQUIRED || context == null) {
-                requireStored(second);
-                return writeSiblings(name, values.subList(2, values.size()), Map.of());
-            }
+        CliResponse second = put(name, values.get(1), Map.of());
+        if (second.status() != ImportRequests.HTTP_PRECONDITION_REQUIRED || context == null) {
+            requireStored(second);
+            writeSiblings(name, values.subList(2, values.size()), Map.of());
+        } else {
             written.decrementAndGet();
-            return writeSiblings(
-                    name, values.stream().map(ValueWithId::withNewId).toList(), Map.of(CONTEXT, context));
-        });
+            writeSiblings(name, values.stream().map(ValueWithId::withNewId).toList(), Map.of(CONTEXT, context));
+        }
     }
 
     /** Writes the values that an existing key does not have yet. */
-    private CompletableFuture<Void> writeMissing(
-            KeyName name, Target target, List<ValueWithId> desired, JsonNode stored) {
+    private void writeMissing(KeyName name, Target target, List<ValueWithId> desired, JsonNode stored) {
         List<JsonNode> others = new ArrayList<>(Json.list(stored.path("siblings"), sibling -> sibling));
         List<ValueWithId> unmatched =
                 subtractStored(others, desired, (value, sibling) -> value.matches(sibling, false));
@@ -234,7 +232,8 @@ final class ImportWrites {
                         + " exported values, import into an empty bucket");
             }
             skipped.addAndGet(desired.size() - missing.size());
-            return writeSiblings(name, missing, Map.of());
+            writeSiblings(name, missing, Map.of());
+            return;
         }
         if (target.conflictSubject != null && !settings.replace()) {
             throw new CommandFailure(
@@ -247,25 +246,13 @@ final class ImportWrites {
         Map<String, String> context = stored.hasNonNull("context")
                 ? Map.of(CONTEXT, stored.path("context").asText())
                 : Map.of();
-        // A context fails if a counter has changed since the read, so a document gets one only if its bucket requires
-        // it.
-        return put(name, desired.get(0).withNewId(), withContext ? context : Map.of())
-                .thenCompose(response ->
-                        target == Target.DOCUMENT && response.status() == ImportRequests.HTTP_PRECONDITION_REQUIRED
-                                ? put(name, desired.get(0).withNewId(), context)
-                                : CompletableFuture.completedFuture(response))
-                .thenAccept(ImportWrites::requireStored)
-                .thenRun(() -> replaced.addAndGet(others.isEmpty() ? 0 : 1));
-    }
-
-    /** Reads the key's siblings document, which is empty if the key does not exist. */
-    private CompletableFuture<JsonNode> read(KeyName name) {
-        Map<String, String> headers = requests.newHeaders();
-        headers.put("Accept", GetCommand.SIBLINGS_TYPE);
-        return requests.send(name, RawRequest.of("GET", name.valuePath(), headers))
-                .thenApply(response -> response.status() <= ImportRequests.HTTP_MULTIPLE_CHOICES
-                        ? ImportRequests.parseJson(response)
-                        : Json.object());
+        // A context fails if a counter has changed since the read, so a document gets one only if that is required.
+        CliResponse response = put(name, desired.get(0).withNewId(), withContext ? context : Map.of());
+        if (target == Target.DOCUMENT && response.status() == ImportRequests.HTTP_PRECONDITION_REQUIRED) {
+            response = put(name, desired.get(0).withNewId(), context);
+        }
+        requireStored(response);
+        replaced.addAndGet(others.isEmpty() ? 0 : 1);
     }
 
     /** Returns the desired values that are not stored, and removes the matches from {@code existing}. */
@@ -287,16 +274,11 @@ final class ImportWrites {
     }
 
     /** Writes the values sequentially, so that an overloaded node receives fewer requests. */
-    private CompletableFuture<Void> writeSiblings(
-            KeyName name, List<ValueWithId> values, Map<String, String> conditions) {
-        CompletableFuture<Void> chain = CompletableFuture.completedFuture(null);
-        for (ValueWithId value : values) {
-            chain = chain.thenCompose(done -> put(name, value, conditions)).thenAccept(ImportWrites::requireStored);
-        }
-        return chain;
+    private void writeSiblings(KeyName name, List<ValueWithId> values, Map<String, String> conditions) {
+        values.forEach(value -> requireStored(put(name, value, conditions)));
     }
 
-    private static void requireStored(RawAnswer response) {
+    private static void requireStored(CliResponse response) {
         if (response.status() == ImportRequests.HTTP_PRECONDITION_REQUIRED) {
             throw new RejectedRecord(
                     ExitCodes.CONFLICT,
@@ -305,11 +287,9 @@ final class ImportWrites {
         }
     }
 
-    private CompletableFuture<RawAnswer> put(KeyName name, ValueWithId valueWithId, Map<String, String> conditions) {
+    private CliResponse put(KeyName name, ValueWithId valueWithId, Map<String, String> conditions) {
         ImportValue value = valueWithId.value();
-        Map<String, String> headers = requests.newHeaders();
-        headers.putAll(conditions);
-        headers.put("Idempotency-Key", valueWithId.id());
+        Map<String, String> headers = new LinkedHashMap<>(conditions);
         if (value.contentType() != null) {
             headers.put("Content-Type", value.contentType());
         }
@@ -320,30 +300,24 @@ final class ImportWrites {
         QueryStringBuilder query = new QueryStringBuilder()
                 .add("w", name.strong() ? null : settings.w())
                 .add("ttl", ttl);
-        Supplier<CompletableFuture<RawAnswer>> send =
-                () -> requests.send(name, new RawRequest("PUT", name.valuePath() + query, headers, value.bytes()));
-        return send.get()
-                .exceptionallyCompose(failure -> {
-                    if (!valueWithId.isMerged() || !(failure.getCause() instanceof RejectedRecord)) {
-                        return CompletableFuture.failedFuture(failure);
-                    }
-                    query.add("oversize", "true");
-                    return send.get()
-                            .exceptionallyCompose(second -> CompletableFuture.failedFuture(reported(failure, second)));
-                })
-                .thenApply(response -> {
-                    if (response.status() < ImportRequests.HTTP_MULTIPLE_CHOICES) {
-                        written.incrementAndGet();
-                    }
-                    return response;
-                });
-    }
-
-    /** Older clusters refuse an oversize put, so the first rejection is reported unless the cluster is unavailable. */
-    private static Throwable reported(Throwable rejection, Throwable oversizeFailure) {
-        return oversizeFailure.getCause() instanceof CommandFailure failure
-                        && failure.exitCode() == ExitCodes.UNAVAILABLE
-                ? oversizeFailure
-                : rejection;
+        Supplier<CliResponse> send = () -> requests.write(
+                name, valueWithId.id(), new CliRequest("PUT", name.valuePath() + query, headers, value.bytes()));
+        CliResponse response;
+        try {
+            response = send.get();
+        } catch (RejectedRecord rejection) {
+            if (!valueWithId.isMerged()) {
+                throw rejection;
+            }
+            query.add("oversize", "true");
+            try {
+                response = send.get();
+            } catch (CommandFailure failure) {
+                // Older clusters refuse an oversize put, so the first rejection names the cause.
+                throw failure.isTransient() ? failure : rejection;
+            }
+        }
+        written.addAndGet(response.status() < ImportRequests.HTTP_MULTIPLE_CHOICES ? 1 : 0);
+        return response;
     }
 }

@@ -7,7 +7,6 @@ import io.gramme.common.text.FileErrors;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -15,10 +14,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /** A private temporary file. On Unix it is unlinked at once, so that a killed command leaves nothing behind. */
-public final class ScratchFile implements Closeable {
+final class ScratchFile implements Closeable {
     private final FileChannel channel;
 
-    public ScratchFile() {
+    ScratchFile() {
         try {
             channel = FileChannel.open(
                     Files.createTempFile(directory(), "gramme-scratch", null),
@@ -46,7 +45,7 @@ public final class ScratchFile implements Closeable {
         return channel;
     }
 
-    public void write(ByteBuffer bytes, long position) {
+    void write(ByteBuffer bytes, long position) {
         try {
             for (long next = position; bytes.hasRemaining(); ) {
                 next += channel.write(bytes, next);
@@ -56,23 +55,8 @@ public final class ScratchFile implements Closeable {
         }
     }
 
-    /** An unbuffered stream that appends to the file. Closing it has no effect. */
-    OutputStream appender() {
-        return new OutputStream() {
-            @Override
-            public void write(int b) throws IOException {
-                write(new byte[] {(byte) b}, 0, 1);
-            }
-
-            @Override
-            public void write(byte[] bytes, int offset, int length) throws IOException {
-                ScratchFile.this.write(ByteBuffer.wrap(bytes, offset, length), channel.size());
-            }
-        };
-    }
-
     /** An unbuffered stream of the present content. */
-    public InputStream stream() throws IOException {
+    InputStream stream() throws IOException {
         return new ChannelStream(channel, channel.size(), position -> {});
     }
 

@@ -14,9 +14,9 @@ import io.gramme.cli.api.RetryingSender;
 import io.gramme.cli.api.StrongSupport;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.data.Pager;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.TextTable;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -31,8 +31,6 @@ public final class LockCommand {
     static final String LOCK_DESCRIPTION = "Bucket and name of the lock.";
 
     private static final String LOCKS_ROUTE = "/v1/locks/";
-    private static final int PAGE_SIZE = 1000;
-    private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(30);
 
     private final CliContext cli;
 
@@ -75,15 +73,11 @@ public final class LockCommand {
                     String prefix) {
         ObjectNode document = Json.object().put("bucket", bucket);
         ArrayNode locks = document.putArray("locks");
-        boolean fullCoverage = true;
-        String cursor = null;
-        do {
-            CliResponse response = fetchPage(bucket, prefix, cursor);
-            JsonNode page = response.json();
-            page.path("locks").forEach(locks::add);
-            fullCoverage &= !"partial".equals(response.header("Gramme-Coverage"));
-            cursor = page.path("next").textValue();
-        } while (cursor != null);
+        Pager pager = new Pager("locks", (limit, cursor) -> fetchPage(bucket, prefix, limit, cursor));
+        while (pager.hasNext()) {
+            pager.next().forEach(locks::add);
+        }
+        boolean fullCoverage = pager.isCoverageFull();
         document.put("coverage", fullCoverage ? "full" : "partial");
         cli.console().document(document, () -> locks.isEmpty() ? "" : table(locks));
         if (!fullCoverage) {
@@ -94,15 +88,13 @@ public final class LockCommand {
         return fullCoverage ? ExitCodes.OK : ExitCodes.UNAVAILABLE;
     }
 
-    private CliResponse fetchPage(String bucket, @Nullable String prefix, @Nullable String cursor) {
+    private CliResponse fetchPage(String bucket, @Nullable String prefix, long limit, @Nullable String cursor) {
         QueryStringBuilder query = new QueryStringBuilder()
                 .add("prefix", prefix)
-                .add("limit", PAGE_SIZE)
+                .add("limit", limit)
                 .add("cursor", cursor)
                 .add("timeout", cli.timeout);
-        CliRequest request = CliRequest.get(LOCKS_ROUTE + KeyName.percentEncode(bucket) + query);
-        return StrongSupport.requireSupported(cli.http(PAGE_TIMEOUT).send(cli.baseUris(), request))
-                .orFail();
+        return StrongSupport.requireSupported(Pager.fetch(cli, LOCKS_ROUTE + KeyName.percentEncode(bucket) + query));
     }
 
     /** Releases the lock with its holder's token, so that it removes neither a later lease nor an ordinary value. */

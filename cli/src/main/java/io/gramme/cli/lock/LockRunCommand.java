@@ -103,7 +103,7 @@ final class LockRunCommand implements Callable<Integer> {
         checkCommand();
         checkLease();
         // Reports wrong addresses and credentials at once, whereas an acquire would retry for the whole wait.
-        cli.http().send(cli.baseUris(), CliRequest.get("/v1/ring")).orFail();
+        cli.send(CliRequest.get("/v1/ring")).orFail();
         try (GrammeClient client =
                 Sdk.builder(cli).requestTimeout(cli.timeoutOr(REQUEST_TIMEOUT)).build()) {
             return new LeasedCommand(cli.console(), name, acquire(client, name), parseDuration(ttl)).run(command);

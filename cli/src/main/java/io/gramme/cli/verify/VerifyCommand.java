@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.DocumentSupport;
 import io.gramme.cli.api.KeyName;
-import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.Sdk;
 import io.gramme.cli.api.StrongSupport;
 import io.gramme.cli.command.AmountConverters;
@@ -100,7 +99,7 @@ public final class VerifyCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         checkOptions();
         String runId = UUID.randomUUID().toString().substring(0, 8);
-        JsonNode ring = get("/v1/ring");
+        JsonNode ring = cli.fetch("/v1/ring");
         VerifyPlan plan = new VerifyPlan(
                 bucket == null ? "gramme-verify-" + runId : bucket,
                 runId,
@@ -147,17 +146,13 @@ public final class VerifyCommand implements Callable<Integer> {
         }
     }
 
-    private JsonNode get(String path) {
-        return cli.http().send(cli.baseUris(), CliRequest.get(path)).orFail().json();
-    }
-
     /** A bucket with a random name needs no check, so a run can start while the cluster is degraded. */
     private void checkBucket(GrammeClient client, VerifyPlan plan) {
         if (bucket == null) {
             return;
         }
         String remedy = "choose another bucket, or omit --bucket";
-        JsonNode settings = get("/v1/buckets/" + KeyName.percentEncode(bucket));
+        JsonNode settings = cli.fetch("/v1/buckets/" + KeyName.percentEncode(bucket));
         if (settings.path("siblings").asText().equals("lww") || settings.hasNonNull("ttl")) {
             String setting = settings.hasNonNull("ttl") ? "a TTL" : "siblings=lww";
             throw new CommandFailure(

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.gramme.cli.command.CommandFailure;
 import java.time.Instant;
 import java.time.ZoneId;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -43,11 +44,30 @@ class PointInTimeTest {
         "1790000000, is not a time, 13 digits",
         "2026-11-30, is not a time, 10:42",
         "2026-02-30 10:00, is not a time, 10:42",
+        "6M ago, could mean months, 6m ago",
         "15 ago, is not a time, 15m ago"
     })
     void refusesToGuess(String text, String reason, String remedy) {
         assertThatThrownBy(() -> parse(text))
                 .isInstanceOf(CommandFailure.class)
                 .hasMessageContainingAll(reason, remedy);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"GMT+3, -03:00", "UTC-5:30, +05:30", ":GMT-10, +10:00", "EST5, -05:00", "<+03>-3, +03:00", "UTC0, Z"})
+    void readsAPosixZoneAsDateDoes(String variable, String offset) {
+        assertThat(PointInTime.zoneOf(variable)).hasToString(offset);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Europe/Berlin", "Etc/GMT+3", "EST5EDT", "UTC"})
+    void leavesANamedZoneToJava(String variable) {
+        assertThat(PointInTime.zoneOf(variable)).isEqualTo(ZoneId.systemDefault());
+    }
+
+    @Test
+    void refusesARuleForSummerTime() {
+        assertThatThrownBy(() -> PointInTime.zoneOf("CET-1CEST,M3.5.0,M10.5.0/3"))
+                .hasMessageContaining("with its offset");
     }
 }

@@ -1,8 +1,8 @@
 package io.gramme.cli.backup;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.gramme.cli.FakeNode;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.output.Json;
@@ -71,9 +71,10 @@ class RestoreRoutingIT {
         try (RestoreWriter writer =
                 new RestoreWriter(cluster::sendBatch, cluster::firstOwner, cli.console(), partitions.length)) {
             for (int partition : partitions) {
-                writer.add("[{\"op\":\"put\",\"bucket\":\"b\",\"key\":\"%s\",\"text\":\"v\"}]"
-                        .formatted(keyIn(partition))
-                        .getBytes(UTF_8));
+                writer.add(
+                        (ArrayNode) Json.read("[{\"op\":\"put\",\"bucket\":\"b\",\"key\":\"%s\",\"text\":\"v\"}]"
+                                .formatted(keyIn(partition))),
+                        1);
             }
             writer.finish();
         }

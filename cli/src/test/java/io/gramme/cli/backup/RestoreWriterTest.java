@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.output.Json;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -44,7 +46,7 @@ class RestoreWriterTest {
         PrintStream discarded = new PrintStream(OutputStream.nullOutputStream());
         try (RestoreWriter writer =
                 new RestoreWriter(node, operation -> 0, new CliContext(discarded, discarded).console(), 1)) {
-            writer.add(json(operationsOfKey));
+            writer.add((ArrayNode) Json.read(json(operationsOfKey)), 1);
             writer.finish();
             return writer.conflicts();
         }

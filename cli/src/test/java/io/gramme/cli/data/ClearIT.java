@@ -7,6 +7,7 @@ import io.gramme.cli.FakeNode;
 import io.gramme.cli.Gramme;
 import io.gramme.cli.InProcessCli;
 import io.gramme.cli.InProcessCli.Result;
+import io.gramme.cli.api.RetryPolicy;
 import io.gramme.cli.command.ExitCodes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -153,7 +154,7 @@ class ClearIT {
         assertThat(result.code()).isEqualTo(ExitCodes.UNAVAILABLE);
         assertThat(result.out()).isEmpty();
         assertThat(result.err()).contains("at least 5 deleted").endsWith("--cursor " + cursor + "\n");
-        assertThat(stepRequests(node)).hasSize(1 + StepSender.MAX_ATTEMPTS);
+        assertThat(stepRequests(node)).hasSize(1 + RetryPolicy.MAX_ATTEMPTS);
 
         node.requests.clear();
         node.on(CLEAR, 200, Map.of(), COMPLETE);

@@ -7,6 +7,7 @@ import io.gramme.cli.InProcessCli;
 import io.gramme.cli.InProcessCli.Result;
 import io.gramme.cli.ShellWords;
 import io.gramme.cli.api.KeyName;
+import io.gramme.cli.api.RetryPolicy;
 import io.gramme.cli.command.ArgumentBytes;
 import io.gramme.cli.command.ExitCodes;
 import java.io.IOException;
@@ -275,7 +276,7 @@ class ItemsIT {
         node.requests.clear();
         node.on(PROBE, 409, Map.of(), OLDER_MEMBERS).enqueue(PROBE, status, retryNow, "{}");
         assertThat(run("export", "b").code()).isEqualTo(ExitCodes.UNAVAILABLE);
-        assertThat(requests(PROBE)).hasSize(1 + StepSender.MAX_ATTEMPTS);
+        assertThat(requests(PROBE)).hasSize(1 + RetryPolicy.MAX_ATTEMPTS);
     }
 
     @Test

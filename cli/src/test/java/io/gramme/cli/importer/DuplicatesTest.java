@@ -12,13 +12,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DuplicatesTest {
-    /** The naive model keeps all names. With room for 3 of 300 keys, the file is partitioned at least twice. */
+    /** The naive model keeps all names. With room for one of 300 keys, the parts are split again. */
     @ParameterizedTest
-    @ValueSource(ints = {3, 50, Duplicates.MAX_KEYS_IN_MEMORY})
-    void flagsExactlyTheRecordsThatALaterOneSupersedes(int maxKeysInMemory) throws IOException {
-        Random random = new Random(maxKeysInMemory);
+    @ValueSource(longs = {300, 1_000, ScratchTable.MEMORY_BYTES})
+    void flagsExactlyTheRecordsThatALaterOneSupersedes(long memoryBytes) throws IOException {
+        Random random = new Random(memoryBytes);
         List<KeyName> names = new ArrayList<>();
-        try (Duplicates duplicates = new Duplicates(maxKeysInMemory)) {
+        try (Duplicates duplicates = new Duplicates(memoryBytes)) {
             for (int i = 0; i < 1_000; i++) {
                 KeyName plain = new KeyName(random.nextBoolean() ? "b" : "b/k", "k" + random.nextInt(50), null, false);
                 names.add(List.of(plain, plain.asStrong(), plain.withSort("k1")).get(random.nextInt(3)));

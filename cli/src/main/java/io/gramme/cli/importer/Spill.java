@@ -1,7 +1,6 @@
-package io.gramme.cli.backup;
+package io.gramme.cli.importer;
 
 import io.gramme.backup.format.BackupKey;
-import io.gramme.cli.importer.ScratchFile;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.DataInputStream;
@@ -12,25 +11,23 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** A sequence of records in a temporary file, encrypted with a key that exists only in memory. Not thread-safe. */
-final class Spill implements Closeable {
+public final class Spill implements Closeable {
     private static final int BLOCK_BYTES = 32 << 10;
 
-    private final BackupKey key;
+    /** Created with the first full block, so that a small input loads no cipher. */
+    private @Nullable BackupKey key;
+
     private ByteArrayOutputStream block = new ByteArrayOutputStream();
     private @Nullable ScratchFile file;
     private long fileBytes;
 
     /** Receives a record's fields, in the order in which they were added. */
     @FunctionalInterface
-    interface Reader {
+    public interface Reader {
         void accept(byte[][] fields) throws IOException;
     }
 
-    Spill(BackupKey key) {
-        this.key = key;
-    }
-
-    void add(byte[]... fields) throws IOException {
+    public void add(byte[]... fields) throws IOException {
         DataOutputStream out = new DataOutputStream(block);
         out.writeByte(fields.length);
         for (byte[] field : fields) {
@@ -40,6 +37,7 @@ final class Spill implements Closeable {
         if (block.size() >= BLOCK_BYTES) {
             byte[] plain = block.toByteArray();
             block = new ByteArrayOutputStream();
+            key = key == null ? BackupKey.generate() : key;
             byte[] sealed = key.encrypt(plain, Long.toString(fileBytes));
             file = file == null ? new ScratchFile() : file;
             file.write(ByteBuffer.allocate(Integer.BYTES).putInt(0, sealed.length), fileBytes);
@@ -48,9 +46,9 @@ final class Spill implements Closeable {
         }
     }
 
-    void forEach(Reader reader) throws IOException {
+    public void forEach(Reader reader) throws IOException {
         DataInputStream in = new DataInputStream(file == null ? InputStream.nullInputStream() : file.stream());
-        for (long position = 0; position < fileBytes; ) {
+        for (long position = 0; key != null && position < fileBytes; ) {
             int length = in.readInt();
             byte[] plain = key.decrypt(in.readNBytes(length), Long.toString(position), "a temporary file");
             parse(ByteBuffer.wrap(plain), reader);

@@ -1,14 +1,14 @@
-package io.gramme.cli.backup;
+package io.gramme.cli.importer;
 
-import io.gramme.backup.format.BackupKey;
 import io.gramme.backup.format.KeyId;
 import java.io.Closeable;
 import java.io.IOException;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -16,47 +16,37 @@ import org.jspecify.annotations.Nullable;
  * Keeps the last line of each key in each column, for more keys than fit into memory. Lines are spilled by key hash;
  * a part whose rows turn out to exceed the memory budget is split again with another hash. Not thread-safe.
  */
-@SuppressWarnings("EnumOrdinal") // the files do not outlive the process
-final class ScratchTable implements Closeable {
+public final class ScratchTable implements Closeable {
     private static final int PARTS = 64;
-    private static final long MEMORY_BYTES = 8 << 20;
+    static final long MEMORY_BYTES = 8 << 20;
     private static final int ROW_OVERHEAD_BYTES = 256;
     private static final byte[] NO_SORT_KEY = {};
 
-    /** The states of a key that a row holds. */
-    enum Column {
-        SAVED,
-        /** The saved state at a later time. */
-        LATER,
-        /** Has an empty line if the backup shows a later write or delete. */
-        CHANGED,
-        LIVE
-    }
-
     /** Receives a key with its line in each column that has one. */
     @FunctionalInterface
-    interface Reader {
-        void accept(KeyId key, Map<Column, byte[]> row) throws IOException;
+    public interface Reader {
+        void accept(KeyId key, Map<Integer, byte[]> row) throws IOException;
     }
 
-    private final BackupKey secret;
     private final long memoryBytes;
+    private final Consumer<byte[]> onReplaced;
     private final long seed = ThreadLocalRandom.current().nextLong();
-    private final List<Spill> parts;
+    private final List<Spill> parts = Stream.generate(Spill::new).limit(PARTS).toList();
 
-    ScratchTable() {
-        this(BackupKey.generate(), MEMORY_BYTES);
+    public ScratchTable() {
+        this(MEMORY_BYTES, line -> {});
     }
 
-    ScratchTable(BackupKey secret, long memoryBytes) {
-        this.secret = secret;
+    /** @param onReplaced receives, during {@link #drain}, each line that a later one has replaced */
+    ScratchTable(long memoryBytes, Consumer<byte[]> onReplaced) {
         this.memoryBytes = memoryBytes;
-        this.parts = Stream.generate(() -> new Spill(secret)).limit(PARTS).toList();
+        this.onReplaced = onReplaced;
     }
 
-    void put(Column column, KeyId key, byte[] line) throws IOException {
+    /** @param column from 0 to 127 */
+    public void put(int column, KeyId key, byte[] line) throws IOException {
         byte[] sort = key.sort() == null ? NO_SORT_KEY : key.sort();
-        byte[] kind = {(byte) column.ordinal(), (byte) (key.strong() ? 1 : 0)};
+        byte[] kind = {(byte) column, (byte) (key.strong() ? 1 : 0)};
         long hash = hash(hash(hash(seed + kind[1], key.bucket()), key.key()), sort);
         parts.get(Math.floorMod(hash, PARTS)).add(key.bucket(), key.key(), sort, kind, line);
     }
@@ -71,7 +61,7 @@ final class ScratchTable implements Closeable {
     }
 
     /** Passes on every row once, in no particular order, and frees its disk space. Can be called only once. */
-    void drain(Reader reader) throws IOException {
+    public void drain(Reader reader) throws IOException {
         for (Spill part : parts) {
             try (Reduction reduction = new Reduction();
                     part) {
@@ -83,31 +73,34 @@ final class ScratchTable implements Closeable {
 
     /** The rows of one part. Whenever they exceed the budget, they move on to a table of their own. */
     private final class Reduction implements Closeable {
-        private final Map<KeyId, Map<Column, byte[]>> rows = new HashMap<>();
+        private final Map<KeyId, Map<Integer, byte[]>> rows = new HashMap<>();
         private long bytes;
         private @Nullable ScratchTable overflow;
 
         void add(byte[][] fields) throws IOException {
             KeyId key = new KeyId(fields[0], fields[1], fields[2].length == 0 ? null : fields[2], fields[3][1] == 1);
-            byte[] replaced = rows.computeIfAbsent(key, unused -> new EnumMap<>(Column.class))
-                    .put(Column.values()[fields[3][0]], fields[4]);
+            byte[] replaced =
+                    rows.computeIfAbsent(key, unused -> new TreeMap<>()).put((int) fields[3][0], fields[4]);
+            if (replaced != null) {
+                onReplaced.accept(replaced);
+            }
             bytes += fields[4].length + (replaced == null ? ROW_OVERHEAD_BYTES : -replaced.length);
             if (bytes > memoryBytes && rows.size() > 1) {
-                overflow = overflow == null ? new ScratchTable(secret, memoryBytes) : overflow;
+                overflow = overflow == null ? new ScratchTable(memoryBytes, onReplaced) : overflow;
                 moveTo(overflow);
             }
         }
 
         private void moveTo(ScratchTable table) throws IOException {
             drainRows((key, row) -> {
-                for (Map.Entry<Column, byte[]> cell : row.entrySet()) {
+                for (Map.Entry<Integer, byte[]> cell : row.entrySet()) {
                     table.put(cell.getKey(), key, cell.getValue());
                 }
             });
         }
 
         private void drainRows(Reader reader) throws IOException {
-            for (Map.Entry<KeyId, Map<Column, byte[]>> row : rows.entrySet()) {
+            for (Map.Entry<KeyId, Map<Integer, byte[]>> row : rows.entrySet()) {
                 reader.accept(row.getKey(), row.getValue());
             }
             rows.clear();

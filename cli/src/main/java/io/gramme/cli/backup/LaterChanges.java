@@ -1,0 +1,127 @@
+package io.gramme.cli.backup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.backup.catalog.Catalog;
+import io.gramme.backup.catalog.RestorePoint;
+import io.gramme.backup.format.BackupException;
+import io.gramme.backup.format.EntrySink;
+import io.gramme.backup.format.Repository;
+import io.gramme.cli.backup.RestoreHistory.Run;
+import io.gramme.cli.importer.ScratchTable;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Finds the changes that {@code --until} spares: those that clients made after that time. The live state alone does not
+ * show them, because a key may be the same again. A key is the work of an earlier restore, not of a client, if it has
+ * the value that this restore wrote, with a timestamp from while it ran.
+ */
+final class LaterChanges {
+    /** The columns of the table: a key's state at {@code --until}. */
+    private static final int UNTIL = RestorePlan.LIVE + 1;
+
+    /** Present if a client has changed the key since. */
+    private static final int CHANGED = UNTIL + 1;
+
+    /** Present if the key changed while an earlier restore ran. */
+    private static final int CHANGED_DURING_RUN = UNTIL + 2;
+
+    /** The states that the earlier restores wrote, one column for each. */
+    private static final int FIRST_RUN = UNTIL + 3;
+
+    /** Downloads the selected entries of a point. */
+    @FunctionalInterface
+    interface Download {
+        void read(RestorePoint point, EntrySink sink) throws IOException;
+    }
+
+    private record Earlier(Run run, RestorePoint point, SavedSettings settings) {}
+
+    final long untilMillis;
+
+    /** A state with the whole accident. The state at that very time could lack its end, because the feed lags. */
+    final RestorePoint point;
+
+    /** The time after which the backup may lack changes. */
+    long knownUntilMillis;
+
+    private final Catalog catalog;
+    private final SavedSettings settings;
+    private final List<Earlier> earlier = new ArrayList<>();
+
+    LaterChanges(Repository repository, long untilMillis, boolean allowGap, List<Run> runs) throws IOException {
+        this.untilMillis = untilMillis;
+        this.catalog = new Catalog(repository);
+        this.point = catalog.completeUntil(untilMillis, allowGap);
+        this.settings = SavedSettings.read(repository, point);
+        for (Run run :
+                runs.stream().filter(run -> !run.endedBefore(untilMillis)).toList()) {
+            try {
+                RestorePoint written = catalog.at(run.atMillis(), true);
+                earlier.add(new Earlier(run, written, SavedSettings.read(repository, written)));
+            } catch (BackupException noLongerSaved) {
+                // Its writes count as clients' writes, which are spared with a warning.
+            }
+        }
+    }
+
+    /** Events repeat, and a new generation copies every key, so only the time of the write itself counts. */
+    void download(Download download, ScratchTable table) throws IOException {
+        download.read(point, entry -> table.put(UNTIL, entry.key(), entry.line()));
+        Catalog.Changes changes = catalog.changesAfter(untilMillis);
+        knownUntilMillis = changes.completeMillis();
+        for (RestorePoint generation : changes.generations()) {
+            download.read(generation, entry -> {
+                long millis = StoredValue.lastModifiedMillis(StoredValue.parseLine(entry.line()));
+                if (millis > untilMillis) {
+                    boolean isDuringRun = earlier.stream().anyMatch(each -> each.run.covers(millis));
+                    table.put(isDuringRun ? CHANGED_DURING_RUN : CHANGED, entry.key(), new byte[0]);
+                }
+            });
+        }
+        for (int i = 0; i < earlier.size(); i++) {
+            int column = FIRST_RUN + i;
+            download.read(earlier.get(i).point, entry -> table.put(column, entry.key(), entry.line()));
+        }
+    }
+
+    /** Decides what happens to a key, given its row and its saved and live siblings. */
+    RestoreAction decide(
+            Map<Integer, byte[]> row, String siblings, List<StoredValue> saved, List<StoredValue> live, long nowMillis)
+            throws IOException {
+        if (!row.containsKey(CHANGED) && isRestored(row, siblings, live)) {
+            return RestoreAction.decide(saved, null, live, false);
+        }
+        JsonNode line = StoredValue.parseLine(row.get(UNTIL));
+        boolean isChanged = row.containsKey(CHANGED) || row.containsKey(CHANGED_DURING_RUN);
+        RestoreAction action =
+                RestoreAction.decide(saved, StoredValue.visible(line, siblings, nowMillis), live, isChanged);
+        return action != RestoreAction.KEEP && StoredValue.lastModifiedMillis(line) > untilMillis
+                ? RestoreAction.SPARE
+                : action;
+    }
+
+    private boolean isRestored(Map<Integer, byte[]> row, String siblings, List<StoredValue> live) throws IOException {
+        for (int i = 0; i < earlier.size(); i++) {
+            Run run = earlier.get(i).run;
+            List<StoredValue> written =
+                    StoredValue.visible(StoredValue.parseLine(row.get(FIRST_RUN + i)), siblings, run.atMillis());
+            // The run may have shifted the expiry times.
+            if (StoredValue.same(StoredValue.withoutExpiry(written), StoredValue.withoutExpiry(live))
+                    && (live.isEmpty()
+                            || run.covers(StoredValue.lastModifiedMillis(
+                                    StoredValue.parseLine(row.get(RestorePlan.LIVE)))))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether someone other than a restore has changed a bucket's settings since {@code --until}. */
+    boolean sparesSettings(String bucket, JsonNode live) {
+        return !settings.of(bucket).equals(live)
+                && earlier.stream().noneMatch(each -> each.settings.of(bucket).equals(live));
+    }
+}

@@ -1,0 +1,50 @@
+package io.gramme.cli.backup;
+
+import io.gramme.cli.data.ResumeCheckpoint;
+import io.gramme.cli.output.Console;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Properties;
+
+/**
+ * Lets an interrupted restore resume. A rerun computes the differences again, so the note only admits a target that is
+ * no longer empty, and remembers when the first run began.
+ */
+final class RestoreNote {
+    /**
+     * This long after its last run, the same command is a new restore. It shifts TTLs again, and refuses a target that
+     * is not empty, whose missing keys clients may have deleted meanwhile.
+     */
+    private static final long RESUME_MILLIS = Duration.ofDays(1).toMillis();
+
+    final boolean isResuming;
+    final long firstRunMillis;
+    private final ResumeCheckpoint checkpoint;
+
+    /** @param job has absolute times, so that an old note never changes the meaning of a relative time */
+    RestoreNote(Console console, long nowMillis, String... job) {
+        checkpoint = new ResumeCheckpoint(console, "restore", job);
+        Properties saved = Objects.requireNonNullElseGet(checkpoint.load(), Properties::new);
+        long startedMillis = Long.parseLong(saved.getProperty("started", "0"));
+        isResuming = nowMillis - Long.parseLong(saved.getProperty("lastRun", "0")) < RESUME_MILLIS;
+        firstRunMillis = isResuming ? startedMillis : nowMillis;
+        String earlier = "the restore that began at " + PointInTime.format(startedMillis);
+        if (isResuming) {
+            console.note("resuming " + earlier);
+        } else if (startedMillis > 0) {
+            console.note(earlier + " is not resumed, because it was interrupted over a day ago");
+        }
+    }
+
+    void save(long nowMillis) {
+        Properties note = new Properties();
+        note.setProperty("started", Long.toString(firstRunMillis));
+        note.setProperty("lastRun", Long.toString(nowMillis));
+        checkpoint.save(note);
+    }
+
+    void delete() throws IOException {
+        checkpoint.delete();
+    }
+}
