@@ -51,53 +51,10 @@ import picocli.CommandLine;
  */
 final class Commands {
     /** The command names, in the order in which help lists them. */
-    static final List<String> NAMES = List.of(
-            "demo",
-            "local",
-            "init",
-            "join",
-            "get",
-            "put",
-            "delete",
-            "inc",
-            "patch",
-            "add",
-            "list",
-            "range",
-            "find",
-            "count",
-            "clear",
-            "watch",
-            "tail",
-            "resolve",
-            "lock",
-            "locate",
-            "explain",
-            "top",
-            "bucket",
-            "index",
-            "token",
-            "audit",
-            "cluster",
-            "plan",
-            "node",
-            "repair",
-            "hints",
-            "backup",
-            "snapshot",
-            "export",
-            "import",
-            "bench",
-            "verify",
-            "profile",
-            "cert",
-            "shell",
-            "doctor",
-            "debug",
-            "man",
-            "version",
-            "completion",
-            "archive-training");
+    static final List<String> NAMES = List.of("""
+            demo local init join get put delete inc patch add list range find count clear watch tail resolve
+            lock locate explain top bucket index token audit cluster plan node repair hints backup snapshot
+            export import bench verify profile cert shell doctor debug man version completion archive-training""".split("\\s", -1));
 
     /** The global options that take a value. */
     private static final Set<String> OPTIONS_WITH_VALUE = Set.of(

@@ -148,6 +148,9 @@ final class Manual {
                 `gramme inc` and `gramme patch` also repeat their request after up to two failures, for at most 40 s, and it
                 still counts once. After exit code 6, the patch may have been applied, and running the command again may apply it
                 twice. After any other error from the cluster, nothing was changed.
+
+                `import`, `clear`, `count` and `backup restore` try each request up to eight times, on different nodes, with
+                pauses that add up to 23 s. Lists, ranges, finds and exports repeat a page while its node is busy.
                 """);
         out.append("\n## Exit codes\n\n");
         appendTable(out, "code", EXIT_CODES);

@@ -1,7 +1,6 @@
 package io.gramme.cli;
 
 import io.gramme.cli.command.CommandFailure;
-import io.gramme.cli.command.ExitCodes;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -56,7 +55,7 @@ public final class ShellWords {
     private void readQuoted(char quote) {
         int closingIndex = line.indexOf(quote, position + 1);
         if (closingIndex < 0) {
-            throw new CommandFailure(ExitCodes.USAGE, "the quote " + line.substring(position) + " is not closed");
+            throw CommandFailure.usage("the quote " + line.substring(position) + " is not closed");
         }
         word.append(line, position + 1, closingIndex);
         position = closingIndex;

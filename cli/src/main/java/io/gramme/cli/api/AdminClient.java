@@ -149,8 +149,7 @@ public record AdminClient(NodeHttp http, URI address, List<URI> clusterAddresses
         Member found = find(known, name);
         if (found == null) {
             List<String> names = known.stream().map(Member::name).sorted().toList();
-            throw new CommandFailure(
-                    ExitCodes.USAGE, "there is no node " + name + "; known nodes: " + String.join(", ", names));
+            throw CommandFailure.usage("there is no node " + name + "; known nodes: " + String.join(", ", names));
         }
         return found;
     }

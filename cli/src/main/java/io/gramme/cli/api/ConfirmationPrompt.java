@@ -1,7 +1,6 @@
 package io.gramme.cli.api;
 
 import io.gramme.cli.command.CommandFailure;
-import io.gramme.cli.command.ExitCodes;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -28,7 +27,7 @@ public final class ConfirmationPrompt {
         }
         cli.console().warn(warning);
         if (!Boolean.getBoolean("gramme.inTerminal") || !promptYesNo(cli, question)) {
-            throw new CommandFailure(ExitCodes.USAGE, "nothing was changed; " + action + ", confirm with --yes", null);
+            throw CommandFailure.usage("nothing was changed; " + action + ", confirm with --yes");
         }
     }
 

@@ -2,7 +2,6 @@ package io.gramme.cli.api;
 
 import io.gramme.cli.command.ArgumentBytes;
 import io.gramme.cli.command.CommandFailure;
-import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.command.ShellQuoting;
 import org.jspecify.annotations.Nullable;
 
@@ -18,8 +17,7 @@ public record KeyName(String bucket, String key, @Nullable String sort, boolean 
     public static KeyName of(String text) {
         int slash = text.indexOf('/');
         if (slash <= 0 || slash == text.length() - 1) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE, "'" + text + "' is not a valid key; use BUCKET/KEY, such as cart/alice");
+            throw CommandFailure.usage("'" + text + "' is not a valid key; use BUCKET/KEY, such as cart/alice");
         }
         return new KeyName(text.substring(0, slash), text.substring(slash + 1), null, false);
     }

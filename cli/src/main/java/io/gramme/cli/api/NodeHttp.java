@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
  * A minimal HTTP client with raw paths and headers. A GET is sent to the next address after any failure. Other requests
  * are sent there only if the previous node certainly did not execute them, so they are never executed twice.
  *
- * <p>The SDK's client routes by the ring and starts more slowly, so only commands that send many requests use it
- * (docs/adr/0018).
+ * <p>The SDK's client routes by the ring and starts more slowly, so only patches and the commands that
+ * docs/adr/0018 lists use it.
  */
 public final class NodeHttp {
     /** Added to the node's deadline, so that its more informative timeout response arrives first. */
@@ -352,7 +352,7 @@ public final class NodeHttp {
     /** Drops the line end that a value keeps when a script reads it from a file. */
     private static String headerValue(String name, String value) {
         if (value.strip().lines().count() > 1) {
-            throw new CommandFailure(ExitCodes.USAGE, "the value for " + name + " contains a line break; remove it");
+            throw CommandFailure.usage("the value for " + name + " contains a line break; remove it");
         }
         return value.strip();
     }

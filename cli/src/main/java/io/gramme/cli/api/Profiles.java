@@ -2,7 +2,6 @@ package io.gramme.cli.api;
 
 import io.gramme.cli.command.CliDirectory;
 import io.gramme.cli.command.CommandFailure;
-import io.gramme.cli.command.ExitCodes;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -85,8 +84,7 @@ public final class Profiles {
     public Optional<String> select(@Nullable String requested) {
         String name = requested == null ? current() : requested;
         if (name != null && !names().contains(name)) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE, "there is no profile " + name, "gramme profile set " + name + " endpoints=URL");
+            throw CommandFailure.usage("there is no profile " + name, "gramme profile set " + name + " endpoints=URL");
         }
         return Optional.ofNullable(name);
     }

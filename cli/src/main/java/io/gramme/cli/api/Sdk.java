@@ -1,7 +1,6 @@
 package io.gramme.cli.api;
 
 import io.gramme.cli.command.CommandFailure;
-import io.gramme.cli.command.ExitCodes;
 import io.gramme.client.GrammeClient;
 import java.util.logging.LogManager;
 
@@ -20,7 +19,7 @@ public final class Sdk {
             try {
                 builder.token(credentials.token());
             } catch (IllegalArgumentException e) {
-                throw new CommandFailure(ExitCodes.USAGE, String.valueOf(e.getMessage()));
+                throw CommandFailure.usage(String.valueOf(e.getMessage()));
             }
         }
         if (credentials.hasTlsOptions()) {

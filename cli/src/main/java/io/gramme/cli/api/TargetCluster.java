@@ -38,7 +38,7 @@ public record TargetCluster(List<URI> baseUris, @Nullable URI admin, Credentials
         Optional<String> profile = selectProfile(cli, profiles);
         Credentials credentials = credentials(cli, profiles, profile.orElse(null));
         if (cli.key != null && credentials.cert() == null) {
-            throw new CommandFailure(ExitCodes.USAGE, "--key has no effect without a certificate", "add --cert FILE");
+            throw CommandFailure.usage("--key has no effect without a certificate", "add --cert FILE");
         }
         // A CA or client certificate implies TLS.
         String scheme = credentials.hasTlsOptions() ? HTTPS : HTTP;
@@ -86,10 +86,8 @@ public record TargetCluster(List<URI> baseUris, @Nullable URI admin, Credentials
         try {
             return token == null ? null : CliDirectory.firstNonBlank(AccessTokenText.normalize(token, true));
         } catch (IllegalArgumentException e) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
-                    String.valueOf(e.getMessage()),
-                    "check --token, GRAMME_TOKEN and the profile's token-file");
+            throw CommandFailure.usage(
+                    String.valueOf(e.getMessage()), "check --token, GRAMME_TOKEN and the profile's token-file");
         }
     }
 
@@ -148,7 +146,7 @@ public record TargetCluster(List<URI> baseUris, @Nullable URI admin, Credentials
         try {
             return NodeAddress.of(text, scheme, port);
         } catch (IllegalArgumentException e) {
-            throw new CommandFailure(ExitCodes.USAGE, String.valueOf(e.getMessage()));
+            throw CommandFailure.usage(String.valueOf(e.getMessage()));
         }
     }
 }

@@ -70,7 +70,7 @@ final class BackupSelection {
 
     static void require(boolean condition, String usageError) {
         if (!condition) {
-            throw new CommandFailure(ExitCodes.USAGE, usageError);
+            throw CommandFailure.usage(usageError);
         }
     }
 

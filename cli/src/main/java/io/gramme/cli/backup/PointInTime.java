@@ -2,7 +2,6 @@ package io.gramme.cli.backup;
 
 import io.gramme.cli.api.ConfirmationPrompt;
 import io.gramme.cli.command.CommandFailure;
-import io.gramme.cli.command.ExitCodes;
 import io.gramme.common.text.Units;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -78,7 +77,7 @@ final class PointInTime {
         } catch (DateTimeException | IllegalArgumentException e) {
             // Reported like any other text that is not a time.
         }
-        throw new CommandFailure(ExitCodes.USAGE, "'" + text + "' is not a time; " + FORMS);
+        throw CommandFailure.usage("'" + text + "' is not a time; " + FORMS);
     }
 
     static boolean dependsOnZone(String text) {
@@ -89,8 +88,7 @@ final class PointInTime {
     private static long resolve(String text, LocalDateTime local, ZoneId zone) {
         ZoneOffsetTransition change = zone.getRules().getTransition(local);
         if (change != null) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
+            throw CommandFailure.usage(
                     "'" + text + "' " + (change.isOverlap() ? "occurs twice" : "does not occur") + " in " + zone
                             + ", because the clocks change; write " + local.atOffset(change.getOffsetBefore()) + " or "
                             + local.atOffset(change.getOffsetAfter()));
@@ -100,10 +98,8 @@ final class PointInTime {
 
     private static long requirePast(String text, long millis, long nowMillis) {
         if (millis > nowMillis) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
-                    "'" + text + "' is " + format(millis) + ", which is in the future (it is " + format(nowMillis)
-                            + "); give an earlier time with its date, or use --latest");
+            throw CommandFailure.usage("'" + text + "' is " + format(millis) + ", which is in the future (it is "
+                    + format(nowMillis) + "); give an earlier time with its date, or use --latest");
         }
         return millis;
     }

@@ -146,7 +146,7 @@ public final class BenchCommand implements Callable<Integer> {
             String text = Double.isFinite(value.doubleValue())
                     ? new BigDecimal(value.toString()).stripTrailingZeros().toPlainString()
                     : value.toString();
-            throw new CommandFailure(ExitCodes.USAGE, option + " is " + text + ", but must be " + range);
+            throw CommandFailure.usage(option + " is " + text + ", but must be " + range);
         }
     }
 

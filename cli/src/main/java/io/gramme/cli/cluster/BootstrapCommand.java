@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.command.CommandFailure;
-import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
 import java.net.URI;
 import picocli.CommandLine.Command;
@@ -25,8 +24,7 @@ final class BootstrapCommand implements Runnable {
     public void run() {
         URI admin = cli.target().admin();
         if (admin == null) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
+            throw CommandFailure.usage(
                     "name the node with --admin URL",
                     "gramme cluster status prints the complete command if the node is waiting for it");
         }

@@ -92,10 +92,9 @@ final class ClusterSnapshot {
         List<String> knownRegions =
                 members.stream().map(Member::region).distinct().sorted().toList();
         if (knownRegions.contains("")) {
-            throw new CommandFailure(ExitCodes.USAGE, "the cluster has only one region", "omit --region");
+            throw CommandFailure.usage("the cluster has only one region", "omit --region");
         } else if (!knownRegions.contains(region)) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
+            throw CommandFailure.usage(
                     "there is no region " + region + "; known regions: " + String.join(", ", knownRegions));
         }
         if (members.stream()

@@ -37,7 +37,7 @@ final class ClusterSnapshotDeletion {
 
     ClusterSnapshotDeletion(CliContext cli, String name) {
         if (!name.matches("[A-Za-z0-9][A-Za-z0-9.-]{0,63}")) {
-            throw new CommandFailure(ExitCodes.USAGE, "'" + name + "' is not a snapshot name", "gramme snapshot list");
+            throw CommandFailure.usage("'" + name + "' is not a snapshot name", "gramme snapshot list");
         }
         this.cli = cli;
         this.name = name;

@@ -27,15 +27,13 @@ record CommandTemplate(String text) {
     /** @throws CommandFailure if the command is empty or has an unknown placeholder */
     CommandTemplate {
         if (text.isBlank()) {
-            throw new CommandFailure(ExitCodes.USAGE, "--command is empty; pass a command that restarts a node");
+            throw CommandFailure.usage("--command is empty; pass a command that restarts a node");
         }
         Matcher placeholders = PLACEHOLDER.matcher(text);
         while (placeholders.find()) {
             if (!PLACEHOLDERS.contains(placeholders.group())) {
-                throw new CommandFailure(
-                        ExitCodes.USAGE,
-                        "--command: unknown placeholder " + placeholders.group() + "; available placeholders: "
-                                + PLACEHOLDERS);
+                throw CommandFailure.usage("--command: unknown placeholder " + placeholders.group()
+                        + "; available placeholders: " + PLACEHOLDERS);
             }
         }
     }

@@ -73,7 +73,7 @@ public final class PlanCommand {
                             description = "Weight relative to the other nodes; the default weight is 1.")
                     double weight) {
         if (!(weight > 0)) {
-            throw new CommandFailure(ExitCodes.USAGE, "WEIGHT must be above 0; the default weight is 1");
+            throw CommandFailure.usage("WEIGHT must be above 0; the default weight is 1");
         }
         return stage("weight", Json.object().put("node", node).put("weight", weight));
     }
@@ -110,8 +110,7 @@ public final class PlanCommand {
                     "to commit the whole plan");
         }
         if (plan.path("needsAllowFewer").asBoolean()) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
+            throw CommandFailure.usage(
                     "the plan is staged but not committed, because the region would have fewer than N nodes",
                     "add nodes with gramme plan join, or run gramme plan commit --allow-fewer, or gramme plan clear");
         }

@@ -3,7 +3,6 @@ package io.gramme.cli.cluster;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.command.CommandFailure;
-import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -78,7 +77,7 @@ final class PlanRegionCommand {
             changes.put("home", true);
         }
         if (changes.isEmpty()) {
-            throw new CommandFailure(ExitCodes.USAGE, "nothing to change; pass --n, --name or --decides");
+            throw CommandFailure.usage("nothing to change; pass --n, --name or --decides");
         }
         ObjectNode body = region == null ? Json.object() : Json.object().put("region", region);
         return run("set", body.setAll(changes), changes.size(), commit);

@@ -67,14 +67,13 @@ final class RecoverCommand implements Callable<Integer> {
             return dropLostRegion(lostRegion);
         }
         if (lostNodes.isEmpty() && !AdminClient.of(cli).fetchStatus().hasStrongKeys()) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
+            throw CommandFailure.usage(
                     "--lost is required, because the cluster has no strong keys to recover",
                     "name the permanently lost nodes: gramme cluster recover --lost NODE,NODE");
         }
         cli.console().warn(lostNodes.isEmpty() ? STRONG_RISK_WARNING : RISK_WARNING);
         if (!cli.yes) {
-            throw new CommandFailure(ExitCodes.USAGE, "to recover anyway, confirm with --yes", null);
+            throw CommandFailure.usage("to recover anyway, confirm with --yes");
         }
         ObjectNode body = Json.object();
         ArrayNode names = body.putArray("lost");
@@ -91,8 +90,7 @@ final class RecoverCommand implements Callable<Integer> {
 
     private int dropLostRegion(String region) {
         if (!lostNodes.isEmpty()) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
+            throw CommandFailure.usage(
                     "--lost and --lost-region cannot be combined",
                     "drop the region first, then recover from the loss of other nodes");
         }

@@ -5,7 +5,6 @@ import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.ConfirmationPrompt;
 import io.gramme.cli.command.CommandFailure;
-import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.command.RegionNames;
 import java.util.List;
 
@@ -23,8 +22,8 @@ final class RegionLossPrompt {
         RegionStatus region = regions.stream()
                 .filter(each -> each.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new CommandFailure(
-                        ExitCodes.USAGE, "the cluster has no region " + name + "; it has " + String.join(", ", names)));
+                .orElseThrow(() -> CommandFailure.usage(
+                        "the cluster has no region " + name + "; it has " + String.join(", ", names)));
         cli.console().warn(describeMissingWrites(name, region.replicatedUntil()));
         if (region.home() && admin.fetchStatus().hasStrongKeys()) {
             cli.console()

@@ -1,7 +1,6 @@
 package io.gramme.cli.cluster;
 
 import io.gramme.cli.command.CommandFailure;
-import io.gramme.cli.command.ExitCodes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -28,8 +27,7 @@ record RestartPlan(List<RestartStatus> toRestart, List<RestartStatus> skipped) {
         statuses.forEach(node -> names.add(node.name()));
         for (String name : onlyNodes) {
             if (!names.contains(name)) {
-                throw new CommandFailure(
-                        ExitCodes.USAGE, "there is no node " + name + "; known nodes: " + String.join(", ", names));
+                throw CommandFailure.usage("there is no node " + name + "; known nodes: " + String.join(", ", names));
             }
         }
         List<RestartStatus> toRestart = new ArrayList<>();

@@ -69,7 +69,7 @@ public final class SnapshotCommand {
                     @Nullable
                     String region) {
         if (node != null && region != null) {
-            throw new CommandFailure(ExitCodes.USAGE, "--node and --region cannot be combined; pass one of them");
+            throw CommandFailure.usage("--node and --region cannot be combined; pass one of them");
         }
         if (node != null) {
             return createOnNode(name, node);

@@ -147,8 +147,7 @@ public final class TokenCommand {
                                             + " can administer the cluster.")
                     boolean force) {
         if (Redaction.containsSecret(name)) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE, "give the token's name, not the token itself", "gramme token list");
+            throw CommandFailure.usage("give the token's name, not the token itself", "gramme token list");
         }
         String path = ROUTE + "/" + KeyName.percentEncode(name) + (force ? "?force=true" : "");
         JsonNode response = send(cli, new CliRequest("DELETE", path, Map.of(), null));

@@ -53,8 +53,7 @@ public final class ArgumentBytes {
         } catch (IOException unsupported) {
             // Not available on this system; fail below with a remedy.
         }
-        throw new CommandFailure(
-                ExitCodes.USAGE,
+        throw CommandFailure.usage(
                 "an argument is not valid UTF-8, or the locale supports only ASCII",
                 "run LC_ALL=C.UTF-8 gramme ..., or read the value from a file (-f FILE)");
     }
@@ -113,8 +112,7 @@ public final class ArgumentBytes {
             return decode(
                     ByteBuffer.wrap(Base64.getDecoder().decode(base64.strip().replaceFirst("^base64:", ""))));
         } catch (IllegalArgumentException invalid) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
+            throw CommandFailure.usage(
                     name + " '" + base64 + "' is not valid Base64; use only A-Z, a-z, 0-9, + and /, with = as padding");
         }
     }

@@ -22,6 +22,15 @@ public class CommandFailure extends RuntimeException {
         this.nextStep = nextStep;
     }
 
+    /** An invalid command line. */
+    public static CommandFailure usage(String message) {
+        return new CommandFailure(ExitCodes.USAGE, message);
+    }
+
+    public static CommandFailure usage(String message, String nextStep) {
+        return new CommandFailure(ExitCodes.USAGE, message, nextStep);
+    }
+
     public int exitCode() {
         return exitCode;
     }

@@ -11,7 +11,7 @@ public final class RegionNames {
         try {
             return Region.parseName(name);
         } catch (IllegalArgumentException invalid) {
-            throw new CommandFailure(ExitCodes.USAGE, String.valueOf(invalid.getMessage()));
+            throw CommandFailure.usage(String.valueOf(invalid.getMessage()));
         }
     }
 }

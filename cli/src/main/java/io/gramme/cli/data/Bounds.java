@@ -3,7 +3,6 @@ package io.gramme.cli.data;
 import io.gramme.cli.api.QueryStringBuilder;
 import io.gramme.cli.command.ArgumentBytes;
 import io.gramme.cli.command.CommandFailure;
-import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.command.ShellQuoting;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -46,7 +45,7 @@ final class Bounds {
         putIfSet(parameters, "from", from);
         putIfSet(parameters, "to", to);
         if (base64 && parameters.isEmpty()) {
-            throw new CommandFailure(ExitCodes.USAGE, "--base64 has no effect without --prefix, --from or --to");
+            throw CommandFailure.usage("--base64 has no effect without --prefix, --from or --to");
         }
         return parameters;
     }

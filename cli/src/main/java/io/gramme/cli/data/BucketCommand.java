@@ -134,7 +134,7 @@ public final class BucketCommand {
             @Mixin BucketRegionOptions regions) {
         ObjectNode document = regions.addTo(document(settings));
         if (document.isEmpty()) {
-            throw new CommandFailure(ExitCodes.USAGE, "no setting is given; add NAME=VALUE, such as r=1");
+            throw CommandFailure.usage("no setting is given; add NAME=VALUE, such as r=1");
         }
         CliResponse response = patchSettings(bucket, document, settings);
         show(response.json());
@@ -218,8 +218,7 @@ public final class BucketCommand {
         for (String setting : settings == null ? List.<String>of() : settings) {
             int equalsIndex = setting.indexOf('=');
             if (equalsIndex <= 0) {
-                throw new CommandFailure(
-                        ExitCodes.USAGE, "'" + setting + "' is not a setting; use NAME=VALUE, such as r=1");
+                throw CommandFailure.usage("'" + setting + "' is not a setting; use NAME=VALUE, such as r=1");
             }
             String name = setting.substring(0, equalsIndex);
             String value = setting.substring(equalsIndex + 1);

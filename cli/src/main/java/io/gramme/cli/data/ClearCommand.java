@@ -96,8 +96,7 @@ public final class ClearCommand implements Callable<Integer> {
     /** Nodes treat an empty bound as absent, so an unset variable in a script would widen the clear. */
     private static void requireNotEmpty(String name, String value) {
         if (value.isEmpty()) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
+            throw CommandFailure.usage(
                     "--" + name + " is empty, so it would not limit what is deleted; give a value, or omit the option");
         }
     }

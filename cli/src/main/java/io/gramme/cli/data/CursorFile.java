@@ -91,8 +91,7 @@ final class CursorFile {
     }
 
     private CommandFailure unusable(String reason) {
-        return new CommandFailure(
-                ExitCodes.USAGE,
+        return CommandFailure.usage(
                 "the cursor file '" + path + "' " + reason,
                 "pass a new file in a writable directory, or a file that gramme tail has written");
     }

@@ -8,7 +8,6 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** Deletes the versions of a key that a context covers, or that a read returns. */
 @Command(
@@ -20,11 +19,8 @@ import picocli.CommandLine.Parameters;
 public final class DeleteCommand implements Runnable {
     private final CliContext cli;
 
-    @Parameters(paramLabel = "B/K", description = "Bucket and key.")
-    String key = "";
-
     @Mixin
-    SortOption sort = new SortOption();
+    KeyArgument key = new KeyArgument();
 
     @Mixin
     StrongOption strong = new StrongOption();
@@ -46,7 +42,7 @@ public final class DeleteCommand implements Runnable {
 
     @Override
     public void run() {
-        KeyName name = strong.applyTo(sort.parseKey(key));
+        KeyName name = strong.applyTo(key.parse());
         writeOptions.rejectIfStrong(strong);
         strongWrite.rejectIfPlain(strong);
         strong.reject("--force", force, "they are deleted without a context");

@@ -11,7 +11,6 @@ import io.gramme.cli.output.Json;
 import io.gramme.cli.output.TextTable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Parameters;
 
 /** Shows the state of a key on each replica. */
 @Command(
@@ -25,11 +24,8 @@ import picocli.CommandLine.Parameters;
 public final class ExplainCommand implements Runnable {
     private final CliContext cli;
 
-    @Parameters(paramLabel = "B/K", description = "Bucket and key.")
-    String key = "";
-
     @Mixin
-    SortOption sort = new SortOption();
+    KeyArgument key = new KeyArgument();
 
     @Mixin
     StrongOption strong = new StrongOption();
@@ -40,7 +36,7 @@ public final class ExplainCommand implements Runnable {
 
     @Override
     public void run() {
-        KeyName name = strong.applyTo(sort.parseKey(key));
+        KeyName name = strong.applyTo(key.parse());
         AdminClient admin = AdminClient.of(cli);
         QueryStringBuilder query = new QueryStringBuilder()
                 .add("sort", name.sort())

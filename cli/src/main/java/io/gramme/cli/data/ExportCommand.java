@@ -93,8 +93,7 @@ public final class ExportCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         if (onlyStrong && noItems) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
+            throw CommandFailure.usage(
                     "--no-items exports only plain keys and --strong only strong keys; pass one of them");
         }
         if (file == null || file.toString().equals("-")) {

@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** Reads a key and prints its raw value, or all its siblings with exit code 4. */
 @Command(
@@ -34,11 +33,8 @@ public final class GetCommand implements Callable<Integer> {
 
     private final CliContext cli;
 
-    @Parameters(paramLabel = "B/K", description = "Bucket and key.")
-    String key = "";
-
     @Mixin
-    SortOption sort = new SortOption();
+    KeyArgument key = new KeyArgument();
 
     @Mixin
     StrongOption strong = new StrongOption();
@@ -66,7 +62,7 @@ public final class GetCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        KeyName name = strong.applyTo(sort.parseKey(key));
+        KeyName name = strong.applyTo(key.parse());
         strong.rejectQuorum("--r", r != null);
         strong.rejectQuorum("--pr", pr != null);
         regions.rejectIfStrong(strong);

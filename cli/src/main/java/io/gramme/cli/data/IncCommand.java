@@ -21,9 +21,6 @@ import picocli.CommandLine.Parameters;
 public final class IncCommand implements Runnable {
     private final CliContext cli;
 
-    @Parameters(index = "0", paramLabel = "B/K", description = "Bucket and key.")
-    String key = "";
-
     @Parameters(
             index = "1",
             arity = "0..1",
@@ -38,7 +35,7 @@ public final class IncCommand implements Runnable {
     String path = "";
 
     @Mixin
-    SortOption sort = new SortOption();
+    KeyArgument key = new KeyArgument();
 
     @Mixin
     PatchWrite write = new PatchWrite();
@@ -49,7 +46,7 @@ public final class IncCommand implements Runnable {
 
     @Override
     public void run() {
-        KeyName name = sort.parseKey(key);
+        KeyName name = key.parse();
         String patch = new PatchBuilder()
                 .inc(PatchBuilder.requirePointer("--path", path), amount)
                 .renew(write.renew)

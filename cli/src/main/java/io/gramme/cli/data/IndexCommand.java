@@ -81,8 +81,7 @@ public final class IndexCommand {
     private static void requirePointer(String field) {
         if (!field.startsWith("/")) {
             String pointer = "/" + field.replaceFirst("^\\$?\\.", "").replace('.', '/');
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
+            throw CommandFailure.usage(
                     "the field '" + PrintableName.escapeControls(field) + "' does not start with a slash",
                     "write each field as a JSON Pointer, such as "
                             + PrintableName.escapeControls(ShellQuoting.quoteIfNeeded(pointer))
@@ -189,7 +188,7 @@ public final class IndexCommand {
 
     static String path(String route, String bucket, String name) {
         if (bucket.isEmpty() || name.isEmpty()) {
-            throw new CommandFailure(ExitCodes.USAGE, "the bucket and the name of the index must not be empty");
+            throw CommandFailure.usage("the bucket and the name of the index must not be empty");
         }
         return route + KeyName.percentEncode(bucket) + "/" + KeyName.percentEncode(name);
     }

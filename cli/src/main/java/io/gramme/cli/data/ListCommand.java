@@ -82,8 +82,7 @@ public final class ListCommand implements Callable<Integer> {
 
     private Pager.Scope scope() {
         if (strong && items) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE, "collections have no strong items; pass only one of --items and --strong");
+            throw CommandFailure.usage("collections have no strong items; pass only one of --items and --strong");
         }
         return strong ? Pager.Scope.STRONG : items ? Pager.Scope.PLAIN_AND_ITEMS : Pager.Scope.PLAIN;
     }

@@ -8,21 +8,18 @@ import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.QueryStringBuilder;
 import io.gramme.cli.api.StrongSupport;
+import io.gramme.cli.output.Json;
 import io.gramme.cli.output.TextTable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Parameters;
 
 /** Shows the partition and preference list of a key. */
 @Command(name = "locate", description = "Shows a key's partition, owners and fallbacks. Strong keys use no fallbacks.")
 public final class LocateCommand implements Runnable {
     private final CliContext cli;
 
-    @Parameters(paramLabel = "B/K", description = "Bucket and key.")
-    String key = "";
-
     @Mixin
-    SortOption sort = new SortOption();
+    KeyArgument key = new KeyArgument();
 
     @Mixin
     StrongOption strong = new StrongOption();
@@ -33,7 +30,7 @@ public final class LocateCommand implements Runnable {
 
     @Override
     public void run() {
-        KeyName name = strong.applyTo(sort.parseKey(key));
+        KeyName name = strong.applyTo(key.parse());
         CliRequest request = CliRequest.get("/v1/locate/" + name.path()
                 + new QueryStringBuilder().add("sort", name.sort()).add("strong", name.strong() ? "true" : null));
         CliResponse response = name.requireSupported(cli.send(request)).orFail();
@@ -59,8 +56,6 @@ public final class LocateCommand implements Runnable {
     }
 
     private static String joinNames(JsonNode nodes) {
-        StringBuilder text = new StringBuilder();
-        nodes.forEach(node -> text.append(text.isEmpty() ? "" : " ").append(node.asText()));
-        return text.isEmpty() ? "-" : text.toString();
+        return nodes.isEmpty() ? "-" : String.join(" ", Json.strings(nodes));
     }
 }

@@ -1,7 +1,6 @@
 package io.gramme.cli.data;
 
 import io.gramme.cli.command.CommandFailure;
-import io.gramme.cli.command.ExitCodes;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -25,10 +24,9 @@ final class PageOptions {
 
     Pager applyTo(Pager pager) {
         if (limit != null && all) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE, "--all would ignore --limit " + limit + "; pass only one of them");
+            throw CommandFailure.usage("--all would ignore --limit " + limit + "; pass only one of them");
         } else if (limit != null && limit < 1) {
-            throw new CommandFailure(ExitCodes.USAGE, "--limit must be at least 1; use --all for no limit");
+            throw CommandFailure.usage("--limit must be at least 1; use --all for no limit");
         }
         return pager.from(cursor, limit != null ? limit : all ? Long.MAX_VALUE : DEFAULT_LIMIT);
     }

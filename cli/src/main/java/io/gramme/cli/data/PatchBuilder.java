@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import io.gramme.cli.command.CommandFailure;
-import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
 import io.gramme.common.text.JsonSyntax;
 import java.io.IOException;
@@ -143,6 +142,6 @@ final class PatchBuilder {
     }
 
     private static CommandFailure usageError(String message) {
-        return new CommandFailure(ExitCodes.USAGE, message);
+        return CommandFailure.usage(message);
     }
 }

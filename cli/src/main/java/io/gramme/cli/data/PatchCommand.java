@@ -44,9 +44,6 @@ public final class PatchCommand implements Runnable {
 
     private final CliContext cli;
 
-    @Parameters(index = "0", paramLabel = "B/K", description = "Bucket and key.")
-    String key = "";
-
     @Parameters(
             index = "1",
             arity = "0..1",
@@ -115,7 +112,7 @@ public final class PatchCommand implements Runnable {
     String context;
 
     @Mixin
-    SortOption sort = new SortOption();
+    KeyArgument key = new KeyArgument();
 
     @Mixin
     PatchWrite patchWrite = new PatchWrite();
@@ -126,7 +123,7 @@ public final class PatchCommand implements Runnable {
 
     @Override
     public void run() {
-        KeyName name = sort.parseKey(key);
+        KeyName name = key.parse();
         String patch = operations == null && file == null ? fromOptions() : fromJson();
         PatchWrite.Result result = patchWrite.send(cli, name, patch, context);
         CliResponse response = result.response();
@@ -162,7 +159,7 @@ public final class PatchCommand implements Runnable {
 
     private String fromOptions() {
         if (merge != null && mergeFile != null) {
-            throw new CommandFailure(ExitCodes.USAGE, "pass only one of --merge and --merge-file");
+            throw CommandFailure.usage("pass only one of --merge and --merge-file");
         }
         PatchBuilder patch = new PatchBuilder().renew(patchWrite.renew);
         unsetPaths.forEach(patch::unset);
@@ -176,8 +173,7 @@ public final class PatchCommand implements Runnable {
             patch.merge(input.source(), input.text());
         }
         if (patch.isEmpty()) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
+            throw CommandFailure.usage(
                     "there is nothing to change; give an option such as --set, --add or --inc, or a PATCH",
                     "gramme patch --help");
         }
@@ -191,8 +187,7 @@ public final class PatchCommand implements Runnable {
                 || !Stream.of(assignments, replacements, unsetPaths, additions, removals, increments)
                         .allMatch(List::isEmpty);
         if (hasOptions || (operations != null && file != null)) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
+            throw CommandFailure.usage(
                     "give only one of PATCH, --file, and the options for operations, such as --set and --add",
                     hasOptions ? "repeat an option for several values, as in --add /tags=a --add /tags=b" : null);
         }
@@ -200,8 +195,7 @@ public final class PatchCommand implements Runnable {
         JsonNode parsed = PatchBuilder.parse(input.source(), input.text());
         parsed.fieldNames().forEachRemaining(member -> {
             if (!OPERATIONS.contains(member)) {
-                throw new CommandFailure(
-                        ExitCodes.USAGE,
+                throw CommandFailure.usage(
                         input.source() + " has the unknown operation '" + member + "'; the operations are "
                                 + String.join(", ", OPERATIONS),
                         "to set fields, pass this JSON with " + (file == null ? "--merge" : "--merge-file"));

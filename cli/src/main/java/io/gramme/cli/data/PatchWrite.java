@@ -70,7 +70,7 @@ final class PatchWrite {
     /** Applies a patch, or throws its failure. */
     Result send(CliContext cli, KeyName name, String patch, @Nullable String context) {
         if (ifAbsent ? ifExists || ifMatch != null : ifExists && ifMatch != null) {
-            throw new CommandFailure(ExitCodes.USAGE, "pass only one of --if-match, --if-exists and --if-absent");
+            throw CommandFailure.usage("pass only one of --if-match, --if-exists and --if-absent");
         }
         CliResponse response = send(cli, name, patch, context, true);
         boolean readable = response.status() != HTTP_FORBIDDEN;

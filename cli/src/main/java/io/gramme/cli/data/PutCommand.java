@@ -35,15 +35,12 @@ import picocli.CommandLine.Parameters;
 public final class PutCommand implements Runnable {
     private final CliContext cli;
 
-    @Parameters(index = "0", paramLabel = "B/K", description = "Bucket and key.")
-    String key = "";
-
     @Parameters(index = "1", arity = "0..1", paramLabel = "VALUE", description = "The value; - reads stdin.")
     @Nullable
     String value;
 
     @Mixin
-    SortOption sort = new SortOption();
+    KeyArgument key = new KeyArgument();
 
     @Mixin
     StrongOption strong = new StrongOption();
@@ -88,7 +85,7 @@ public final class PutCommand implements Runnable {
 
     @Override
     public void run() {
-        KeyName name = strong.applyTo(sort.parseKey(key));
+        KeyName name = strong.applyTo(key.parse());
         checkOptions();
         byte[] body = readBody();
         if (replace) {
@@ -139,12 +136,10 @@ public final class PutCommand implements Runnable {
         strongWrite.rejectIfPlain(strong);
         strong.reject("--replace", replace, "every put replaces their value");
         if (ifAbsent && strongWrite.ifMatch != null) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE, "--if-absent and --if-match cannot both hold; pass only one of them");
+            throw CommandFailure.usage("--if-absent and --if-match cannot both hold; pass only one of them");
         }
         if (replace && writeOptions.context != null) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
+            throw CommandFailure.usage(
                     "--replace would ignore --context and also replace versions that the context does not cover",
                     "pass only one of them");
         }
@@ -152,7 +147,7 @@ public final class PutCommand implements Runnable {
 
     private byte[] readBody() {
         if ((value == null) == (file == null)) {
-            throw new CommandFailure(ExitCodes.USAGE, "give exactly one of VALUE, - for stdin, and --file FILE");
+            throw CommandFailure.usage("give exactly one of VALUE, - for stdin, and --file FILE");
         }
         try {
             if (file != null) {

@@ -30,7 +30,6 @@ import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /**
  * Resolves a key's siblings into one value. The write carries the context of the read, so a concurrent write survives
@@ -48,11 +47,8 @@ public final class ResolveCommand implements Callable<Integer> {
 
     private final CliContext cli;
 
-    @Parameters(paramLabel = "B/K", description = "Bucket and key.")
-    String key = "";
-
     @Mixin
-    SortOption sort = new SortOption();
+    KeyArgument key = new KeyArgument();
 
     @ArgGroup(exclusive = true, multiplicity = "0..1")
     Strategy how = new Strategy();
@@ -104,7 +100,7 @@ public final class ResolveCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        KeyName name = sort.parseKey(key);
+        KeyName name = key.parse();
         String path = name.valuePath() + new QueryStringBuilder().add("regions", regions.value);
         CliRequest read = new CliRequest("GET", path, Map.of("Accept", GetCommand.SIBLINGS_TYPE), null);
         CliResponse response = name.requireSupported(cli.send(read)).orFail();
@@ -158,8 +154,7 @@ public final class ResolveCommand implements Callable<Integer> {
                 .filter(sibling -> sibling.path("tag").asText().startsWith(tag))
                 .toList();
         if (matching.size() != 1) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE, matching.size() + " siblings have a tag that begins with '" + tag + "'");
+            throw CommandFailure.usage(matching.size() + " siblings have a tag that begins with '" + tag + "'");
         }
         return matching.get(0);
     }

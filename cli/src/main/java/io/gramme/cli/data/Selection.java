@@ -3,7 +3,6 @@ package io.gramme.cli.data;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.command.CommandFailure;
-import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
 import org.jspecify.annotations.Nullable;
 
@@ -20,19 +19,15 @@ record Selection(String bucket, @Nullable String key, Bounds bounds) {
     static Selection of(String text, Bounds bounds) {
         int slash = text.indexOf('/');
         if (text.isEmpty() || slash == 0 || slash == text.length() - 1) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
-                    "'" + text + "' has an empty " + (slash > 0 ? "key" : "bucket")
-                            + "; use BUCKET/KEY for a collection, or BUCKET without a slash for a whole bucket");
+            throw CommandFailure.usage("'" + text + "' has an empty " + (slash > 0 ? "key" : "bucket")
+                    + "; use BUCKET/KEY for a collection, or BUCKET without a slash for a whole bucket");
         }
         if (slash > 0) {
             return new Selection(text.substring(0, slash), text.substring(slash + 1), bounds);
         }
         if (bounds.from != null || bounds.to != null) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
-                    "--from and --to select sort keys, but '" + text
-                            + "' is a bucket; name a collection as BUCKET/KEY, or use --prefix");
+            throw CommandFailure.usage("--from and --to select sort keys, but '" + text
+                    + "' is a bucket; name a collection as BUCKET/KEY, or use --prefix");
         }
         return new Selection(text, null, bounds);
     }

@@ -2,7 +2,6 @@ package io.gramme.cli.data;
 
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.command.CommandFailure;
-import io.gramme.cli.command.ExitCodes;
 import picocli.CommandLine.Option;
 
 /** The option that makes a command address a strong key instead of the plain key of the same name. */
@@ -19,8 +18,7 @@ final class StrongOption {
     /** Rejects an option that has no meaning for a strong key. */
     void reject(String option, boolean isSet, String reason) {
         if (enabled && isSet) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE, option + " does not apply to strong keys, because " + reason + "; remove it");
+            throw CommandFailure.usage(option + " does not apply to strong keys, because " + reason + "; remove it");
         }
     }
 
@@ -32,8 +30,7 @@ final class StrongOption {
     /** Rejects an option that only strong keys support. */
     void requireFor(String option, boolean isSet) {
         if (isSet && !enabled) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
+            throw CommandFailure.usage(
                     option + " applies only to strong keys",
                     "add --strong; a strong key is separate from the plain key of the same name");
         }

@@ -7,7 +7,6 @@ import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.RetryingSender;
 import io.gramme.cli.command.CommandFailure;
-import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -44,14 +43,13 @@ final class StrongWrite {
         if (ifMatch != null) {
             // An unset variable in a script must not turn a conditional write into an unconditional one.
             if (ifMatch.isBlank()) {
-                throw new CommandFailure(ExitCodes.USAGE, "--if-match is empty; give an ETag, or omit the option");
+                throw CommandFailure.usage("--if-match is empty; give an ETag, or omit the option");
             }
             headers.put("If-Match", ifMatch);
         }
         if (fence != null) {
             if (fence < 1) {
-                throw new CommandFailure(
-                        ExitCodes.USAGE, "--fence is " + fence + ", but fencing tokens are positive numbers");
+                throw CommandFailure.usage("--fence is " + fence + ", but fencing tokens are positive numbers");
             }
             headers.put("Gramme-Fence", fence.toString());
         }

@@ -115,8 +115,7 @@ public final class TailCommand implements Runnable {
 
     private void checkBucket() {
         if (bucket.isEmpty() || !StandardCharsets.UTF_8.newEncoder().canEncode(bucket)) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
+            throw CommandFailure.usage(
                     "'" + PrintableName.text(bucket) + "' cannot be followed; pass the name of a bucket, in UTF-8");
         }
         int slash = bucket.indexOf('/');
@@ -132,8 +131,7 @@ public final class TailCommand implements Runnable {
         Matcher matcher = PART_PATTERN.matcher(part.strip());
         int index = matcher.matches() ? Integer.parseInt(matcher.group(1)) : 0;
         if (index < 1 || index > Integer.parseInt(matcher.group(2))) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE, "--part is '" + part + "'; it must be I/N with I from 1 to N, such as 2/8");
+            throw CommandFailure.usage("--part is '" + part + "'; it must be I/N with I from 1 to N, such as 2/8");
         }
         return ChangeOptions.defaults()
                 .withPrefix(ArgumentBytes.bytes(prefix))
@@ -185,8 +183,7 @@ public final class TailCommand implements Runnable {
                 new CommandFailure(
                         ExitCodes.CURSOR_TOO_OLD, "the feed cannot continue without a gap: " + detail, restartAdvice);
             case "invalid-parameter" ->
-                new CommandFailure(
-                        ExitCodes.USAGE,
+                CommandFailure.usage(
                         detail,
                         resumed
                                 ? "pass the bucket, --strong, --prefix and --part with which " + cursorFile

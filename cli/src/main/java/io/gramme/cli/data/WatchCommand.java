@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /**
  * Prints a key each time it changes, using long polling. Rapid changes may be coalesced, but the latest state is never
@@ -39,11 +38,8 @@ public final class WatchCommand implements Callable<Integer> {
 
     private final CliContext cli;
 
-    @Parameters(paramLabel = "B/K", description = "Bucket and key.")
-    String key = "";
-
     @Mixin
-    SortOption sort = new SortOption();
+    KeyArgument key = new KeyArgument();
 
     @Mixin
     StrongOption strong = new StrongOption();
@@ -58,9 +54,9 @@ public final class WatchCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (count < 1) {
-            throw new CommandFailure(ExitCodes.USAGE, "--count is " + count + "; it must be at least 1");
+            throw CommandFailure.usage("--count is " + count + "; it must be at least 1");
         }
-        KeyName name = strong.applyTo(sort.parseKey(key));
+        KeyName name = strong.applyTo(key.parse());
         NodeHttp http = new NodeHttp(POLL_TIMEOUT, cli.target().credentials());
         Duration timeout = cli.timeoutOr(FOREVER);
         long startNanos = System.nanoTime();

@@ -53,7 +53,7 @@ public final class DebugCommand {
         Path file =
                 outputPath == null ? Path.of(FILE_NAME_FORMAT.format(LocalDateTime.now(ZoneOffset.UTC))) : outputPath;
         if (Files.exists(file)) {
-            throw new CommandFailure(ExitCodes.USAGE, file + " already exists", "choose a different file name");
+            throw CommandFailure.usage(file + " already exists", "choose a different file name");
         }
         DebugBundle bundle = DebugBundle.collect(cli);
         bundle.write(file);

@@ -144,7 +144,7 @@ public final class TopCommand {
 
     private int show(Options options, Runnable render) {
         if (options.limit < 1) {
-            throw new CommandFailure(ExitCodes.USAGE, "--limit must be at least 1");
+            throw CommandFailure.usage("--limit must be at least 1");
         }
         long startNanos = System.nanoTime();
         long timeoutNanos = cli.timeoutOr(FOREVER).toNanos();

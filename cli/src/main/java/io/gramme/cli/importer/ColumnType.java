@@ -2,7 +2,6 @@ package io.gramme.cli.importer;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.gramme.cli.command.CommandFailure;
-import io.gramme.cli.command.ExitCodes;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -32,8 +31,7 @@ enum ColumnType {
                 return type;
             }
         }
-        throw new CommandFailure(
-                ExitCodes.USAGE,
+        throw CommandFailure.usage(
                 InputErrors.quote(name) + " is not a column type; use text, number, decimal-comma or boolean");
     }
 

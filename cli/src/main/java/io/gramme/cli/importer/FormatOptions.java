@@ -58,7 +58,7 @@ final class FormatOptions {
 
     private static void reject(boolean invalid, String message) {
         if (invalid) {
-            throw new CommandFailure(ExitCodes.USAGE, message);
+            throw CommandFailure.usage(message);
         }
     }
 
@@ -66,8 +66,7 @@ final class FormatOptions {
         try {
             return encoding == null ? null : Charset.forName(encoding);
         } catch (IllegalArgumentException unknown) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
+            throw CommandFailure.usage(
                     encoding + " is not a known encoding; use a name such as UTF-8, windows-1250 or Shift_JIS");
         }
     }

@@ -111,7 +111,7 @@ public final class ImportCommand implements Callable<Integer> {
 
     private static void rejectBoth(boolean bothSet, String options) {
         if (bothSet) {
-            throw new CommandFailure(ExitCodes.USAGE, options + " contradict each other; pass only one of them");
+            throw CommandFailure.usage(options + " contradict each other; pass only one of them");
         }
     }
 

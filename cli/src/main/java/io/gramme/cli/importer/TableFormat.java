@@ -2,7 +2,6 @@ package io.gramme.cli.importer;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.gramme.cli.command.CommandFailure;
-import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Console;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -260,8 +259,7 @@ final class TableFormat implements ImportFormat {
                     "close the quote and double each quote inside it, or pass --no-quotes");
         }
         if (!unmatchedSkips.isEmpty()) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
+            throw CommandFailure.usage(
                     "--skip-line " + unmatchedSkips.iterator().next() + " is not the start of a row below the header");
         }
     }

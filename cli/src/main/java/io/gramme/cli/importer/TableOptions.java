@@ -1,7 +1,6 @@
 package io.gramme.cli.importer;
 
 import io.gramme.cli.command.CommandFailure;
-import io.gramme.cli.command.ExitCodes;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -62,7 +61,7 @@ final class TableOptions {
         types.values().forEach(ColumnType::named);
         separatorChar();
         if (headerLine != null && headerLine < 1) {
-            throw new CommandFailure(ExitCodes.USAGE, "--header-line is " + headerLine + ", but the first line is 1");
+            throw CommandFailure.usage("--header-line is " + headerLine + ", but the first line is 1");
         }
     }
 
@@ -75,8 +74,7 @@ final class TableOptions {
             return '\t';
         }
         if (!separator.matches("[^\"\r\n]") || separator.length() != 1) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
+            throw CommandFailure.usage(
                     "--separator is " + InputErrors.quote(separator) + "; pass one character, such as ';', or tab");
         }
         return separator.charAt(0);

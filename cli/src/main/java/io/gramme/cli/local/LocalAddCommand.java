@@ -66,8 +66,7 @@ final class LocalAddCommand implements Callable<Integer> {
             return RegionNames.parse(region);
         }
         if (regions.size() > 1) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
+            throw CommandFailure.usage(
                     "the cluster has the regions " + String.join(", ", regions),
                     "name the new node's region with --region");
         }

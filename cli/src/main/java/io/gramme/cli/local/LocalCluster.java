@@ -154,8 +154,8 @@ public final class LocalCluster {
         return nodes.stream()
                 .filter(node -> node.name().equals(nodeName))
                 .findFirst()
-                .orElseThrow(() -> new CommandFailure(
-                        ExitCodes.USAGE, "there is no node " + name + "; the nodes are n1 to n" + nodes.size()));
+                .orElseThrow(() ->
+                        CommandFailure.usage("there is no node " + name + "; the nodes are n1 to n" + nodes.size()));
     }
 
     /** Starts a node's process in its own session, so that Ctrl-C in this terminal does not stop it. */

@@ -44,8 +44,7 @@ final class LocalRegions {
     static List<String> parseNames(List<String> requested) {
         List<String> names = requested.stream().map(RegionNames::parse).toList();
         if (names.size() > Regions.MAX || Set.copyOf(names).size() < names.size()) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
+            throw CommandFailure.usage(
                     "--regions takes up to " + Regions.MAX + " different names, not " + String.join(",", names));
         }
         return names;
@@ -53,10 +52,8 @@ final class LocalRegions {
 
     static void checkDelay(long millis) {
         if (millis > MAX_DELAY_MILLIS) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
-                    "--delay is " + Units.formatMillis(millis) + ", but Gramme supports round trips of at most "
-                            + Units.formatMillis(MAX_DELAY_MILLIS));
+            throw CommandFailure.usage("--delay is " + Units.formatMillis(millis)
+                    + ", but Gramme supports round trips of at most " + Units.formatMillis(MAX_DELAY_MILLIS));
         }
     }
 

@@ -73,7 +73,7 @@ final class LocalUpCommand implements Callable<Integer> {
             if (existing == null
                     ? regionNames.isEmpty()
                     : LocalRegions.of(local.directory).isEmpty()) {
-                throw new CommandFailure(ExitCodes.USAGE, "--delay needs a cluster that was created with --regions");
+                throw CommandFailure.usage("--delay needs a cluster that was created with --regions");
             }
         }
         LocalCluster cluster = existing == null ? create(regionNames) : requireMatching(existing, regionNames);
@@ -119,8 +119,7 @@ final class LocalUpCommand implements Callable<Integer> {
     }
 
     private CommandFailure mismatchError(String difference) {
-        return new CommandFailure(
-                ExitCodes.USAGE,
+        return CommandFailure.usage(
                 local.directory + " holds a cluster " + difference,
                 "delete it with gramme local down --purge, or use --dir for a second cluster");
     }
@@ -139,7 +138,7 @@ final class LocalUpCommand implements Callable<Integer> {
         int nodesPerRegion = requestedNodes == null ? 3 : requestedNodes;
         int regionCount = Math.max(1, regionNames.size());
         if (nodesPerRegion < 1 || nodesPerRegion > MAX_NODES / regionCount) {
-            throw new CommandFailure(ExitCodes.USAGE, "-n must be between 1 and " + MAX_NODES / regionCount);
+            throw CommandFailure.usage("-n must be between 1 and " + MAX_NODES / regionCount);
         }
         Integer requestedPort = basePort == null ? basePortFromEnvironment() : basePort;
         int base = LocalPorts.chooseBasePort(requestedPort, nodesPerRegion * regionCount);
@@ -156,7 +155,7 @@ final class LocalUpCommand implements Callable<Integer> {
             return null;
         }
         if (!text.matches("[0-9]{4,5}")) {
-            throw new CommandFailure(ExitCodes.USAGE, "GRAMME_BASE_PORT is '" + text + "', which is not a valid port");
+            throw CommandFailure.usage("GRAMME_BASE_PORT is '" + text + "', which is not a valid port");
         }
         return Integer.valueOf(text);
     }

@@ -20,8 +20,7 @@ final class LocalWanCommands {
     private static LocalRegions regionsOf(LocalCluster cluster) {
         LocalRegions regions = LocalRegions.of(cluster.directory());
         if (regions.isEmpty()) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
+            throw CommandFailure.usage(
                     "the cluster in " + cluster.directory() + " was created without regions",
                     "gramme local down --purge; gramme local up --regions eu,us");
         }
@@ -48,8 +47,7 @@ final class LocalWanCommands {
             String name = RegionNames.parse(region);
             List<String> names = regions.names(cluster.nodes());
             if (!names.contains(name)) {
-                throw new CommandFailure(
-                        ExitCodes.USAGE,
+                throw CommandFailure.usage(
                         "there is no region " + name + "; the regions are " + String.join(", ", names));
             }
             Set<String> cutOffRegions = regions.cutOffRegions();

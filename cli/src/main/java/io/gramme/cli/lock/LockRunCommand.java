@@ -116,12 +116,11 @@ final class LockRunCommand implements Callable<Integer> {
                 spec == null ? List.of() : spec.commandLine().getParseResult().originalArgs();
         int delimiter = args.indexOf("--");
         if (delimiter < 0 || delimiter >= args.size() - command.size()) {
-            throw new CommandFailure(ExitCodes.USAGE, "the command '" + command.get(0) + "' must follow --", SYNOPSIS);
+            throw CommandFailure.usage("the command '" + command.get(0) + "' must follow --", SYNOPSIS);
         }
         if (!Stream.concat(Stream.of(lock), command.stream())
                 .allMatch(StandardCharsets.UTF_8.newEncoder()::canEncode)) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
+            throw CommandFailure.usage(
                     "the lock's name or an argument of the command is not valid UTF-8",
                     "choose another name, or put the command into a script");
         }
@@ -129,12 +128,11 @@ final class LockRunCommand implements Callable<Integer> {
 
     private void checkLease() {
         if (parseDuration(ttl).compareTo(MIN_TTL) < 0 || parseDuration(ttl).compareTo(MAX_TTL) > 0) {
-            throw new CommandFailure(ExitCodes.USAGE, "--ttl is " + ttl + "; it must be between 1s and 24h");
+            throw CommandFailure.usage("--ttl is " + ttl + "; it must be between 1s and 24h");
         }
         int ownerBytes = owner == null ? 0 : owner.getBytes(StandardCharsets.UTF_8).length;
         if (ownerBytes > MAX_OWNER_BYTES) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE, "--owner has " + ownerBytes + " bytes; shorten it to " + MAX_OWNER_BYTES);
+            throw CommandFailure.usage("--owner has " + ownerBytes + " bytes; shorten it to " + MAX_OWNER_BYTES);
         }
     }
 
@@ -146,7 +144,7 @@ final class LockRunCommand implements Callable<Integer> {
                     .withOwner(owner == null ? defaultOwner() : owner)
                     .acquire(name.key(), parseDuration(ttl), wait == null ? Duration.ZERO : parseDuration(wait));
         } catch (IllegalArgumentException invalid) {
-            throw new CommandFailure(ExitCodes.USAGE, String.valueOf(invalid.getMessage()));
+            throw CommandFailure.usage(String.valueOf(invalid.getMessage()));
         } catch (LockHeldException held) {
             throw new CommandFailure(
                     ExitCodes.LOCK_HELD,

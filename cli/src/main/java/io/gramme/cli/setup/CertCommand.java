@@ -106,8 +106,7 @@ public final class CertCommand {
             @Option(names = "--force", description = FORCE_DESCRIPTION) boolean force)
             throws IOException {
         if (!name.matches("[\\p{L}\\p{N}_][\\p{L}\\p{N} ._@-]{0,63}")) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE, "invalid client name; use up to 64 letters, digits, spaces and . _ - @");
+            throw CommandFailure.usage("invalid client name; use up to 64 letters, digits, spaces and . _ - @");
         }
         Path basePath = issue(CertificateKind.CLIENT, List.of(name), dir, force);
         cli.console().suggestNext("gramme cluster status --cert " + basePath + ".crt --key " + basePath + ".key");
@@ -164,8 +163,7 @@ public final class CertCommand {
             replace(file, certificates, old, renewed);
             cli.console().reportSuccess(file + " is valid until " + expiryDate(renewed));
         } else if (CertificateKind.of(old) == CertificateKind.AUTHORITY) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
+            throw CommandFailure.usage(
                     "cannot renew a CA with a new key: the certificates that it has signed would no longer be trusted",
                     "create a second CA with gramme cert authority --dir DIR, and trust both while the nodes migrate");
         } else {
@@ -232,7 +230,7 @@ public final class CertCommand {
     private int daysOr(int defaultDays) {
         int validDays = days == null ? defaultDays : days;
         if (validDays < 1 || validDays > 36_500) {
-            throw new CommandFailure(ExitCodes.USAGE, "--days must be between 1 and 36500");
+            throw CommandFailure.usage("--days must be between 1 and 36500");
         }
         return validDays;
     }

@@ -7,7 +7,6 @@ import io.gramme.cli.certificates.IssuedCertificate;
 import io.gramme.cli.certificates.Keys;
 import io.gramme.cli.command.CliDirectory;
 import io.gramme.cli.command.CommandFailure;
-import io.gramme.cli.command.ExitCodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -191,8 +190,7 @@ final class ClusterInventory {
                     .map(name -> name.isEmpty() ? DEFAULT_REGION : name)
                     .distinct()
                     .toList();
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
+            throw CommandFailure.usage(
                     "the cluster's machines are in several regions: " + String.join(", ", names),
                     "name the new machine's region: gramme init --add " + host + " --region NAME");
         }

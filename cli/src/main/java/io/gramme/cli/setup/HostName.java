@@ -1,7 +1,6 @@
 package io.gramme.cli.setup;
 
 import io.gramme.cli.command.CommandFailure;
-import io.gramme.cli.command.ExitCodes;
 import io.gramme.common.names.DnsCache;
 import io.gramme.common.names.HostSyntax;
 import java.net.IDN;
@@ -23,22 +22,20 @@ final class HostName {
             host = host.substring(1, host.length() - 1);
         }
         if (host.contains("://") || host.matches("[^:]+:[0-9]+")) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
+            throw CommandFailure.usage(
                     "'" + text + "' is not a plain host; give the name or address without scheme and port",
                     "use --base-port PORT to choose the ports, which are the same on all machines");
         }
         host = host.equals("localhost") ? "127.0.0.1" : toAscii(host);
         if (host.equals("0.0.0.0") || host.matches("[0:]+")) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
+            throw CommandFailure.usage(
                     host + " is the wildcard address; give an address that the other machines can reach");
         }
         boolean matchesPattern = host.indexOf(':') >= 0
                 ? IPV6.matcher(host).matches()
                 : (DnsCache.isIpLiteral(host) ? IPV4 : NAME).matcher(host).matches();
         if (!matchesPattern || !HostSyntax.isValid(host)) {
-            throw new CommandFailure(ExitCodes.USAGE, "'" + text + "' is not a valid host name or address");
+            throw CommandFailure.usage("'" + text + "' is not a valid host name or address");
         }
         return host;
     }

@@ -104,12 +104,10 @@ public final class InitCommand implements Callable<Integer> {
     private int create(NodeInstaller installer, @Nullable InstalledNode existing, String clusterName, int port)
             throws IOException {
         if (!clusterName.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}")) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE, "invalid cluster name; use up to 64 letters, digits, '.', '_' and '-'");
+            throw CommandFailure.usage("invalid cluster name; use up to 64 letters, digits, '.', '_' and '-'");
         }
         if (port < 1 || port > MAX_BASE_PORT) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE, "--base-port is " + port + "; use a port from 1 to " + MAX_BASE_PORT);
+            throw CommandFailure.usage("--base-port is " + port + "; use a port from 1 to " + MAX_BASE_PORT);
         }
         List<Machine> machines = parseMachines();
         checkMachines(machines);
@@ -201,8 +199,7 @@ public final class InitCommand implements Callable<Integer> {
 
     private static String parseZone(String text) {
         if (!text.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}")) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE, "'" + text + "' is not a valid zone; use letters, digits, '.', '_' and '-'");
+            throw CommandFailure.usage("'" + text + "' is not a valid zone; use letters, digits, '.', '_' and '-'");
         }
         return text;
     }
@@ -210,8 +207,7 @@ public final class InitCommand implements Callable<Integer> {
     private static String onlyAddress() {
         List<String> addresses = ThisMachine.addresses();
         if (addresses.size() > 1) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
+            throw CommandFailure.usage(
                     "this machine has several addresses: " + String.join(", ", addresses),
                     "pass the address that other machines use to reach it: gramme init " + addresses.get(0));
         }
@@ -222,8 +218,7 @@ public final class InitCommand implements Callable<Integer> {
         Set<String> distinctHosts = new LinkedHashSet<>();
         for (Machine machine : machines) {
             if (!distinctHosts.add(machine.host())) {
-                throw new CommandFailure(
-                        ExitCodes.USAGE,
+                throw CommandFailure.usage(
                         machine.host() + " is listed twice; each machine runs one node",
                         "to test several nodes on one machine, use gramme local up");
             }
@@ -231,8 +226,7 @@ public final class InitCommand implements Callable<Integer> {
         boolean allLoopback = distinctHosts.stream().allMatch(ThisMachine::isLoopback);
         for (String host : distinctHosts) {
             if (ThisMachine.isLoopback(host) && !allLoopback) {
-                throw new CommandFailure(
-                        ExitCodes.USAGE,
+                throw CommandFailure.usage(
                         host + " is a loopback address; use an address that the other machines can reach",
                         "this machine has " + String.join(", ", ThisMachine.addresses()));
             }
@@ -243,8 +237,7 @@ public final class InitCommand implements Callable<Integer> {
                     .filter(ThisMachine::isLocalHost)
                     .findFirst()
                     .orElse(null);
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
+            throw CommandFailure.usage(
                     firstHost + " is not this machine, which has " + String.join(", ", ThisMachine.addresses()),
                     localHost == null
                             ? "list this machine first"
@@ -254,8 +247,7 @@ public final class InitCommand implements Callable<Integer> {
 
     private int add(String argument) throws IOException {
         if (!hosts.isEmpty() || install.force) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
+            throw CommandFailure.usage(
                     "--add takes one machine and cannot be combined with " + (install.force ? "--force" : hosts.get(0)),
                     "run gramme init --add HOST once for each machine");
         }
@@ -266,8 +258,7 @@ public final class InitCommand implements Callable<Integer> {
         String host = HostName.parse(equalsIndex < 0 ? argument : argument.substring(0, equalsIndex));
         String firstHost = inventory.cluster().initialMembers().get(0);
         if (ThisMachine.isLoopback(host) != ThisMachine.isLoopback(firstHost)) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
+            throw CommandFailure.usage(
                     host + " and " + firstHost
                             + " cannot form a cluster, because only one of them is a loopback address",
                     ThisMachine.isLoopback(host)

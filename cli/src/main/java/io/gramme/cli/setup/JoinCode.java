@@ -102,10 +102,8 @@ final class JoinCode {
             throw invalid("the join code is damaged: a character was changed or appended");
         }
         if (code[0] < VERSION || code[0] > VERSION_WITH_REGION) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
-                    "the join code was created by a different release",
-                    "install the same release on all machines");
+            throw CommandFailure.usage(
+                    "the join code was created by a different release", "install the same release on all machines");
         }
         try {
             return readFields(code[0], inflate(Arrays.copyOfRange(code, HEADER_BYTES, code.length - CHECKSUM_BYTES)));
@@ -115,8 +113,7 @@ final class JoinCode {
     }
 
     private static CommandFailure invalid(String message) {
-        return new CommandFailure(
-                ExitCodes.USAGE, message, "copy the whole line that gramme init printed for this machine");
+        return CommandFailure.usage(message, "copy the whole line that gramme init printed for this machine");
     }
 
     /** The number of base64 characters for the given number of bytes. */

@@ -56,8 +56,7 @@ public final class JoinCommand implements Callable<Integer> {
             return finish(installer.resume(existing, true));
         }
         if (!ThisMachine.isLocalHost(setup.host())) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
+            throw CommandFailure.usage(
                     "this code is for " + setup.host() + ", but this machine has "
                             + String.join(", ", ThisMachine.addresses()),
                     "each machine needs its own code; create one on the first machine with gramme init --add HOST");

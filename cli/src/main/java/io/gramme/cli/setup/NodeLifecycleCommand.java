@@ -94,8 +94,7 @@ public final class NodeLifecycleCommand implements Callable<Integer> {
         URI localUri = admin == null ? node.dataUri() : node.adminUri();
         if (targets.stream()
                 .noneMatch(address -> address.getPort() == localUri.getPort() && isSameHost(address, localUri))) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
+            throw CommandFailure.usage(
                     "this command controls only this machine's node, " + node.name() + " at " + localUri + ", not "
                             + targets.get(0),
                     "run it on that node's machine, without -e and --admin");

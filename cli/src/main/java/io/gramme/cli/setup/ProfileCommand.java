@@ -90,17 +90,15 @@ public final class ProfileCommand {
                             description = "endpoints, admin, token-file, ca, cert or key.")
                     List<String> settings) {
         if (!name.matches("[A-Za-z0-9_-]+") || name.equals("-")) {
-            throw new CommandFailure(ExitCodes.USAGE, "invalid profile name; use only letters, digits, - and _");
+            throw CommandFailure.usage("invalid profile name; use only letters, digits, - and _");
         }
         Profiles profiles = Profiles.open();
         for (String setting : settings) {
             int equalsIndex = setting.indexOf('=');
             String key = equalsIndex < 0 ? setting : setting.substring(0, equalsIndex);
             if (equalsIndex < 0 || !Profiles.SETTINGS.contains(key)) {
-                throw new CommandFailure(
-                        ExitCodes.USAGE,
-                        "'" + key
-                                + "' is not a profile setting; use endpoints=, admin=, token-file=, ca=, cert= or key=");
+                throw CommandFailure.usage("'" + key
+                        + "' is not a profile setting; use endpoints=, admin=, token-file=, ca=, cert= or key=");
             }
             String value = setting.substring(equalsIndex + 1);
             if (key.equals("endpoints") && !value.isEmpty()) {
@@ -117,8 +115,7 @@ public final class ProfileCommand {
             }
         }
         if (!profiles.names().contains(name)) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE, "profile " + name + " would have no settings", "gramme profile delete " + name);
+            throw CommandFailure.usage("profile " + name + " would have no settings", "gramme profile delete " + name);
         }
         profiles.save();
         cli.console().reportSuccess("saved profile " + name);
@@ -134,7 +131,7 @@ public final class ProfileCommand {
             return value.replaceAll("[^,/]*@", "");
         }
         if (Redaction.mayBeSecret(value) && !Files.exists(Path.of(value))) {
-            throw new CommandFailure(ExitCodes.USAGE, key + ": " + Redaction.NOT_A_FILE_MESSAGE);
+            throw CommandFailure.usage(key + ": " + Redaction.NOT_A_FILE_MESSAGE);
         }
         return value;
     }

@@ -121,10 +121,10 @@ public final class VerifyCommand implements Callable<Integer> {
         checkRange("--keys", keys, MAX_KEYS);
         checkRange("--rate", rate, MAX_RATE);
         if (durationSeconds <= 0) {
-            throw new CommandFailure(ExitCodes.USAGE, "--duration must be above 0, such as 30s");
+            throw CommandFailure.usage("--duration must be above 0, such as 30s");
         }
         if (bucket != null && bucket.isEmpty()) {
-            throw new CommandFailure(ExitCodes.USAGE, "--bucket is empty", "name a bucket, or omit the option");
+            throw CommandFailure.usage("--bucket is empty", "name a bucket, or omit the option");
         }
         if (historyFile != null && Files.isRegularFile(historyFile) && !cli.yes) {
             throw new CommandFailure(ExitCodes.ERROR, historyFile + " already exists", "use -y to overwrite it");
@@ -132,8 +132,7 @@ public final class VerifyCommand implements Callable<Integer> {
         long maxOperations = Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_OPERATION;
         long plannedOperations = (long) (durationSeconds * rate);
         if (plannedOperations > maxOperations) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
+            throw CommandFailure.usage(
                     "--duration times --rate is " + plannedOperations + " operations, but the heap holds only "
                             + maxOperations,
                     "lower one of them, or raise the heap by 1 GB per million operations: GRAMME_TOOL_OPTS=-Xmx2g");
@@ -142,7 +141,7 @@ public final class VerifyCommand implements Callable<Integer> {
 
     private static void checkRange(String option, int value, int max) {
         if (value < 1 || value > max) {
-            throw new CommandFailure(ExitCodes.USAGE, option + " must be 1 to " + max + ", not " + value);
+            throw CommandFailure.usage(option + " must be 1 to " + max + ", not " + value);
         }
     }
 

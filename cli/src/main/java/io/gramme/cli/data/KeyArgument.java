@@ -3,12 +3,15 @@ package io.gramme.cli.data;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.command.ArgumentBytes;
 import io.gramme.cli.command.CommandFailure;
-import io.gramme.cli.command.ExitCodes;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-/** The options that make a command address an item of a collection instead of a plain key. */
-final class SortOption {
+/** The key that a command addresses, and the options that make it an item of a collection. */
+final class KeyArgument {
+    @Parameters(index = "0", paramLabel = "B/K", description = "Bucket and key.")
+    String key = "";
+
     @Option(
             names = "--sort",
             paramLabel = "SORT",
@@ -25,14 +28,13 @@ final class SortOption {
     String base64;
 
     /** Parses {@code bucket/key} and adds the sort key, if one was given. */
-    KeyName parseKey(String key) {
+    KeyName parse() {
         if (text != null && base64 != null) {
-            throw new CommandFailure(ExitCodes.USAGE, "pass only one of --sort and --sort-base64");
+            throw CommandFailure.usage("pass only one of --sort and --sort-base64");
         }
         String sort = base64 == null ? text : ArgumentBytes.fromBase64("--sort-base64", base64);
         if (sort != null && sort.isEmpty()) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE, "the sort key is empty; give one, or omit the option to address the plain key");
+            throw CommandFailure.usage("the sort key is empty; give one, or omit the option to address the plain key");
         }
         return KeyName.of(key).withSort(sort);
     }
