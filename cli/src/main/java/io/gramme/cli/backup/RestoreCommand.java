@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
@@ -31,20 +32,9 @@ final class RestoreCommand implements Callable<Integer> {
     private static final List<String> MODE_OPTIONS =
             List.of("--all", "--in-place", "--into", "--shift-ttl", "--tokens", "--no-undo");
 
-    /** The options that another command needs to reach the same backup and cluster. The token is never printed. */
-    private static final List<String> CONNECTION_OPTIONS = List.of(
-            "--from",
-            "--key-file",
-            "--s3-endpoint",
-            "--s3-region",
-            "--s3-credentials",
-            "--aws-roles",
-            "--endpoints",
-            "--admin",
-            "--profile",
-            "--ca",
-            "--cert",
-            "--key");
+    /** The options that another command needs to reach the same cluster. The token is never printed. */
+    private static final List<String> CLUSTER_OPTIONS =
+            List.of("--endpoints", "--admin", "--profile", "--ca", "--cert", "--key");
 
     private final CliContext cli;
 
@@ -156,7 +146,7 @@ final class RestoreCommand implements Callable<Integer> {
     }
 
     String tokensCommand() {
-        return "gramme backup restore --tokens" + formatOptions(CONNECTION_OPTIONS);
+        return "gramme backup restore --tokens" + connectionOptions();
     }
 
     /** This command with absolute times. */
@@ -173,8 +163,15 @@ final class RestoreCommand implements Callable<Integer> {
 
     private String commandWith(String options) {
         String name = selection.name;
-        return "gramme backup restore" + options + formatOptions(SELECTION_OPTIONS) + formatOptions(CONNECTION_OPTIONS)
+        return "gramme backup restore" + options + formatOptions(SELECTION_OPTIONS) + connectionOptions()
                 + (name == null ? "" : (name.startsWith("-") ? " -- " : " ") + ShellQuoting.quoteIfNeeded(name));
+    }
+
+    private String connectionOptions() {
+        List<String> ofBackup = CommandSpec.forAnnotatedObject(new BackupOptions()).options().stream()
+                .map(OptionSpec::longestName)
+                .toList();
+        return formatOptions(ofBackup) + formatOptions(CLUSTER_OPTIONS);
     }
 
     /** Those of the named options that this command has. */

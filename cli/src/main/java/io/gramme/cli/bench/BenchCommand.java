@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.DocumentSupport;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.Sdk;
@@ -152,7 +153,10 @@ public final class BenchCommand implements Callable<Integer> {
 
     /** Sets last writer wins, because blind writes would otherwise accumulate siblings. */
     private void prepareBucket() {
-        JsonNode settings = cli.fetch("/v1/buckets")
+        boolean isConfirmed = bucket.equals(DEFAULT_BUCKET) || cli.yes;
+        CliResponse buckets = cli.send(CliRequest.get("/v1/buckets"));
+        JsonNode settings = (isConfirmed ? buckets : buckets.orFail())
+                .json()
                 .path("buckets")
                 .valueStream()
                 .filter(listed -> listed.path("bucket").asText().equals(bucket))
@@ -163,7 +167,7 @@ public final class BenchCommand implements Callable<Integer> {
             // An earlier benchmark has prepared it, and the user may have changed its quorums since.
             return;
         }
-        if (!bucket.equals(DEFAULT_BUCKET) && !cli.yes && (settings.isObject() || Pager.hasKeys(cli, bucket))) {
+        if (!isConfirmed && (settings.isObject() || Pager.hasKeys(cli, bucket))) {
             throw new CommandFailure(
                     ExitCodes.CONFLICT,
                     "bucket " + bucket + " has keys or settings; the benchmark would replace its settings with"

@@ -1,7 +1,7 @@
 package io.gramme.cli.data;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.KeyName;
@@ -9,6 +9,7 @@ import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.QueryStringBuilder;
 import io.gramme.cli.api.RetryPolicy;
 import io.gramme.cli.api.StrongSupport;
+import io.gramme.cli.output.Json;
 import io.gramme.client.transport.StoredJson;
 import java.io.IOException;
 import java.time.Duration;
@@ -124,7 +125,7 @@ public final class Pager {
     public JsonNode next() {
         started = true;
         CliResponse response = source.page(Math.min(remaining, MAX_PAGE_SIZE), cursor);
-        JsonNode page = response == null ? MissingNode.getInstance() : parse(response.orFail());
+        ObjectNode page = response == null ? Json.object() : (ObjectNode) parse(response.orFail());
         // The lists of keys of older nodes have no member next.
         String next = page.path(field.equals("keys") ? "cursor" : "next").asText("");
         cursor = next.isEmpty() ? null : next;
