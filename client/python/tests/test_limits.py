@@ -39,13 +39,13 @@ def raw_node(respond):
 @both_modes
 @pytest.mark.parametrize(
     ("start", "end"),
-    [(b"Content-Length: 200\r\n\r\n", b""), (b"Slow: ", b"\r\nContent-Length: 1\r\n\r\n1"), (b"\r\n", b"")],
+    [(b"Content-Length: 2000\r\n\r\n", b""), (b"Slow: ", b"\r\nContent-Length: 1\r\n\r\n1"), (b"\r\n", b"")],
     ids=["body", "headers", "body-without-length"],
 )
 def test_slow_response_does_not_extend_the_deadline(kind, start, end):
     def trickle(connection):
         connection.sendall(HEAD + start)
-        for _ in range(200):
+        for _ in range(2000):
             time.sleep(0.02)
             connection.sendall(b"1")
         connection.sendall(end)
@@ -173,3 +173,17 @@ def test_token_function_serves_each_attempt_and_its_failure_keeps_the_outcome(no
     with node.client(token=lambda: tokens.pop(0)) as db, pytest.raises(gramme.AuthError, match="IndexError") as failure:
         db.bucket("b").put("k", 1)
     assert (tokens_of(node), failure.value.outcome) == (["first", "second"], "unknown")
+
+
+def test_feed_reconnects_after_401_only_with_another_token(node):
+    token = "old"
+
+    def revoke(request):
+        nonlocal token
+        token = "new"
+        return 200, {}, {"type": "error", "problem": {"type": "unauthorized", "status": 401}}
+
+    node.respond = revoke
+    with node.client(token=lambda: token) as db, pytest.raises(gramme.AuthError):
+        next(db.bucket("b").changes())
+    assert tokens_of(node) == ["old", "new"]

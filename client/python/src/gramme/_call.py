@@ -93,11 +93,12 @@ class Attempts:
         limit = max(0.001, min(self._limit, self._deadline - now))
         target = call.target
         target = f"{target}timeout={int(min(limit, 60) * 1000)}ms" if call.takes_timeout else target.rstrip("?&")
+        self._authorization = core.settings.authorization()
         result = yield Send(
             endpoint.url,
             call.method,
             target,
-            call.headers | core.settings.authorization(),
+            call.headers | self._authorization,
             call.body,
             Pool.WAITS if call.wait or call.silence else self._pool,
             limit + call.wait,
@@ -127,6 +128,10 @@ class Attempts:
         if elapsed >= 0.9 * limit:
             self._limit *= 2
         raise error
+
+    def has_outdated_token(self, error: GrammeError) -> bool:
+        """Whether the node rejected a token that has been replaced since the last attempt."""
+        return error.status == 401 and self._authorization != self._core.settings.authorization()
 
     def pause(self, error: GrammeError, kind: Kind) -> Op[bool]:
         """Waits until the next attempt is due. Returns `False` if there must be none."""

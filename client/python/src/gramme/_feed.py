@@ -86,7 +86,8 @@ class Feed(Generic[V]):
                     stream.close()
             except GrammeError as error:
                 error.outcome = "none"
-                if not self._has_opened or not (error.retryable or error.status == 429 or (error.status or 0) >= 500):
+                is_temporary = error.retryable or error.status == 429 or (error.status or 0) >= 500
+                if not ((self._has_opened and is_temporary) or attempts.has_outdated_token(error)):
                     raise
                 if not self._core.closed:
                     LOG.warning("the feed of %r will reconnect: %s", self._options.name, error)

@@ -71,7 +71,7 @@ class Settings:
         try:
             return _bearer(self._token()) if self._token else {}
         except Exception as error:
-            raise AuthError(f"the function in the option `token` failed: {error!r}", "unauthenticated") from error
+            raise AuthError(f"the function in the option `token` failed: {error!r}", "unauthorized") from error
 
 
 def _bearer(token: str) -> dict[str, str]:
