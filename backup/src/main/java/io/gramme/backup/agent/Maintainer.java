@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.backup.catalog.GenerationSummary;
 import io.gramme.backup.catalog.Maintenance;
 import io.gramme.backup.catalog.Ranges;
+import io.gramme.backup.store.StoreRefusedException;
 import io.gramme.common.time.Backoff;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +44,7 @@ final class Maintainer {
     private int roundsWithFailedDelete;
     private boolean running;
     private boolean hasExamined;
+    private boolean isUnreadable;
     private @Nullable String problem;
 
     Maintainer(AgentContext context, Session session) {
@@ -52,10 +54,15 @@ final class Maintainer {
         this.reportDueMillis = dueMillis;
     }
 
-    /** The restorable times, or {@code null} before the first round has ended. */
+    /**
+     * The restorable times, or {@code null} before the first round has ended. There are none while the store refuses to
+     * be read or listed in full, because a restore would fail in the same way.
+     */
     @Nullable
     Ranges ranges() {
-        if (!hasExamined) {
+        if (isUnreadable) {
+            return Ranges.NONE;
+        } else if (!hasExamined) {
             return null;
         }
         Ranges all = Ranges.NONE;
@@ -122,7 +129,10 @@ final class Maintainer {
                             onEnded(clockProblem == null ? report.deleteFailure() : clockProblem);
                             roundsWithFailedDelete = report.deleteFailure() == null ? 0 : roundsWithFailedDelete + 1;
                         },
-                        failure -> onEnded("cannot check the backup: " + failure.getMessage()));
+                        failure -> {
+                            isUnreadable |= failure instanceof StoreRefusedException;
+                            onEnded("cannot check the backup: " + failure.getMessage());
+                        });
     }
 
     private void onEnded(@Nullable String failure) {
@@ -143,6 +153,7 @@ final class Maintainer {
 
     private void onReport(Maintenance.Report report) {
         hasExamined = true;
+        isUnreadable = false;
         examined.clear();
         committedBefore = new TreeMap<>();
         report.deleted().forEach(generation -> context.ports().log("Deleted the generation " + generation));

@@ -8,6 +8,7 @@ import io.gramme.backup.format.BackupException;
 import io.gramme.backup.format.Commit;
 import io.gramme.backup.format.Names;
 import io.gramme.backup.format.Repository;
+import io.gramme.backup.store.StoreRefusedException;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -271,6 +272,8 @@ final class Session {
             scheduleInspection();
             if (failure instanceof BackupException) {
                 abort(String.valueOf(failure.getMessage()));
+            } else if (failure instanceof StoreRefusedException) {
+                maintainer.runSoon();
             }
         });
     }
