@@ -26,8 +26,9 @@ public interface ClientListener {
      * Called after a request has ended, including its retries and backoff.
      *
      * @param operation {@code get}, {@code put}, {@code create}, {@code delete}, {@code keys}, {@code range},
-     *     {@code find}, {@code clear}, {@code count}, {@code batch} or {@code ring}; for indexes, {@code index-}
-     *     followed by {@code create}, {@code status}, {@code list} or {@code drop}; for strong keys, {@code strong-} followed by
+     *     {@code find}, {@code clear}, {@code count}, {@code batch}, {@code bucket-settings} or {@code ring}; for
+     *     indexes, {@code index-} followed by {@code create}, {@code status}, {@code list} or {@code drop}; for
+     *     strong keys, {@code strong-} followed by
      *     {@code get}, {@code settle}, {@code put}, {@code create}, {@code compare-and-set}, {@code delete}, {@code
      *     add} or {@code keys}; for locks, {@code lock-} followed by {@code acquire}, {@code renew}, {@code release},
      *     {@code get}, {@code list} or {@code break}. An update is reported as its reads and writes, and each page or
