@@ -42,6 +42,19 @@ record ClientSettings(
         require(maxPending >= 1, "maxPending must be above zero");
     }
 
+    ClientSettings with(Supplier<Map<String, String>> newHeaderSource) {
+        return new ClientSettings(
+                endpoints,
+                requestTimeout,
+                attemptTimeout,
+                maxAttempts,
+                maxInFlightPerNode,
+                maxPending,
+                hedging,
+                newHeaderSource,
+                regions);
+    }
+
     Map<String, String> commonHeaders() {
         return headerSource.get();
     }

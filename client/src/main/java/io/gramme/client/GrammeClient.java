@@ -24,7 +24,6 @@ import java.util.Optional;
 import java.util.StringTokenizer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -457,9 +456,9 @@ public final class GrammeClient implements AutoCloseable {
          * @throws IllegalArgumentException if a setting is out of range or no endpoint is configured
          */
         public GrammeClient build() {
-            ClientSettings settings = settings(System::nanoTime);
+            ClientSettings settings = settings();
             Wire wire = new SocketWire(maxInFlightPerNode, tls);
-            RequestDispatcher requests = new RequestDispatcher(settings, wire, QueuedListener.of(listeners), tracer);
+            RequestDispatcher requests = dispatcher(settings, wire);
             requests.preconnect();
             return new GrammeClient(requests, new CallbackExecutor(executor), new CallbackExecutor(null));
         }
@@ -467,13 +466,16 @@ public final class GrammeClient implements AutoCloseable {
         /** Creates a client on a test's network and clock. Without an executor, callbacks run inline. */
         GrammeClient build(Wire wire) {
             Executor userExecutor = executor == null ? Runnable::run : new CallbackExecutor(executor);
-            return new GrammeClient(
-                    new RequestDispatcher(settings(wire::nanos), wire, QueuedListener.of(listeners), tracer),
-                    userExecutor,
-                    Runnable::run);
+            return new GrammeClient(dispatcher(settings(), wire), userExecutor, Runnable::run);
         }
 
-        private ClientSettings settings(LongSupplier clockNanos) {
+        private RequestDispatcher dispatcher(ClientSettings settings, Wire wire) {
+            ClientSettings effective =
+                    tokenFile == null ? settings : settings.with(new TokenFile(tokenFile, headers, wire::nanos));
+            return new RequestDispatcher(effective, wire, QueuedListener.of(listeners), tracer);
+        }
+
+        private ClientSettings settings() {
             Map<String, String> fixedHeaders = headers;
             List<URI> addresses = new ArrayList<>();
             for (String endpoint : endpoints) {
@@ -487,7 +489,7 @@ public final class GrammeClient implements AutoCloseable {
                     maxInFlightPerNode,
                     maxPending,
                     hedging,
-                    tokenFile == null ? () -> fixedHeaders : new TokenFile(tokenFile, headers, clockNanos),
+                    () -> fixedHeaders,
                     RegionPreference.of(region, failover));
         }
     }

@@ -32,12 +32,14 @@ final class SurrogateNamesParser extends JsonParserDelegate {
     /** Returns {@code null} if no field name has an escaped surrogate. */
     static @Nullable JsonParser open(ObjectReader reader, byte[] json) throws IOException {
         Map<String, String> names = new HashMap<>();
+        // A document does not contain its own hash.
+        String prefix = UUID.nameUUIDFromBytes(json).toString();
         StringBuilder replaced = new StringBuilder();
         Matcher string = STRING.matcher(new String(json, ISO_8859_1));
         while (string.find()) {
             if (string.group(2) != null
                     && ESCAPED_SURROGATE.matcher(string.group(1)).find()) {
-                String placeholder = UUID.randomUUID().toString();
+                String placeholder = prefix + names.size();
                 names.put(
                         placeholder,
                         Json.of(string.group(1).getBytes(ISO_8859_1)).text(""));
