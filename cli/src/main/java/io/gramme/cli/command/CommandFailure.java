@@ -27,7 +27,7 @@ public class CommandFailure extends RuntimeException {
         return new CommandFailure(ExitCodes.USAGE, message);
     }
 
-    public static CommandFailure usage(String message, String nextStep) {
+    public static CommandFailure usage(String message, @Nullable String nextStep) {
         return new CommandFailure(ExitCodes.USAGE, message, nextStep);
     }
 
