@@ -1,31 +1,29 @@
 package io.gramme.cli;
 
+import static io.gramme.cli.RestoreNode.endpoint;
+import static io.gramme.cli.RestoreNode.get;
+import static io.gramme.cli.RestoreNode.operation;
+import static io.gramme.cli.RestoreNode.put;
+import static io.gramme.cli.RestoreNode.run;
+import static io.gramme.cli.RestoreNode.runWhileCommitting;
+import static io.gramme.cli.RestoreNode.send;
+import static io.gramme.cli.RestoreNode.succeed;
+import static io.gramme.cli.RestoreNode.texts;
 import static io.gramme.cli.WrittenBackup.deleted;
 import static io.gramme.cli.WrittenBackup.event;
-import static io.gramme.cli.WrittenBackup.names;
 import static io.gramme.cli.WrittenBackup.value;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.InProcessCli.Result;
-import io.gramme.cli.api.CliContext;
-import io.gramme.cli.api.CliResponse;
-import io.gramme.cli.api.NodeHttp;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.output.Json;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
-import java.io.UncheckedIOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -45,7 +43,6 @@ class RestoreIT {
     @TempDir
     static Path home;
 
-    private static RealNodes nodes;
     private static String cluster;
 
     @TempDir
@@ -56,31 +53,17 @@ class RestoreIT {
 
     @BeforeAll
     static void start() throws IOException {
-        nodes = new RealNodes(home);
-        succeed("local up --nodes 1 --base-port " + nodes.basePort());
-        cluster = send(0, CliRequest.get("/v1/ring")).path("cluster").asText();
-        await().atMost(Duration.ofMinutes(1))
-                .until(() -> run("put warm-up/k v --strong").code() == 0);
+        cluster = RestoreNode.start(home);
     }
 
     @AfterAll
     static void stop() throws IOException {
-        nodes.close();
+        RestoreNode.stop();
     }
 
     @BeforeEach
     void createBackup() throws IOException {
         backup = new WrittenBackup(directory, cluster);
-    }
-
-    private static Result run(String line) {
-        return InProcessCli.run(List.of((line + " -e 127.0.0.1:" + nodes.basePort()).split(" ")));
-    }
-
-    private static Result succeed(String line) {
-        Result result = run(line);
-        assertThat(result.code()).as("%s", result).isZero();
-        return result;
     }
 
     private JsonNode restore(String arguments) throws IOException {
@@ -92,34 +75,6 @@ class RestoreIT {
         Result result = run("backup restore -y " + arguments + backup.options());
         assertThat(result.code()).as("%s", result).isNotZero();
         assertThat(result.err()).contains(messages);
-    }
-
-    private static JsonNode send(int portOffset, CliRequest request) {
-        URI node = URI.create("http://127.0.0.1:" + (nodes.basePort() + portOffset));
-        CliResponse response =
-                new NodeHttp(Duration.ofSeconds(30)).send(node, request).orFail();
-        return response.body().length == 0 ? Json.object() : response.json();
-    }
-
-    private static JsonNode operation(String op, String bucket, String key, String members) {
-        String json = "[{'op':'" + op + "'," + names(bucket, key) + members + "}]";
-        return send(0, CliRequest.json("POST", "/v1/batch", json.replace('\'', '"')))
-                .at("/results/0");
-    }
-
-    private static JsonNode get(String bucket, String key) {
-        return operation("get", bucket, key, "");
-    }
-
-    private static void put(String bucket, String key, String text) {
-        assertThat(operation("put", bucket, key, ",'text':'" + text + "'")
-                        .path("status")
-                        .asInt())
-                .isEqualTo(204);
-    }
-
-    private static List<String> texts(String bucket, String key) {
-        return get(bucket, key).findValuesAsText("text");
     }
 
     private static String counts(JsonNode report) {
@@ -374,7 +329,7 @@ class RestoreIT {
         assertThat(texts("undo", "k")).containsExactly("present");
 
         Result restored = runWhileCommitting(
-                "backup restore -y -o json undo --in-place --at " + then, value("undo", "k", "present"));
+                backup, "backup restore -y -o json undo --in-place --at " + then, value("undo", "k", "present"));
 
         assertThat(texts("undo", "k")).containsExactly("old");
         put("undo", "later", "of a client");
@@ -392,11 +347,12 @@ class RestoreIT {
     @Test
     void theUndoCommandAlsoRevertsTheSettings() throws IOException {
         backup.commit(then, value("undo settings", "k", "old"));
-        follow("gramme bucket set 'undo settings' ttl=1h -e 127.0.0.1:" + nodes.basePort());
+        follow("gramme bucket set 'undo settings' ttl=1h" + endpoint());
         backup.settings("undo settings", "{'ttl':'3600000ms'}");
         enableBackups();
-        String undo = Json.read(runWhileCommitting("backup restore -y -o json 'undo settings' --in-place --at " + then)
-                        .out())
+        String undo = Json.read(
+                        runWhileCommitting(backup, "backup restore -y -o json 'undo settings' --in-place --at " + then)
+                                .out())
                 .path("undo")
                 .asText();
         CliRequest settings = CliRequest.get("/v1/buckets/undo%20settings");
@@ -495,7 +451,7 @@ class RestoreIT {
                 .forEach(key -> put("compared", key, key.equals("same") ? "a" : "b"));
         enableBackups();
 
-        Result result = runWhileCommitting("backup verify --live -o json", deleted("compared", "transient"));
+        Result result = runWhileCommitting(backup, "backup verify --live -o json", deleted("compared", "transient"));
 
         assertThat(result.code()).as("%s", result).isEqualTo(1);
         assertThat(Json.strings(Json.read(result.out()).at("/live/examples")))
@@ -508,27 +464,6 @@ class RestoreIT {
 
     private void enableBackups() {
         send(1, CliRequest.json("PUT", "/v1/admin/backup", Json.object().put("location", backup.location.toString())));
-    }
-
-    /** Runs a command, and acts as the agent once it waits for the backup. */
-    private Result runWhileCommitting(String line, String... events) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        ByteArrayOutputStream err = new ByteArrayOutputStream();
-        String[] arguments = ShellWords.of(line + backup.options() + " -e 127.0.0.1:" + nodes.basePort())
-                .toArray(String[]::new);
-        CliContext context = new CliContext(new PrintStream(out, true), new PrintStream(err, true));
-        CompletableFuture<Integer> code =
-                CompletableFuture.supplyAsync(() -> Gramme.configure(Commands.forArguments(context, arguments), context)
-                        .execute(arguments));
-        await().atMost(Duration.ofMinutes(1))
-                .until(() -> code.isDone() || err.toString().contains("waiting until the backup"));
-        try {
-            backup.commit(
-                    send(1, CliRequest.get("/v1/admin/backup")).path("time").asLong(), events);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return new Result(code.join(), out.toString(), err.toString());
     }
 
     @Test

@@ -181,7 +181,6 @@ final class NodeShard {
                         ports.metrics().antiEntropy()),
                 shardPartitions);
         this.repair = newRepair(randomness.fork("repair"));
-        guard.onDamage((key, reason) -> repair.onDamage(partitions.of(key.hash()), key, reason));
         this.handoff = newHandoff();
         coordinator.setLastRepairSource(repair::lastExchangeMillis);
     }
@@ -212,6 +211,7 @@ final class NodeShard {
                 budget(),
                 randomness,
                 ports.metrics().antiEntropy());
+        guard.onDamage((key, reason) -> repair.onDamage(partitions.of(key.hash()), key, reason));
         return new ShardRepair(
                 exchangePorts,
                 ShardAdapters.repairSettings(config, ports.shards().size()),

@@ -34,11 +34,16 @@ final class HealthReasons {
                     "removed",
                     "was removed from the ring and serves nothing",
                     "stop it, and empty its data directory if it should join again");
-            return reasons;
         } else if (view.isStuck()) {
             addCondition(reasons, selfName, Condition.SHARD_STUCK);
-            return reasons;
         }
+        return reasons.isEmpty() ? ofCluster(view, ring, unjoinedWithKeys, lag) : reasons;
+    }
+
+    private static List<HealthReason> ofCluster(
+            ClusterView view, Ring ring, List<String> unjoinedWithKeys, ReplicationLag lag) {
+        List<HealthReason> reasons = new ArrayList<>();
+        String selfName = view.selfName();
         if (ClusterHealth.isDrained(view, ring)) {
             String region = ring.region().name();
             reasons.add(new HealthReason(

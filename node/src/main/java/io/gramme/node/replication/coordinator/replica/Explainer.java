@@ -218,7 +218,7 @@ public final class Explainer {
             this.route = route;
             this.key = key;
             this.budgetMillis = budgetMillis;
-            this.onEnd = shard.inFlight.track(key, budgetMillis, onExplained::accept, this::explanation);
+            this.onEnd = shard.inFlight.track(key, budgetMillis, onExplained, this::explanation);
         }
 
         void start() {

@@ -28,7 +28,7 @@ public final class InFlightRequests {
     }
 
     /** Returns the callback for a request's result, which passes on either that or the failure, but not both. */
-    public <R> Consumer<R> track(Key key, int budgetMillis, Consumer<R> onResult, Supplier<R> failure) {
+    public <R> Consumer<R> track(Key key, int budgetMillis, Consumer<? super R> onResult, Supplier<R> failure) {
         Tracked<R> request = new Tracked<>(key, budgetMillis, onResult, failure);
         requests.add(request);
         return request;
@@ -50,12 +50,12 @@ public final class InFlightRequests {
     private final class Tracked<R> implements Consumer<R> {
         private final Key key;
         private final int budgetMillis;
-        private final Consumer<R> onResult;
+        private final Consumer<? super R> onResult;
         private final Supplier<R> failure;
         private boolean watched;
         private boolean aborted;
 
-        Tracked(Key key, int budgetMillis, Consumer<R> onResult, Supplier<R> failure) {
+        Tracked(Key key, int budgetMillis, Consumer<? super R> onResult, Supplier<R> failure) {
             this.key = key;
             this.budgetMillis = budgetMillis;
             this.onResult = onResult;
