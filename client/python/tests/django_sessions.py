@@ -1,6 +1,7 @@
 """The tests of the session engine, which django_suite.py runs."""
 
 import os
+import pickle
 import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
@@ -161,6 +162,21 @@ class EngineTests(SessionTestsMixin, TestCase):
         session.clear()
         saving(session, b=2)()
         self.assertEqual(SessionStore(session.session_key).load(), {"b": 2})
+
+    def test_save_after_one_with_an_unknown_outcome_reverts_its_changes(self):
+        session = loaded(stored(busy=False))
+        lost = gramme.TransportError("no response", "transport", "unknown")
+        with mock.patch.object(_Key, "confirm", side_effect=lost), self.assertRaises(gramme.TransportError):
+            saving(session, busy=True, step=1)()
+        del session["step"]
+        saving(session, busy=False)()
+        self.assertEqual(SessionStore(session.session_key).load(), {"busy": False})
+
+    def test_session_that_the_serializer_cannot_read_is_replaced(self):
+        session = SessionStore(stored(user="ann"))
+        session.serializer = lambda: pickle
+        with self.assertLogs("django.security.SuspiciousSession", "WARNING"):
+            self.assertEqual((session.load(), session.session_key), ({}, None))
 
     def test_integer_name_replaces_its_stored_form(self):
         session = loaded(stored(**{"0": "old"}))

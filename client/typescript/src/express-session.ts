@@ -40,6 +40,8 @@ const ACCESS_WRITE_FRACTION = 1 / 30;
 /** express-session derives `originalMaxAge` from the clock whenever it touches a session, so that value drifts. */
 const MAX_AGE_DRIFT_MS = 1000;
 const MAX_ROUNDS = 16;
+/** Differs from the JSON of every attribute, so that the next save stores or removes it. */
+const UNCERTAIN = "";
 const checkOptions = only("bucket ttlMs");
 
 /**
@@ -63,6 +65,7 @@ export class GrammeStore extends Store {
   readonly #ttlMs: number;
   readonly #requireSiblings: () => Promise<void>;
   readonly #baselines = new WeakMap<object, Baseline>();
+  readonly #lastSaves = new WeakMap<object, Promise<void>>();
 
   constructor(client: Gramme, options: GrammeStoreOptions = {}) {
     super();
@@ -80,12 +83,12 @@ export class GrammeStore extends Store {
 
   /** Stores the attributes that the request has changed. They are dropped if the session has ended meanwhile. */
   set(id: string, session: SessionData, callback?: (error?: unknown) => void): void {
-    respond(this.#save(id, session, this.#baselineOf(id, session)), callback);
+    respond(this.#enqueue(id, session, "set"), callback);
   }
 
   /** Restarts the idle timeout of a session that exists. */
   override touch(id: string, session: SessionData, callback?: (error?: unknown) => void): void {
-    respond(this.#touch(id, session), callback);
+    respond(this.#enqueue(id, session, "touch"), callback);
   }
 
   /** Ends a session, also for the requests in flight. Its id cannot be used again. */
@@ -121,22 +124,27 @@ export class GrammeStore extends Store {
     return session as unknown as SessionData;
   }
 
-  #baselineOf(id: string, session: SessionData): Baseline | undefined {
-    const baseline = this.#baselines.get(session);
-    return baseline?.id === id ? baseline : undefined;
-  }
-
-  async #touch(id: string, session: SessionData): Promise<void> {
-    const baseline = this.#baselineOf(id, session);
-    await (baseline
-      ? this.#save(id, session, baseline)
-      : this.#save(id, {...session}, {id, attributes: encode(session, undefined), accessedAt: 0, readAt: 0}));
+  /** Saves a session's present state after its earlier saves, which a request need not wait for. */
+  async #enqueue(id: string, session: SessionData, operation: "set" | "touch"): Promise<void> {
+    const json = JSON.stringify(session);
+    const save = () => {
+      const baseline = this.#baselines.get(session);
+      if (baseline?.id === id) {
+        return this.#save(id, session, json, baseline);
+      }
+      return operation === "set"
+        ? this.#save(id, session, json, undefined)
+        : this.#save(id, {}, json, {id, attributes: encode(json, undefined), accessedAt: 0, readAt: 0});
+    };
+    const saved = this.#lastSaves.get(session)?.then(save, save) ?? save();
+    this.#lastSaves.set(session, saved);
+    await saved;
   }
 
   /** Without a baseline, the session is new or was not read through this store, and replaces what is stored. */
-  async #save(id: string, session: SessionData, baseline: Baseline | undefined): Promise<void> {
+  async #save(id: string, session: object, json: string, baseline: Baseline | undefined): Promise<void> {
     const startedAt = Date.now();
-    const attributes = encode(session, baseline?.attributes);
+    const attributes = encode(json, baseline?.attributes);
     const changes = baseline && changesBetween(baseline.attributes, attributes);
     const isUnchanged = changes?.size === 0;
     if (
@@ -153,6 +161,11 @@ export class GrammeStore extends Store {
       const next = withChanges(stored, changes ?? changesBetween(attributesOf(stored), attributes), startedAt);
       return {...next, longestMs: Math.max(stored.longestMs, this.#timeoutMs(attributesOf(next)))};
     };
+    if (baseline && changes) {
+      // A write that fails may still be applied.
+      const uncertain = [...changes.keys()].map((name) => [name, UNCERTAIN] as const);
+      this.#baselines.set(session, {...baseline, attributes: new Map([...baseline.attributes, ...uncertain])});
+    }
     if (await this.#change(id, apply, !isUnchanged)) {
       this.#baselines.set(session, {id, attributes, accessedAt: startedAt, readAt: startedAt});
     }
@@ -211,13 +224,14 @@ export class GrammeStore extends Store {
 }
 
 function cookieOf(attributes: Attributes | undefined): StoredCookie {
-  return JSON.parse(attributes?.get("cookie") ?? "{}") as StoredCookie;
+  const json = attributes?.get("cookie");
+  return json ? (JSON.parse(json) as StoredCookie) : {};
 }
 
-/** Converts a session with `JSON.stringify`, which is also how express-session detects changes. */
-function encode(session: SessionData, before: Attributes | undefined): Attributes {
+/** Splits the result of `JSON.stringify`, which is also how express-session detects changes. */
+function encode(json: string, before: Attributes | undefined): Attributes {
   type Plain = {cookie?: {expires?: unknown; originalMaxAge?: unknown}};
-  const {cookie: {expires, originalMaxAge, ...cookie} = {}, ...data} = JSON.parse(JSON.stringify(session)) as Plain;
+  const {cookie: {expires, originalMaxAge, ...cookie} = {}, ...data} = JSON.parse(json) as Plain;
   const untilExpiry = typeof expires === "string" ? Date.parse(expires) - Date.now() : null;
   const maxAge = typeof originalMaxAge === "number" ? originalMaxAge : untilExpiry;
   const old = cookieOf(before).originalMaxAge;

@@ -204,6 +204,32 @@ test("regenerate ends the old id, and reload and a second save count from the la
   assert.deepEqual([await visit(), (await call(store, "get", id)).user], [[200, {}], "bob"]);
 });
 
+test("the saves of one request apply in order, also if it does not wait for them", async (t) => {
+  const {visit, store} = await setUp(t);
+  await visit((session) => (session.busy = false));
+  const saveAll = (session, ...states) => Promise.all(states.map((s) => call(Object.assign(session, s), "save")));
+  await visit((session) => saveAll(session, {busy: true, step: 2}, {busy: false, step: 10}));
+  assert.deepEqual(await visit(), [200, {user: "ann", busy: false, step: 10}]);
+  const created = {cookie: {}, draft: 1};
+  const first = call(store, "set", "new", created);
+  delete created.draft;
+  await Promise.all([first, call(store, "set", "new", created)]);
+  assert.deepEqual(Object.keys(await call(store, "get", "new")), ["cookie"]);
+});
+
+test("a save reverts the changes of an earlier one whose outcome is unknown", async (t) => {
+  const {visit, cluster} = await setUp(t);
+  await visit(async (session) => {
+    let isWritten = false;
+    cluster.intercept = ({method}) => (isWritten ? Promise.reject(new Error("down")) : (isWritten = method === "PUT"));
+    await call(Object.assign(session, {user: "bob", step: 1}), "save").catch(() => {});
+    cluster.intercept = () => {};
+    delete session.step;
+    await call(Object.assign(session, {user: "ann"}), "save");
+  });
+  assert.deepEqual(await visit(), [200, {user: "ann"}]);
+});
+
 test("a direct set replaces a session, and a direct touch neither changes nor creates one", async (t) => {
   const {store, id, visit} = await setUp(t);
   await call(store, "set", id, {cookie: {}, role: "guest"});

@@ -14,6 +14,7 @@ from __future__ import annotations
 
 import functools
 import hashlib
+import logging
 import math
 from collections.abc import Iterator
 from contextlib import suppress
@@ -40,6 +41,8 @@ __all__ = ["SessionStore"]
 _TTL_MARGIN_SECONDS = 3600
 """Allows for clock skew, slow requests and partitions."""
 _TRIES = 20
+_UNCERTAIN = ""
+"""Differs from every serialized attribute, so that the next save stores or removes it."""
 
 
 @functools.cache
@@ -173,7 +176,12 @@ class SessionStore(SessionBase):
                 continue
             # After a `clear` without a load, the request removes everything.
             seen = record.texts() if self._seen is None else self._seen
-            if key.write(changed := record.changed(seen, texts, now), entry):
+            changed = record.changed(seen, texts, now)
+            # A write that fails may still be applied.
+            self._seen = {
+                name: texts[name] if seen.get(name) == texts.get(name) else _UNCERTAIN for name in seen | texts
+            }
+            if key.write(changed, entry):
                 if seen != texts and key.confirm(changed).ended:
                     raise UpdateError
                 return
@@ -183,8 +191,15 @@ class SessionStore(SessionBase):
         if not record or record.ended:
             return None
         data: dict[str, Any] = {}
-        for text in record.texts().values():
-            data |= self.serializer().loads(text.encode("latin-1"))
+        serializer = self.serializer()
+        try:
+            for text in record.texts().values():
+                data |= serializer.loads(text.encode("latin-1"))
+        except Exception as error:
+            # An error would recur on each of the user's requests, including the logout.
+            log = logging.getLogger("django.security.SuspiciousSession")
+            log.warning("ignoring a session that SESSION_SERIALIZER cannot read: %s", type(error).__name__)
+            return None
         idle = time() - record.saved
         saved_at = timezone.now() - timedelta(seconds=idle)
         lifetime = self.get_expiry_age(modification=saved_at, expiry=data.get("_session_expiry"))
