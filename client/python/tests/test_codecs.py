@@ -193,3 +193,17 @@ def test_dataclass_reads_what_other_languages_write():
     assert read == Payment(Decimal("12345678901234567890.10"), datetime(2026, 1, 1, tzinfo=timezone.utc), 2)
     with pytest.raises(ValueError, match=r"Payment cannot be created.*amount"):
         codec.decode(b"{}")
+
+
+@pytest.mark.parametrize("kind", ["dataclass", "pydantic"])
+def test_model_is_read_after_a_byte_order_mark(kind):
+    assert gramme.model_codec(model_of(kind, int)).decode('{"field":1}'.encode("utf-8-sig")).field == 1
+
+
+@pytest.mark.parametrize("alias", ["serialization_alias", "validation_alias"])
+@pytest.mark.parametrize("default", [..., "other"])
+def test_refusal_names_an_alias_that_applies_in_one_direction(alias, default):
+    inner = pydantic.create_model("Inner", title=(str, pydantic.Field(default, **{alias: "heading"})))
+    model = model_of("pydantic", list[inner])
+    with pytest.raises(ValueError, match=r"Inner\.title is written as '\w+', but read from '\w+'.*`alias`"):
+        gramme.model_codec(model).encode(model(field=[{"title": "a", "heading": "a"}]))

@@ -2,7 +2,7 @@
 
 import asyncio
 import json
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 
 import pydantic
 import pytest
@@ -82,11 +82,47 @@ def test_update_of_a_model_keeps_unknown_fields(db, name, kind):
     assert stored == {"address": {"city": "Liège", "zip": 9000}, "points": {"kept": "1.50"}, "vip": True}
 
 
-def test_former_name_of_a_field_does_not_undo_an_update(db, name):
+@every_kind
+def test_former_name_of_a_field_does_not_undo_an_update(db, name, kind):
     class Account(pydantic.BaseModel):
         balance: int = pydantic.Field(validation_alias=pydantic.AliasChoices("credit", "balance"))
 
-    db.bucket(name).put("k", {"credit": 1})
-    accounts = db.bucket(name, gramme.model_codec(Account))
-    accounts.update("k", lambda account: Account(balance=account.balance + 1))
-    assert accounts.get("k").value.balance == 2
+    keys_of(db, name, kind).put(name, {"credit": 1, "vip": True})
+    keys_of(db, name, kind, gramme.model_codec(Account)).update(name, lambda old: Account(balance=old.balance + 1))
+    assert keys_of(db, name, kind).get(name).value == {"balance": 2, "vip": True}
+
+
+def test_order_of_a_set_does_not_affect_unknown_fields(db, name):
+    class Post(pydantic.BaseModel):
+        readers: set[int]
+        views: int
+
+    # These two collide in a set's table, so each round trip swaps them.
+    db.bucket(name).put("k", {"readers": [7, 15], "views": 0, "vip": True})
+    db.bucket(name, gramme.model_codec(Post)).update("k", lambda post: post.model_copy(update={"views": 1}))
+    assert db.bucket(name).get("k").value == {"readers": [7, 15], "views": 1, "vip": True}
+
+
+@dataclass
+class Profile:
+    quota: dict[str, int] = field(default_factory=lambda: {"disk": 5, "mail": 9})
+    visits: int = 0
+
+
+@pytest.mark.parametrize("quota", [{"disk": 6, "mail": 9}, {"disk": 5}, {}])
+@pytest.mark.parametrize("stored", [{}, {"quota": {"disk": 1}}])
+def test_update_of_a_document_stores_a_changed_default_completely(db, name, stored, quota):
+    db.bucket("documents").put(name, {"vip": True, **stored})
+    db.bucket("documents", gramme.model_codec(Profile)).update(name, lambda profile: replace(profile, quota=quota))
+    assert db.bucket("documents").get(name).value == {"vip": True, "quota": quota}
+
+
+@every_kind
+def test_pydantic_model_keeps_lone_surrogates(db, name, kind):
+    class Post(pydantic.BaseModel):
+        preview: str
+        views: int
+
+    keys_of(db, name, kind).put(name, {"preview": "\ud83d", "unknown": "\ude00", "views": 0})
+    keys_of(db, name, kind, gramme.model_codec(Post)).update(name, lambda post: post.model_copy(update={"views": 1}))
+    assert keys_of(db, name, kind).get(name).value == {"preview": "\ud83d", "unknown": "\ude00", "views": 1}

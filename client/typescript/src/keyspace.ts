@@ -321,9 +321,12 @@ export class Keyspace<T, K> {
     // Both sides pass through the codec, so fields that it does not know are no difference.
     const exact = (document: T) => keepDigits(codec, stored.values, document);
     const asJson = (document: T) => exact(codecs.json.decode(codec.encode(exact(document))) as T);
-    const before = asJson(value);
+    const [original, before] = [codecs.json.decode(stored.values[0] as Uint8Array), asJson(value)];
     return async (changed) => {
-      const patch = {...difference(before, asJson(changed)), ...(options.ttlMs !== undefined && {renew: true})};
+      const patch = {
+        ...difference(original, before, asJson(changed)),
+        ...(options.ttlMs !== undefined && {renew: true}),
+      };
       if (Object.keys(patch).length > 0) {
         await this.#patch(path, patch, {...conditional, ifMatch: stored.etag}, {isUpdate: true});
       }

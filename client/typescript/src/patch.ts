@@ -53,12 +53,17 @@ export function encodePatch(patch: Patch): string {
   return stringifyJson(remove.length > 0 ? {...patch, remove: Object.fromEntries(remove)} : patch);
 }
 
-/** Returns a patch that names only the fields that differ, so that concurrent changes of the others survive. */
-export function difference(before: unknown, after: unknown): Patch {
+/**
+ * Returns a patch that names only the fields that differ, so that concurrent changes of the others survive. An object
+ * that `before` has but `stored` lacks is a codec's default, so a change within it stores all of it.
+ */
+export function difference(stored: unknown, before: unknown, after: unknown): Patch {
   const unset: string[] = [];
   const replace: Record<string, unknown> = {};
-  const compare = (parent: string, old: unknown, changed: unknown) => {
-    if (!isObject(old) || !isObject(changed)) {
+  const own = (object: Record<string, unknown>, name: string) =>
+    Object.hasOwn(object, name) ? object[name] : undefined;
+  const compare = (parent: string, kept: unknown, old: unknown, changed: unknown) => {
+    if (!isObject(kept) || !isObject(old) || !isObject(changed)) {
       if (old === undefined || stringifyJson(old) !== stringifyJson(changed)) {
         replace[parent] = changed;
       }
@@ -67,12 +72,12 @@ export function difference(before: unknown, after: unknown): Patch {
     for (const name of new Set([...Object.keys(old), ...Object.keys(changed)])) {
       const field = parent + path(name);
       if (Object.hasOwn(changed, name)) {
-        compare(field, Object.hasOwn(old, name) ? old[name] : undefined, changed[name]);
+        compare(field, own(kept, name), own(old, name), changed[name]);
       } else {
         unset.push(field);
       }
     }
   };
-  compare("", before, after);
+  compare("", stored, before, after);
   return {...(unset.length > 0 && {unset}), ...(Object.keys(replace).length > 0 && {replace})};
 }

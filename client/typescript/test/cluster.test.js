@@ -200,3 +200,13 @@ test("a patch takes any text as the name of a field, and returns the document", 
 test("health reports the members of the ring", async () => {
   assert.equal((await db.health()).nodes, 3);
 });
+
+test("an update of a document stores a codec's changed default completely", async () => {
+  const name = randomUUID();
+  await db.bucket(name).configure({siblings: "merge"});
+  await db.bucket(name).put("k", {vip: true});
+  const decode = (bytes) => ({visits: 0, quota: codecs.json.decode(bytes).quota ?? {disk: 5, mail: 9}});
+  const profiles = db.bucket(name, {codec: {...codecs.json, decode}});
+  await profiles.update("k", (profile) => ({...profile, quota: {...profile.quota, disk: 6}}));
+  assert.deepEqual((await db.bucket(name).get("k")).value, {vip: true, quota: {disk: 6, mail: 9}});
+});

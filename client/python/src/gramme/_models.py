@@ -4,6 +4,9 @@ from __future__ import annotations
 
 import dataclasses
 import functools
+import json
+import re
+from codecs import BOM_UTF8
 from collections.abc import Mapping
 from contextlib import suppress
 from datetime import date, datetime, time
@@ -18,6 +21,7 @@ from ._json import ExactJson, dump_json, text_names
 
 _TIMES = (datetime, date, time)
 _COLLECTIONS = (list, tuple, set, frozenset)
+_ESCAPED_SURROGATE = re.compile(rb"\\ud[89a-f]", re.IGNORECASE)
 
 
 def model_codec(model: type[V]) -> Codec[V]:
@@ -34,15 +38,17 @@ def model_codec(model: type[V]) -> Codec[V]:
 
     def decode(data: bytes) -> Any:
         exact = ExactJson()
-        return kind.model_validate_json(data) if is_pydantic else _build(kind, exact.load(data), exact, kind.__name__)
+        return _load_pydantic(kind, data) if is_pydantic else _build(kind, exact.load(data), exact, kind.__name__)
 
     def encode(value: Any) -> bytes:
         if not isinstance(value, kind):
             raise TypeError(f"the codec stores {kind.__name__}, not {type(value).__name__}")
-        data = (
-            value.model_dump_json(by_alias=True, round_trip=True).encode() if is_pydantic else dump_json(_plain(value))
-        )
-        _require_same(value, decode(data), kind.__name__)
+        data = _dump_pydantic(value) if is_pydantic else dump_json(_plain(value))
+        try:
+            _require_same(value, decode(data), kind.__name__)
+        except ValueError:
+            _require_symmetric_names(value)
+            raise
         return data
 
     return ModelCodec(encode, decode, JSON.content_type)
@@ -50,6 +56,55 @@ def model_codec(model: type[V]) -> Codec[V]:
 
 class ModelCodec(Codec[V]):
     """Marks a codec whose updates must keep the JSON fields that the model lacks."""
+
+    def _reads_alike(self, data: bytes, other: bytes) -> bool:
+        try:
+            _require_same(self.decode(data), self.decode(other), "")
+        except ValueError:
+            return False
+        return True
+
+
+def _load_pydantic(kind: Any, data: bytes) -> Any:
+    """pydantic's parser rejects a byte order mark, and the lone surrogates that other clients can write."""
+    try:
+        return kind.model_validate_json(data.removeprefix(BOM_UTF8))
+    except ValueError as error:
+        if not (_ESCAPED_SURROGATE.search(data) and _is_syntax_error(error)):
+            raise
+    # Strict mode would demand Python's own types for times, tuples and enums.
+    return kind.model_validate(json.loads(data), strict=False)
+
+
+def _is_syntax_error(error: Any) -> bool:
+    return bool(error.errors()[0]["type"] == "json_invalid")
+
+
+def _dump_pydantic(value: Any) -> bytes:
+    try:
+        text: str = value.model_dump_json(by_alias=True, round_trip=True)
+    except ValueError:
+        # This escapes a lone surrogate, and repeats any other failure.
+        return dump_json(value.model_dump(mode="json", by_alias=True, round_trip=True))
+    return text.encode()
+
+
+def _require_symmetric_names(value: Any) -> None:
+    """Explains a failed round trip if a pydantic field has an alias for only one direction."""
+    kind = type(value)
+    config = getattr(kind, "model_config", {})
+    for name, field in getattr(kind, "model_fields", {}).items():
+        written, read = field.serialization_alias or name, field.validation_alias or name
+        accepted = list(getattr(read, "choices", [read]))
+        if config.get("populate_by_name") or config.get("validate_by_name"):
+            accepted.append(name)
+        if written not in accepted:
+            raise ValueError(
+                f"{kind.__name__}.{name} is written as {written!r}, but read from {read!r}; "
+                "give it one `alias` for both directions, or list both names in `AliasChoices`"
+            ) from None
+    for member in (_members(value) or {}).values():
+        _require_symmetric_names(member)
 
 
 def _members(value: Any) -> dict[Any, Any] | None:

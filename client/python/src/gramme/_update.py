@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import copy
 from collections.abc import Callable
-from contextlib import suppress
 from time import monotonic
 from typing import Any, Generic
 
@@ -17,6 +16,7 @@ from ._json import ExactJson
 from ._keys import Keyspace, conditions, ttl_parameter
 from ._models import ModelCodec
 from ._patch import difference
+from ._unknown import UnknownFields
 from ._wire import METADATA_TEXT, Duration, Name, escape
 
 _TRIES = 100
@@ -72,10 +72,11 @@ class _Write(Generic[V]):
 
     def send(self, value: V, ttl: Duration | None, fence: int | None) -> Op[None]:
         keys, entry, data = self._keys, self._entry, self._codec._encoded(value)
+        unknown = UnknownFields(self._codec, self._json, entry._data, data)
         headers = conditions(entry.etag if entry else None, not entry, entry.context, fence)
         if entry and "Gramme-Document" in entry._headers:
             # Only the changed fields are written, so that concurrent changes of the others survive.
-            patch = difference(self._known(entry._data[0]), self._json.load(data), self._json)
+            patch = difference(self._json.load(entry._data[0]), unknown.in_document(), self._json)
             if ttl is not None:
                 patch["renew"] = True
             if patch:
@@ -89,7 +90,7 @@ class _Write(Generic[V]):
         if ttl is None and entry.ttl is not None:
             ttl = max(0.001, entry.ttl - (monotonic() - self._read_at))
         if isinstance(self._codec, ModelCodec):
-            data = self._with_unknown_fields(data)
+            data = self._json.dump(unknown.in_value())
         self._put = keys._change("PUT", self._key, ttl_parameter(ttl), headers, data)
         yield from keys._write(self._put)
 
@@ -108,27 +109,3 @@ class _Write(Generic[V]):
         put.headers = {name: text for name, text in put.headers.items() if not name.startswith("If-")}
         put.outcome = refusal.outcome
         yield from keys._write(put)
-
-    def _known(self, stored: bytes) -> Any:
-        """Returns the part of a stored value that the codec sees."""
-        return self._json.load(self._codec.encode(self._codec.decode(stored)))
-
-    def _with_unknown_fields(self, data: bytes) -> bytes:
-        value = self._json.load(data)
-        for stored in self._entry._data:
-            value = _restore(self._json.load(stored), self._known(stored), value)
-        restored = self._json.dump(value)
-        # A model may read a field under a former name, which must not override the new value.
-        with suppress(ValueError):
-            if self._known(restored) == self._known(data):
-                return restored
-        return data
-
-
-def _restore(stored: Any, known: Any, new: Any) -> Any:
-    """Returns `new` with the members of `stored` that `known` lacks. Unchanged members keep their stored form."""
-    if not all(isinstance(each, dict) for each in (stored, known, new)):
-        return stored if repr(known) == repr(new) else new
-    unknown = {name: member for name, member in stored.items() if name not in known}
-    shared = stored.keys() & known.keys() & new.keys()
-    return unknown | new | {name: _restore(stored[name], known[name], new[name]) for name in shared}
