@@ -83,14 +83,16 @@ export class KeyvGramme {
     return true;
   }
 
-  /** Stores the values in one batch. A failure deletes all of its keys. */
-  async setMany(entries: {key: string; value: string; ttl?: number}[]): Promise<void> {
+  /** Stores the values in one batch, and returns `true` for each. A failure deletes all of its keys. */
+  // eslint-disable-next-line @typescript-eslint/no-explicit-any -- Keyv 5 declares void here, but returns it as boolean[]
+  async setMany(entries: {key: string; value: string; ttl?: number}[]): Promise<any> {
     const slots = await this.#slots(entries.map(({key}) => key));
     const put = ({value, ttl}: (typeof entries)[number], i: number) => {
       const slot = slots[i] as Slot;
       return this.#bucket.op.put(slot.name, withHeader(slot, value), {ttlMs: ttlOf(ttl)});
     };
     await this.#replace(slots, () => this.#all(entries.map(put)));
+    return entries.map(() => true);
   }
 
   /** Deletes a key, and returns whether it existed. */

@@ -33,7 +33,7 @@ for (const [version, Keyv] of Object.entries({5: Keyv5, 6: Keyv6})) {
 
   test(`Keyv ${version} deletes the old value if the new one is too large`, async () => {
     const cache = create();
-    await cache.setMany(["a", "b"].map((key) => ({key, value: "old"})));
+    assert.deepEqual(await cache.setMany(["a", "b"].map((key) => ({key, value: "old"}))), [true, true]);
     assert.equal(await cache.set("a", large), false);
     assert.deepEqual(await cache.setMany([{key: "b", value: large}]), [false]);
     assert.deepEqual(errors, ["value-too-large", "value-too-large"]);
