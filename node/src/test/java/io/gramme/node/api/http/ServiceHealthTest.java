@@ -62,7 +62,8 @@ class ServiceHealthTest {
                         .asInt())
                 .isPositive();
         cluster.run(Duration.ofSeconds(150));
-        assertThat(cluster.admin(0).get("/v1/admin/members").json().path("members")).hasSize(3);
+        assertThat(cluster.admin(0).get("/v1/admin/members").json().path("members"))
+                .hasSize(3);
 
         cluster.startWithoutWaiting(2);
         cluster.run(Duration.ofSeconds(90));
