@@ -10,6 +10,7 @@ from decimal import Decimal
 from enum import Enum, IntEnum
 from typing import Any, Literal, NewType
 from uuid import UUID
+from zoneinfo import ZoneInfo
 
 import pydantic
 import pytest
@@ -207,3 +208,26 @@ def test_refusal_names_an_alias_that_applies_in_one_direction(alias, default):
     model = model_of("pydantic", list[inner])
     with pytest.raises(ValueError, match=r"Inner\.title is written as '\w+', but read from '\w+'.*`alias`"):
         gramme.model_codec(model).encode(model(field=[{"title": "a", "heading": "a"}]))
+
+
+@pytest.mark.parametrize("kind", ["dataclass", "pydantic"])
+@pytest.mark.parametrize(("fold", "offset"), [(0, "+02:00"), (1, "+01:00")])
+def test_model_stores_a_time_of_the_hour_that_a_zone_repeats(kind, fold, offset):
+    model = make_dataclass("M", [("at", datetime)]) if kind == "dataclass" else pydantic.create_model("M", at=datetime)
+    at = datetime(2026, 10, 25, 2, 30, fold=fold, tzinfo=ZoneInfo("Europe/Berlin"))
+    assert json.loads(gramme.model_codec(model).encode(model(at=at))) == {"at": "2026-10-25T02:30:00" + offset}
+
+
+class Keyring(pydantic.BaseModel):
+    keys: list[str]
+
+
+class Tags(pydantic.RootModel[list[str]]):
+    def __iter__(self):
+        return iter(self.root)
+
+
+@pytest.mark.parametrize("value", [Keyring(keys=["a"]), Tags(["red"])])
+def test_model_may_have_the_members_of_a_collection(value):
+    codec = gramme.model_codec(type(value))
+    assert codec.decode(codec.encode(value)) == value

@@ -9,7 +9,7 @@ import re
 from codecs import BOM_UTF8
 from collections.abc import Mapping
 from contextlib import suppress
-from datetime import date, datetime, time
+from datetime import date, datetime, time, timezone
 from decimal import Decimal
 from enum import Enum
 from types import UnionType
@@ -112,7 +112,11 @@ def _members(value: Any) -> dict[Any, Any] | None:
         return {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
     if isinstance(value, (list, tuple)):
         return dict(enumerate(value))
-    return dict(value) if isinstance(value, Mapping) or hasattr(value, "model_dump_json") else None
+    if hasattr(value, "model_dump_json"):
+        # `dict(value)` fails for a model that has a field named `keys`, or its own `__iter__`.
+        declared = type(value).model_fields
+        return {name: member for name, member in vars(value).items() if name in declared} | (value.model_extra or {})
+    return dict(value) if isinstance(value, Mapping) else None
 
 
 def _require_same(value: Any, read: Any, place: str) -> None:
@@ -121,11 +125,17 @@ def _require_same(value: Any, read: Any, place: str) -> None:
     if members is not None and read_members is not None and is_same_kind and members.keys() == read_members.keys():
         for name, member in members.items():
             _require_same(member, read_members[name], f"{place}.{name}")
-    elif value != read:
+    elif _with_fixed_offset(value) != _with_fixed_offset(read):
         raise ValueError(
             f"{place}, of the type {type(value).__name__}, would be read back as a different {type(read).__name__}; "
             "declare the field with a type that JSON can restore"
         )
+
+
+def _with_fixed_offset(value: Any) -> Any:
+    """A time in an hour that its zone repeats or skips never equals one with another `tzinfo` (PEP 495)."""
+    offset = value.utcoffset() if isinstance(value, datetime) else None
+    return value if offset is None else value.replace(tzinfo=timezone(offset))
 
 
 def _plain(value: Any) -> Any:
