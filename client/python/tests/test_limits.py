@@ -147,6 +147,19 @@ def test_cancelled_block_releases_its_lock(node, ends_client):
     assert "DELETE" in [request.method for request in node.requests]
 
 
+def test_failed_release_can_be_repeated(node):
+    with node.client(max_attempts=1) as db:
+        lease = db.lock("b", "job", ttl=3600).acquire()
+        respond, node.respond = node.respond, lambda request: None if request.method == "DELETE" else respond(request)
+        with pytest.raises(gramme.TransportError):
+            lease.release()
+        node.respond = respond
+        lease.release()
+        lease.release()
+        assert [request.method for request in node.requests].count("DELETE") == 2
+        assert not lease.wait_lost()
+
+
 def tokens_of(node):
     return [request.headers["Authorization"].removeprefix("Bearer ") for request in node.requests]
 

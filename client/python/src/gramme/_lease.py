@@ -53,7 +53,7 @@ class _Lease(Bound[M]):
         self._core, self._path, self._ttl, self.token = core, path, ttl, token
         self._process, self._timeout = core.process, timeout
         self._expires = started + ttl
-        self._lost = self._released = False
+        self._lost = self._released = self._release_has_failed = False
         self._ended = core.runtime.event()
         self._process.leases.add(self)
         core.runtime.spawn(self._keep())
@@ -80,7 +80,7 @@ class _Lease(Bound[M]):
     def release(self) -> Op[None]:
         """Releases the lock, unless that was done before. A cancelled release continues in the background.
 
-        After an error, the lease ends when its TTL does.
+        After an error, call it again, or the lock stays held until its TTL has passed.
         """
         return self._release()
 
@@ -88,12 +88,20 @@ class _Lease(Bound[M]):
         return self._process is not self._core.process
 
     def _release(self) -> Op[None]:
-        if self._released or self._is_inherited():
+        is_repeat, self._release_has_failed = self._release_has_failed, False
+        if (self._released and not is_repeat) or self._is_inherited():
             return
-        self._lost, self._released = not self.valid, True
-        self._ended.set()
-        self._process.leases.discard(self)
-        if not (yield from Release(self._core, self._path, self.token, self._timeout).run()):
+        if not is_repeat:
+            self._lost, self._released = not self.valid, True
+            self._ended.set()
+            self._process.leases.discard(self)
+        try:
+            was_held = yield from Release(self._core, self._path, self.token, self._timeout).run()
+        except GrammeError:
+            self._release_has_failed = True
+            raise
+        # The failed release may have freed the lock.
+        if not (was_held or is_repeat):
             self._lost = True
 
     def _release_quietly(self) -> Op[None]:
