@@ -20,7 +20,7 @@ from ._keys import Keyspace, check_delete
 from ._modes import Asyncio, Blocking, Bound, M, operation
 from ._patch import Patch, patch_json
 from ._strong import AsyncStrongBucket, StrongBucket
-from ._wire import Duration, Name, Regions, call_timeout, check_regions, integer, millis, name_bytes
+from ._wire import Duration, Name, Regions, call_timeout, check_names_differ, check_regions, integer, millis, name_bytes
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -97,6 +97,8 @@ class _Batch(Bound[M]):
 
     def get(self, bucket: Keyspace[M, V], key: Name, *, regions: Regions | None = None) -> Result[Entry[V]]:
         """Adds a read."""
+        if (pr := bucket._options.pr) is not None:
+            raise ValueError(f"a batch cannot apply pr={pr}; use the bucket's `get`, or open the bucket without `pr`")
         members = {"op": "get", "regions": regions}
         return self._add(bucket, key, members, lambda result: bucket._entry(key)._with_json(result))
 
@@ -115,6 +117,7 @@ class _Batch(Bound[M]):
         regions: Regions | None = None,
     ) -> Result[Written]:
         """Adds a put."""
+        check_names_differ(metadata or {})
         members = {
             "op": "put",
             "base64": b64encode(bucket._options.codec._encoded(value)).decode(),

@@ -102,7 +102,15 @@ def header_value(value: str, role: str) -> str:
     return value
 
 
+def check_names_differ(metadata: Mapping[str, str]) -> None:
+    names: dict[str, str] = {}
+    for name in metadata:
+        if (other := names.setdefault(str(name).lower(), name)) != name:
+            raise ValueError(f"the metadata names {other!r} and {name!r} differ only in case; rename one")
+
+
 def metadata_headers(metadata: Mapping[str, str]) -> dict[str, str]:
+    check_names_differ(metadata)
     headers = {}
     for name, text in metadata.items():
         if not _HEADER_NAME.fullmatch(name):
