@@ -64,19 +64,21 @@ function readFile(name: string, path = variable(name)): string | undefined {
 function tokenFile(): (() => string) | undefined {
   const path = variable("GRAMME_TOKEN_FILE");
   const first = readFile("GRAMME_TOKEN_FILE", path);
-  if (first === undefined) {
+  if (path === undefined || first === undefined) {
     return undefined;
   }
   if (first === "") {
     throw new TypeError(`GRAMME_TOKEN_FILE must name a file with a token, but ${path} is empty`);
   }
+  // The process may change its directory later.
+  const absolute = process.getBuiltinModule("node:path").resolve(path);
   let token = first;
   let readAt = now();
   return () => {
     if (now() - readAt > TOKEN_FILE_REFRESH_MS) {
       readAt = now();
       try {
-        token = readFile("GRAMME_TOKEN_FILE", path) || token;
+        token = readFile("GRAMME_TOKEN_FILE", absolute) || token;
       } catch {
         // The file is being replaced.
       }

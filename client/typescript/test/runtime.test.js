@@ -68,6 +68,21 @@ test("an empty or missing token file is an error that names its path", async (t)
   }
 });
 
+test("a token file with a relative path is followed after a change of directory", async (t) => {
+  const directory = temporaryDirectory(t);
+  writeFileSync(`${directory}/token`, "old");
+  const endpoints = await serve(t, (request) => [200, request.headers.authorization]);
+  const env = {GRAMME_ENDPOINTS: endpoints, GRAMME_REQUEST_TIMEOUT: "45s", GRAMME_TOKEN_FILE: "token"};
+  const source = `process.chdir(${JSON.stringify(directory)});
+    const db = Gramme.fromEnv();
+    require("node:fs").writeFileSync("token", "new");
+    process.chdir("/");
+    const now = performance.now.bind(performance);
+    performance.now = () => now() + 2000;
+    db.bucket("b").get("k").then((entry) => console.log(entry.value));`;
+  assert.equal(await program(source, env), "Bearer new");
+});
+
 test("a refused token names its option and its variable", async (t) => {
   const db = new Gramme({endpoints: await serve(t, () => [401, problem("unauthenticated", "none")]), ...PATIENT});
   await assert.rejects(db.bucket("b").get("k"), /check the option token.*GRAMME_TOKEN_FILE/);
