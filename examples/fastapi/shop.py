@@ -78,8 +78,12 @@ async def health(shop: Shop) -> gramme.Health:
     return await shop.db.health()
 
 
+def without_zeros(cart: Cart) -> Cart:
+    return Cart(items={sku: quantity for sku, quantity in cart.items.items() if quantity > 0})
+
+
 def contents(entry: gramme.Entry[Cart]) -> dict[str, int]:
-    return {sku: quantity for sku, quantity in (entry.value or Cart()).items.items() if quantity > 0}
+    return without_zeros(entry.value or Cart()).items
 
 
 @app.post("/users/{user}/cart")
@@ -99,6 +103,8 @@ async def check_out(shop: Shop, user: str, tasks: BackgroundTasks) -> Order:
         await shop.orders.put(str(number), order)
         await shop.carts.patch(user, inc={gramme.path("items", sku): -quantity for sku, quantity in items.items()})
     tasks.add_task(shop.audit.put, str(number), f"{user} checked out")
+    # A counter at zero still counts towards the document's limit of fields.
+    tasks.add_task(shop.carts.update, user, without_zeros)
     return order
 
 

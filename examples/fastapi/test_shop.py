@@ -40,6 +40,15 @@ def test_double_click_places_one_order_and_audits_it(web: TestClient) -> None:
         )
 
 
+def test_ordered_articles_leave_no_fields_in_the_cart(web: TestClient) -> None:
+    add(web, "dan", "lamp")
+    web.post("/users/dan/orders")
+    assert add(web, "dan", "desk") == {"desk": 1}
+    with gramme.Client.from_env() as db:
+        assert db.bucket(f"{NAME}-carts").get("dan").value == {"items": {"desk": 1}}
+    assert add(web, "dan", "lamp") == {"desk": 1, "lamp": 1}
+
+
 def test_lists_orders_in_pages_with_the_newest_first(web: TestClient) -> None:
     for sku in "abc":
         add(web, "eve", sku)
