@@ -119,6 +119,66 @@ class RestorePlanIT {
     }
 
     @Test
+    void aCorrectedRestoreRecognizesTheDeleteOfAKeyWhoseSavedValueHadExpired() throws IOException {
+        backup.commit(BEFORE, value("b", "k", "old"));
+        backup.commit(ACCIDENT, event("b", "k", session(UNTIL)));
+        String junk = sibling("junk", UNTIL);
+        backup.commit(UNTIL, event("b", "k", junk));
+        backup.commit(NOW);
+        setLiveKeys("{'key':'k','siblings':[" + junk + "]}");
+        on("POST /v1/batch", "{'results':[{'status':204}]}");
+        assertThat(restore("b --in-place --no-undo -y -v --at " + ACCIDENT + " --until " + UNTIL)
+                        .err())
+                .contains("delete b/k");
+        backup.commit(NOW + 1_000, deletedAt("k", NOW));
+        setLiveKeys("");
+
+        assertThat(restore(UNDO).err()).contains("create b/k");
+    }
+
+    @Test
+    void anUndoSparesTheDeleteOfAKeyThatTheRestoreHadSpared() throws IOException {
+        String junk = sibling("junk", ACCIDENT);
+        String ofClient = sibling("signed in", UNTIL + 1_000);
+        backup.commit(BEFORE);
+        backup.commit(UNTIL, event("b", "junk", junk));
+        backup.commit(NOW, event("b", "session", ofClient));
+        setLiveKeys("{'key':'junk','siblings':[" + junk + "]},{'key':'session','siblings':[" + ofClient + "]}");
+        on("POST /v1/batch", "{'results':[{'status':204}]}");
+        setTime(NOW + 5_000);
+        assertThat(restore("b --in-place --no-undo -y -v --at " + BEFORE + " --until " + UNTIL)
+                        .err())
+                .contains("delete b/junk", "spare b/session");
+        // The first delete is the restore's, on a node whose clock is ahead.
+        backup.commit(NOW + 6_000, deletedAt("junk", NOW + 5_500), deletedAt("session", NOW + 5_500));
+        setLiveKeys("");
+
+        assertThat(restore("b --in-place --dry-run -v --at " + NOW + " --until " + (NOW + 5_000))
+                        .err())
+                .contains("create b/junk", "spare b/session");
+    }
+
+    @Test
+    void recognizesTheWritesOfTheLastEightRestores() throws IOException {
+        backup.commit(BEFORE, value("b", "k", "old"), value("b", "other", "old"));
+        backup.commit(ACCIDENT, deletedAt("k", ACCIDENT));
+        backup.commit(UNTIL, value("b", "k", "junk"));
+        setLiveKeys("{'key':'k','siblings':[{'text':'junk'}]}");
+        on("POST /v1/batch", "{'results':[{'status':204}]}");
+        assertThat(restore("b/k --in-place --no-undo -y --at " + ACCIDENT).code())
+                .isZero();
+        setLiveKeys("");
+        for (int run = 2; run <= 8; run++) {
+            setTime(NOW + run * 10_000L);
+            assertThat(restore("b/other --in-place --no-undo -y --at " + BEFORE).code())
+                    .isZero();
+        }
+        backup.commit(NOW + 80_000, deletedAt("k", NOW));
+
+        assertThat(restore(UNDO).err()).contains("create b/k");
+    }
+
+    @Test
     void warnsIfTheBackupEndsEarlyOrHasAGapBetweenGenerations() throws IOException {
         backup.commit(BEFORE, value("b", "k", "old"));
         backup.commit(UNTIL + 1_000, deletedAt("k", ACCIDENT));

@@ -5,6 +5,7 @@ import io.gramme.backup.catalog.Catalog;
 import io.gramme.backup.catalog.RestorePoint;
 import io.gramme.backup.format.BackupException;
 import io.gramme.backup.format.EntrySink;
+import io.gramme.backup.format.KeyId;
 import io.gramme.backup.format.Repository;
 import io.gramme.cli.backup.RestoreHistory.Run;
 import io.gramme.cli.importer.ScratchTable;
@@ -28,13 +29,21 @@ final class LaterChanges {
     /** Present if the key changed while an earlier restore ran. */
     private static final int CHANGED_DURING_RUN = UNTIL + 2;
 
+    /** Present if an earlier restore spared the key, so that a delete while it ran is a client's. */
+    private static final int SPARED_BY_RUN = UNTIL + 3;
+
     /** The states that the earlier restores wrote, one column for each. */
-    private static final int FIRST_RUN = UNTIL + 3;
+    private static final int FIRST_RUN = UNTIL + 4;
 
     /** Downloads the selected entries of a point. */
     @FunctionalInterface
     interface Download {
         void read(RestorePoint point, EntrySink sink) throws IOException;
+    }
+
+    @FunctionalInterface
+    private interface ChangeSink {
+        void accept(KeyId key, long millis) throws IOException;
     }
 
     private record Earlier(Run run, RestorePoint point, SavedSettings settings) {}
@@ -49,10 +58,12 @@ final class LaterChanges {
 
     private final Catalog catalog;
     private final SavedSettings settings;
+    private final List<Run> runs;
     private final List<Earlier> earlier = new ArrayList<>();
 
     LaterChanges(Repository repository, long untilMillis, boolean allowGap, List<Run> runs) throws IOException {
         this.untilMillis = untilMillis;
+        this.runs = runs;
         this.catalog = new Catalog(repository);
         this.point = catalog.completeUntil(untilMillis, allowGap);
         this.settings = SavedSettings.read(repository, point);
@@ -72,18 +83,38 @@ final class LaterChanges {
         download.read(point, entry -> table.put(UNTIL, entry.key(), entry.line()));
         Catalog.Changes changes = catalog.changesAfter(untilMillis);
         knownUntilMillis = changes.completeMillis();
+        forEachChange(
+                download,
+                changes,
+                untilMillis,
+                (key, millis) -> table.put(isDuringRun(millis) ? CHANGED_DURING_RUN : CHANGED, key, new byte[0]));
+        for (int i = 0; i < earlier.size(); i++) {
+            int column = FIRST_RUN + i;
+            Run run = earlier.get(i).run;
+            download.read(earlier.get(i).point, entry -> table.put(column, entry.key(), entry.line()));
+            if (run.untilMillis() < untilMillis) {
+                forEachChange(download, catalog.changesAfter(run.untilMillis()), run.untilMillis(), (key, millis) -> {
+                    if (millis < run.startMillis() && !isDuringRun(millis)) {
+                        table.put(SPARED_BY_RUN, key, new byte[0]);
+                    }
+                });
+            }
+        }
+    }
+
+    private boolean isDuringRun(long millis) {
+        return runs.stream().anyMatch(run -> run.covers(millis));
+    }
+
+    private static void forEachChange(Download download, Catalog.Changes changes, long afterMillis, ChangeSink sink)
+            throws IOException {
         for (RestorePoint generation : changes.generations()) {
             download.read(generation, entry -> {
                 long millis = StoredValue.lastModifiedMillis(StoredValue.parseLine(entry.line()));
-                if (millis > untilMillis) {
-                    boolean isDuringRun = earlier.stream().anyMatch(each -> each.run.covers(millis));
-                    table.put(isDuringRun ? CHANGED_DURING_RUN : CHANGED, entry.key(), new byte[0]);
+                if (millis > afterMillis) {
+                    sink.accept(entry.key(), millis);
                 }
             });
-        }
-        for (int i = 0; i < earlier.size(); i++) {
-            int column = FIRST_RUN + i;
-            download.read(earlier.get(i).point, entry -> table.put(column, entry.key(), entry.line()));
         }
     }
 
@@ -91,7 +122,7 @@ final class LaterChanges {
     RestoreAction decide(
             Map<Integer, byte[]> row, String siblings, List<StoredValue> saved, List<StoredValue> live, long nowMillis)
             throws IOException {
-        if (!row.containsKey(CHANGED) && isRestored(row, siblings, live)) {
+        if (!row.containsKey(CHANGED) && isRestored(row, siblings, live, nowMillis)) {
             return RestoreAction.decide(saved, null, live, false);
         }
         JsonNode line = StoredValue.parseLine(row.get(UNTIL));
@@ -103,16 +134,19 @@ final class LaterChanges {
                 : action;
     }
 
-    private boolean isRestored(Map<Integer, byte[]> row, String siblings, List<StoredValue> live) throws IOException {
+    private boolean isRestored(Map<Integer, byte[]> row, String siblings, List<StoredValue> live, long nowMillis)
+            throws IOException {
+        long liveMillis = StoredValue.lastModifiedMillis(StoredValue.parseLine(row.get(RestorePlan.LIVE)));
+        // A run may have shifted the expiry times, and values may have expired before or after it.
+        List<StoredValue> present = StoredValue.withoutExpiry(live);
         for (int i = 0; i < earlier.size(); i++) {
             Run run = earlier.get(i).run;
-            List<StoredValue> written =
-                    StoredValue.visible(StoredValue.parseLine(row.get(FIRST_RUN + i)), siblings, run.atMillis());
-            // The run may have shifted the expiry times.
-            if (StoredValue.same(StoredValue.withoutExpiry(written), StoredValue.withoutExpiry(live))
-                    && (live.isEmpty()
-                            || run.covers(StoredValue.lastModifiedMillis(
-                                    StoredValue.parseLine(row.get(RestorePlan.LIVE)))))) {
+            JsonNode line = StoredValue.parseLine(row.get(FIRST_RUN + i));
+            List<StoredValue> saved = StoredValue.withoutExpiry(StoredValue.visible(line, siblings, run.atMillis()));
+            List<StoredValue> lasting = StoredValue.withoutExpiry(StoredValue.visible(line, siblings, nowMillis));
+            if (StoredValue.includes(saved, present)
+                    && StoredValue.includes(present, lasting)
+                    && (live.isEmpty() ? !row.containsKey(SPARED_BY_RUN) : run.covers(liveMillis))) {
                 return true;
             }
         }

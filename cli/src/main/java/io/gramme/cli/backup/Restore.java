@@ -354,7 +354,8 @@ final class Restore {
 
     private synchronized void remember(long sinceMillis, long endMillis) {
         if (command.inPlace) {
-            history.record(new RestoreHistory.Run(point.atMillis(), sinceMillis, endMillis));
+            long untilMillis = later == null ? Long.MAX_VALUE : later.untilMillis;
+            history.record(new RestoreHistory.Run(point.atMillis(), untilMillis, sinceMillis, endMillis));
         }
     }
 

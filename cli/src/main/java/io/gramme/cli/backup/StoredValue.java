@@ -72,8 +72,13 @@ record StoredValue(ByteBuffer bytes, String contentType, JsonNode metadata, long
 
     /** Whether two keys have the same siblings, in any order. */
     static boolean same(List<StoredValue> first, List<StoredValue> second) {
-        List<StoredValue> unmatched = new ArrayList<>(second);
-        return first.size() == second.size() && first.stream().allMatch(unmatched::remove);
+        return first.size() == second.size() && includes(second, first);
+    }
+
+    /** Whether each of the second siblings has an equal one of its own among the first. */
+    static boolean includes(List<StoredValue> all, List<StoredValue> some) {
+        List<StoredValue> unmatched = new ArrayList<>(all);
+        return some.stream().allMatch(unmatched::remove);
     }
 
     static List<StoredValue> withoutExpiry(List<StoredValue> values) {
