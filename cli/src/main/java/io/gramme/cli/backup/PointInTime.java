@@ -3,6 +3,8 @@ package io.gramme.cli.backup;
 import io.gramme.cli.api.ConfirmationPrompt;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.common.text.Units;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -33,8 +35,11 @@ final class PointInTime {
         return parse(text, nowMillis, dependsOnZone(text) ? zoneOf(System.getenv("TZ")) : ZoneOffset.UTC);
     }
 
-    /** The zone that {@code date} uses. Java would invert the offset of {@code GMT+3}, and ignore a rule. */
+    /** The zone that {@code date} uses. Java would invert the offset of {@code GMT+3}, and ignore a rule or a file. */
     static ZoneId zoneOf(@Nullable String variable) {
+        if (variable != null && variable.matches(":?/.*")) {
+            return zoneOfFile(Path.of(variable.replaceFirst("^:", "")));
+        }
         Matcher posix = POSIX_ZONE.matcher(String.valueOf(variable));
         if (!posix.matches()
                 || ZoneId.getAvailableZoneIds().contains(posix.group().replace(":", ""))) {
@@ -47,6 +52,14 @@ final class PointInTime {
                         + " is not supported; give the time with its offset, as in 10:42+01:00, or set TZ to a name such as Europe/Berlin");
         return ZoneOffset.of(
                 (posix.group(1).equals("-") ? "+" : "-") + (hours < 10 ? "0" : "") + hours + posix.group(3));
+    }
+
+    private static ZoneId zoneOfFile(Path file) {
+        try {
+            return ZoneId.of(file.toRealPath().toString().replaceFirst(".*/zoneinfo[^/]*/(posix/)?", ""));
+        } catch (IOException | DateTimeException unnamed) {
+            return ZoneId.systemDefault();
+        }
     }
 
     /** Returns epoch milliseconds. A time without an offset is in {@code zone}, and one without a date is today's. */

@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gramme.cli.command.CommandFailure;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneId;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -63,6 +67,17 @@ class PointInTimeTest {
     @CsvSource({"Europe/Berlin", "Etc/GMT+3", "EST5EDT", "UTC"})
     void leavesANamedZoneToJava(String variable) {
         assertThat(PointInTime.zoneOf(variable)).isEqualTo(ZoneId.systemDefault());
+    }
+
+    @Test
+    void readsTheZoneThatAFileNames(@TempDir Path directory) throws IOException {
+        Path file = Files.createFile(
+                Files.createDirectories(directory.resolve("zoneinfo/Pacific")).resolve("Chatham"));
+        Path link = Files.createSymbolicLink(directory.resolve("localtime"), file);
+
+        assertThat(PointInTime.zoneOf(file.toString())).hasToString("Pacific/Chatham");
+        assertThat(PointInTime.zoneOf(":" + link)).hasToString("Pacific/Chatham");
+        assertThat(PointInTime.zoneOf(directory + "/absent")).isEqualTo(ZoneId.systemDefault());
     }
 
     @Test
