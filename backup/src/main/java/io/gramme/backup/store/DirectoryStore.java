@@ -149,12 +149,12 @@ public final class DirectoryStore implements ObjectStore {
     @Override
     public List<String> directories() throws IOException {
         return entries(root).stream()
-                .filter(entry -> Files.isDirectory(entry) && mayContainFiles(entry))
+                .filter(entry -> !Files.isRegularFile(entry) && mayContainFiles(entry) && !Files.notExists(entry))
                 .map(entry -> entry.toFile().getName())
                 .toList();
     }
 
-    /** An unreadable directory counts: {@code lost+found} is no error, and a generation must not be overlooked. */
+    /** An unreadable entry counts: {@code lost+found} is no error, and a generation must not be overlooked. */
     private static boolean mayContainFiles(Path directory) {
         try (Stream<Path> files = Files.find(directory, 8, (file, attributes) -> !attributes.isDirectory())) {
             return files.findAny().isPresent();

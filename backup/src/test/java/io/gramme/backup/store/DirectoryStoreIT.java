@@ -52,6 +52,16 @@ class DirectoryStoreIT {
         assertThat(store.list("g/data/")).containsOnlyKeys("g/data/a", "g/data/b");
     }
 
+    /** A loop of links stands in for a stale handle or an I/O error. */
+    @Test
+    void doesNotOverlookADirectoryWhoseAttributesCannotBeRead() throws IOException {
+        ObjectStore store = create(directory);
+        Files.createSymbolicLink(directory.resolve("g"), Path.of("g"));
+
+        assertThat(store.directories()).containsExactly("g");
+        assertThatThrownBy(() -> store.list("g/commits/")).hasMessageContaining("cannot list");
+    }
+
     @Test
     void createsTheRootOnlyForTheMarker() throws IOException {
         ObjectStore store = new DirectoryStore(directory.resolve("a/b"));

@@ -117,6 +117,8 @@ final class S3Failures {
                 "the service needs the bucket in the host name; give --s3-virtual-host";
             case "RetentionPolicyNotMet", "ObjectLockedByBucketPolicy", "FileImmutable" ->
                 "the bucket's retention policy protects the object";
+            case "InvalidObjectState" ->
+                "the object is archived; restore it from its storage class, and remove the lifecycle rule";
             case "RequestTimeTooSkewed" -> "this machine's clock differs too much from the service's; correct it";
             case "QuotaExceeded", "XMinioAdminBucketQuotaExceeded", "XMinioStorageFull" ->
                 "the store is full; raise its quota, or shorten --keep";
