@@ -41,6 +41,7 @@ record BackgroundAgent(CliContext cli, SavedBackup saved) {
     private List<String> arguments() {
         Map<String, String> settings = saved.settings();
         List<String> arguments = new ArrayList<>(List.of("backup", "run", settings.remove(StoreOptions.LOCATION)));
+        settings.remove(StoreOptions.PROFILE);
         TargetCluster target = cli.target();
         settings.put("endpoints", target.baseUris().stream().map(URI::toString).collect(Collectors.joining(",")));
         StoreOptions.put(settings, "admin", target.admin());
@@ -58,7 +59,12 @@ record BackgroundAgent(CliContext cli, SavedBackup saved) {
     }
 
     String commandLine() {
-        return arguments().stream().map(ShellQuoting::quoteIfNeeded).collect(Collectors.joining(" ", "gramme ", ""));
+        String profile = saved.settings().get(StoreOptions.PROFILE);
+        String prefix = profile == null
+                ? ""
+                : "env " + StoreOptions.PROFILE_VARIABLE + "=" + ShellQuoting.quoteIfNeeded(profile) + " ";
+        return prefix
+                + arguments().stream().map(ShellQuoting::quoteIfNeeded).collect(Collectors.joining(" ", "gramme ", ""));
     }
 
     /** A hash of the secrets that the agent reads only when it starts. */

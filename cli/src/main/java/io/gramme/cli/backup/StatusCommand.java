@@ -36,9 +36,10 @@ final class StatusCommand implements Callable<Integer> {
         KeyFile.requireNotInTlsOption(cli);
         ObjectNode report = options.isAnyGiven() ? fromStore() : fromCluster();
         BackupReport.print(cli.console(), report);
+        boolean lacksAgent = report.path("state").asText().equals("on") && !BackgroundAgent.hasLiveAgent(report);
         if (report.path("state").asText().equals("off")) {
             cli.console().suggestNext("gramme backup start LOCATION");
-        } else if (report.path("state").asText().equals("on") && !BackgroundAgent.hasLiveAgent(report)) {
+        } else if (lacksAgent) {
             cli.console().suggestNext("see the agent's log; gramme backup start restarts an agent that it launched");
         }
         boolean isOn = report.path("state").asText("on").equals("on");
@@ -46,7 +47,8 @@ final class StatusCommand implements Callable<Integer> {
                 || report.path("laggingRegions")
                         .valueStream()
                         .anyMatch(region -> region.path("lagMillis").asLong() >= STALLED_MILLIS);
-        boolean isUnusable = report.has("problem") && report.path("ranges").isEmpty();
+        boolean isUnusable =
+                report.has("problem") && (lacksAgent || report.path("ranges").isEmpty());
         return !isOn || isStalled || isUnusable || BackupReport.isDamaged(report) ? ExitCodes.ERROR : ExitCodes.OK;
     }
 

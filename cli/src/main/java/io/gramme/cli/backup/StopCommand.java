@@ -1,6 +1,9 @@
 package io.gramme.cli.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.backup.catalog.Catalog;
+import io.gramme.backup.format.BackupException;
+import io.gramme.backup.format.Repository;
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.Await;
 import io.gramme.cli.api.CliContext;
@@ -14,6 +17,7 @@ import io.gramme.cli.output.ProgressBar;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
@@ -47,7 +51,7 @@ final class StopCommand implements Callable<Integer> {
         AdminClient admin = AdminClient.of(cli);
         JsonNode before = BackupRoutes.require(admin.get(BackupRoutes.STATUS)).json();
         if (!noWait && before.path("state").asText().equals("on")) {
-            awaitCoverage(admin);
+            awaitCoverage(admin, saved, before.path("location").asText());
         }
         JsonNode status = BackupRoutes.require(
                         admin.send(new CliRequest("DELETE", BackupRoutes.STATUS, Map.of(), null)))
@@ -76,7 +80,7 @@ final class StopCommand implements Callable<Integer> {
         }
     }
 
-    private void awaitCoverage(AdminClient admin) {
+    private void awaitCoverage(AdminClient admin, SavedBackup saved, String location) {
         cli.console().note("waiting until the backup covers the present");
         try {
             // Another region's writes reach the backup through the home region.
@@ -90,12 +94,49 @@ final class StopCommand implements Callable<Integer> {
                             .max()
                             .orElse(0);
             await(admin, status -> status.path("complete").asLong() >= presentMillis ? "" : describeProgress(status));
+            if (!saved.settings().isEmpty()) {
+                checkStore(saved, location, presentMillis);
+            }
         } catch (CommandFailure failure) {
             throw new CommandFailure(
                     failure.exitCode(),
                     failure.getMessage() + "; backups were not stopped",
                     "see gramme backup status and repeat this command, or give up the missing writes with gramme backup"
                             + " stop --no-wait");
+        }
+    }
+
+    /** The agent notices a lost object or a replaced key file only later, and no longer once it has stopped. */
+    private void checkStore(SavedBackup saved, String location, long presentMillis) {
+        Optional<String> fault = Optional.empty();
+        try {
+            fault = new BackupOptions()
+                    .withRepository(
+                            cli, BackupOptions.SHORT_TIMEOUT, store -> findFault(store, location, presentMillis));
+        } catch (CommandFailure failure) {
+            // Only an agent that start has launched is known to use this machine's store and key file.
+            if (failure.exitCode() == ExitCodes.ERROR
+                    && saved.agent().managedProcess().isPresent()) {
+                throw failure;
+            }
+            cli.console().warn("the store was not checked, so run gramme backup verify: " + failure.getMessage());
+        }
+        if (fault.isPresent()) {
+            throw new CommandFailure(ExitCodes.ERROR, fault.get());
+        }
+    }
+
+    private Optional<String> findFault(Repository repository, String location, long presentMillis) throws IOException {
+        if (!repository.isAt(location)) {
+            throw new IOException("this machine's settings are for another store");
+        }
+        cli.console().note("checking that " + repository.location() + " has the objects for that time");
+        try {
+            repository.requireNewestKey();
+            new Catalog(repository).completeUntil(presentMillis, true);
+            return Optional.empty();
+        } catch (BackupException e) {
+            return Optional.of("the agent reports a time that cannot be restored: " + e.getMessage());
         }
     }
 

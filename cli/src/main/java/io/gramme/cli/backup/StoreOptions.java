@@ -3,6 +3,7 @@ package io.gramme.cli.backup;
 import io.gramme.backup.store.ObjectStore;
 import io.gramme.backup.store.S3Settings;
 import io.gramme.backup.store.Stores;
+import io.gramme.cli.command.CliDirectory;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.common.text.FileErrors;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,11 @@ final class StoreOptions {
     static final String CREDENTIALS = "s3-credentials";
     static final String AWS_ROLES = "aws-roles";
     static final String VIRTUAL_HOST = "s3-virtual-host";
+
+    /** This setting has no option, and comes from {@link #PROFILE_VARIABLE}. */
+    static final String PROFILE = "aws-profile";
+
+    static final String PROFILE_VARIABLE = "AWS_PROFILE";
 
     @Option(
             names = "--key-file",
@@ -93,6 +100,11 @@ final class StoreOptions {
 
     /** Adds the saved settings to the given ones. */
     static Map<String, String> merge(Map<String, String> given, Map<String, String> saved) {
+        return merge(given, saved, CliDirectory.firstNonBlank(System.getenv(PROFILE_VARIABLE)));
+    }
+
+    /** @param profile the section of the credentials file that the environment selects */
+    static Map<String, String> merge(Map<String, String> given, Map<String, String> saved, @Nullable String profile) {
         Map<String, String> settings = new TreeMap<>(saved);
         if (given.containsKey(AWS_ROLES) || given.containsKey(CREDENTIALS)) {
             settings.keySet().removeAll(List.of(AWS_ROLES, CREDENTIALS));
@@ -101,6 +113,10 @@ final class StoreOptions {
             settings.remove(VIRTUAL_HOST);
         }
         settings.putAll(given);
+        if (!Objects.equals(settings.get(CREDENTIALS), saved.get(CREDENTIALS))) {
+            settings.remove(PROFILE);
+        }
+        put(settings, PROFILE, settings.containsKey(CREDENTIALS) ? profile : null);
         return settings;
     }
 
@@ -149,13 +165,15 @@ final class StoreOptions {
     static ObjectStore openStore(Map<String, String> settings, Duration timeout, Consumer<String> onRetry) {
         String url = settings.get(ENDPOINT);
         String file = settings.get(CREDENTIALS);
+        Map<String, String> environment = new TreeMap<>(System.getenv());
+        put(environment, PROFILE_VARIABLE, settings.get(PROFILE));
         S3Settings s3 = new S3Settings(
                 url == null ? null : URI.create(url),
                 settings.get("s3-region"),
                 file == null ? null : Path.of(file),
                 settings.containsKey(AWS_ROLES),
                 settings.containsKey(VIRTUAL_HOST),
-                System.getenv());
+                environment);
         try {
             return Stores.open(require(settings, LOCATION, "the location"), s3, timeout, onRetry);
         } catch (IOException e) {

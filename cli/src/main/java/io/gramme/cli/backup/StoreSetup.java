@@ -54,7 +54,9 @@ record StoreSetup(
         if (!wasEmpty) {
             checkExistingBackup(cluster, keyFile, keep);
         } else if (status().path("state").asText().equals("on") && isRecorded()) {
-            throw BackupRoutes.vanished(store.location());
+            throw namesAnotherService()
+                    ? otherBackup("another store at " + store.location())
+                    : BackupRoutes.vanished(store.location());
         } else if (isNewKey) {
             KeyFile.create(keyFile, BackupKey.generate());
             cli.console().note("created the key file " + keyFile);
@@ -74,6 +76,10 @@ record StoreSetup(
 
     private JsonNode status() {
         return source.path("backup");
+    }
+
+    private boolean namesAnotherService() {
+        return !previous.isEmpty() && StoreOptions.namesAnotherService(given, previous);
     }
 
     private boolean isRecorded() {
@@ -106,7 +112,7 @@ record StoreSetup(
                 : StoreId.isAssigned(store);
         if (isOther && isRecorded() && BackgroundAgent.hasLiveAgent(status())) {
             throw otherBackup("another store at " + store.location());
-        } else if (!isOther && (previous.isEmpty() || !StoreOptions.namesAnotherService(given, previous))) {
+        } else if (!isOther && !namesAnotherService()) {
             return recorded;
         }
         cli.console()

@@ -2,11 +2,16 @@ package io.gramme.cli.backup;
 
 import static io.gramme.cli.backup.BackupOperator.assertExit;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.gramme.backup.format.StoreId;
+import io.gramme.backup.store.DirectoryStore;
 import io.gramme.backup.store.ObjectStore;
 import io.gramme.cli.InProcessCli.Result;
+import io.gramme.cli.api.CliContext;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.local.SavedBackup;
 import io.gramme.cli.output.Json;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -15,6 +20,7 @@ import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -98,6 +104,29 @@ class StartAndStopIT {
     }
 
     @Test
+    void stopLeavesBackupsOnIfTheStoreOrTheKeyFileCannotRestoreTheReportedTime() throws Exception {
+        operator.prepare();
+        String oldKey = Files.readString(operator.key);
+        operator.backup("rotate-key", "--yes");
+        operator.backUpOneKey();
+        operator.setStatus("on", operator.store, LIVE + ",\"complete\":" + YEAR_2100_MILLIS);
+        assertExit(operator.backup("stop"), ExitCodes.ERROR, "the backup is not complete until");
+
+        cluster.on("GET /v1/admin/backup/source", "{\"time\":1000}");
+        String newKey = Files.readString(operator.key);
+        Files.writeString(operator.key, oldKey);
+        assertExit(operator.backup("stop"), ExitCodes.ERROR, "lacks a key");
+        assertThat(cluster.requests("DELETE")).isEmpty();
+
+        Files.writeString(operator.key, newKey);
+        assertThat(operator.backup("stop").err()).contains("have stopped").doesNotContain("not checked");
+
+        // The key file of a service may be on its machine only.
+        Files.delete(operator.key);
+        assertExit(operator.backup("stop"), ExitCodes.OK, "the store was not checked");
+    }
+
+    @Test
     void stopFailsWithoutAnAgentUnlessItNeedNotWait() {
         operator.setStatus("on", "/b", ",\"complete\":1000,\"agentSilentMillis\":600000");
         assertExit(operator.backup("stop"), ExitCodes.UNAVAILABLE, "no agent is running");
@@ -123,6 +152,64 @@ class StartAndStopIT {
     void statusFailsIfTheAgentReportsAProblemAndNoRestorableTime() {
         operator.setStatus("on", "/b", LIVE + ",\"ranges\":[],\"problem\":\"the key file lacks a key\"");
         assertExit(operator.backup("status"), ExitCodes.ERROR, "the key file lacks a key");
+    }
+
+    @Test
+    void statusFailsIfAProblemKeepsTheAgentFromCommitting() {
+        String problem = ",\"ranges\":[{\"from\":1,\"until\":2}],\"problem\":\"the marker is missing\"";
+        operator.setStatus("on", "/b", LIVE + problem);
+        assertExit(operator.backup("status"), ExitCodes.OK, "the marker is missing");
+
+        operator.setStatus("on", "/b", ",\"agentSilentMillis\":1000" + problem);
+        assertExit(operator.backup("status"), ExitCodes.ERROR, "the marker is missing");
+    }
+
+    @Test
+    void theAwsProfileStaysWithItsCredentialsFile() throws IOException {
+        Map<String, String> file = Map.of("s3-credentials", "/a");
+        Map<String, String> saved = StoreOptions.merge(file, Map.of(), "prod");
+        assertThat(StoreOptions.merge(Map.of(), saved, null)).containsEntry("aws-profile", "prod");
+        assertThat(StoreOptions.merge(file, saved, null)).containsEntry("aws-profile", "prod");
+        assertThat(StoreOptions.merge(Map.of(), saved, "test")).containsEntry("aws-profile", "test");
+        assertThat(StoreOptions.merge(Map.of("s3-credentials", "/b"), saved, null))
+                .containsOnlyKeys("s3-credentials");
+    }
+
+    @Test
+    void usesTheSavedAwsProfileAndGivesItToAService() throws IOException {
+        assumeThat(System.getenv("AWS_PROFILE")).isNull();
+        Path file = Files.writeString(dir.resolve("aws"), "[default]\naws_access_key_id=a\naws_secret_access_key=b\n");
+        Map<String, String> settings = Map.of(
+                "location",
+                "s3://b/p",
+                "s3-endpoint",
+                "http://" + cluster.node.address(),
+                "s3-credentials",
+                file.toString(),
+                "aws-profile",
+                "my prod");
+        assertThatThrownBy(() -> StoreOptions.openStore(settings, Duration.ofSeconds(1), message -> {}))
+                .hasMessageContaining("my prod");
+
+        SavedBackup saved = SavedBackup.of("ours");
+        saved.save(settings, List.of());
+        assertThat(new BackgroundAgent(new CliContext(System.out, System.err), saved).commandLine())
+                .startsWith("env AWS_PROFILE='my prod' gramme backup run")
+                .doesNotContain("--aws-profile");
+    }
+
+    @Test
+    void anEmptyStoreOfAnotherServiceIsNoReasonToGiveUpWrites() throws IOException {
+        String status = "{\"backup\":{\"state\":\"on\",\"location\":\"%s\"%s}}".formatted(operator.store, LIVE);
+        StoreSetup setup = new StoreSetup(
+                new CliContext(System.out, System.err),
+                new DirectoryStore(operator.store),
+                Json.read(status),
+                Map.of("s3-endpoint", "https://b"),
+                Map.of("s3-endpoint", "https://a"));
+
+        assertThatThrownBy(() -> setup.prepare(Map.of("keep", "1d", "key-file", operator.key.toString()), null))
+                .hasMessageContaining("an agent is backing up this cluster");
     }
 
     @Test
