@@ -45,6 +45,7 @@ final class RunCommand implements Callable<Integer> {
 
     private final CliContext cli;
     private final LongFunction<AgentSettings> settingsForKeep;
+    private final List<String> stopSignals;
 
     @Mixin
     AgentOptions options = new AgentOptions();
@@ -57,12 +58,14 @@ final class RunCommand implements Callable<Integer> {
     String tokenFile;
 
     RunCommand(CliContext cli) {
-        this(cli, AgentSettings::keeping);
+        this(cli, AgentSettings::keeping, List.of("TERM", "INT"));
     }
 
-    RunCommand(CliContext cli, LongFunction<AgentSettings> settingsForKeep) {
+    /** @param stopSignals stop the agent instead of the process; none if the agent does not own the process */
+    RunCommand(CliContext cli, LongFunction<AgentSettings> settingsForKeep, List<String> stopSignals) {
         this.cli = cli;
         this.settingsForKeep = settingsForKeep;
+        this.stopSignals = stopSignals;
     }
 
     @Override
@@ -128,7 +131,7 @@ final class RunCommand implements Callable<Integer> {
             throws InterruptedException {
         AgentShell shell = new AgentShell(link, this::log);
         Map<String, Object> previousHandlers = new HashMap<>();
-        for (String signal : List.of("TERM", "INT")) {
+        for (String signal : stopSignals) {
             previousHandlers.put(signal, Signals.register(signal, shell::requestStop));
         }
         try {

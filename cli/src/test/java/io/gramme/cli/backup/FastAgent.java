@@ -6,6 +6,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import org.awaitility.Awaitility;
@@ -21,9 +22,17 @@ public final class FastAgent implements AutoCloseable {
     public FastAgent(String... arguments) {
         PrintStream stream = new PrintStream(log, true, StandardCharsets.UTF_8);
         CliContext cli = new CliContext(stream, stream);
-        RunCommand command = new RunCommand(cli, FastAgent::settings);
+        // A signal for the test's process must end that process, and not leave the test waiting for a stopped agent.
+        RunCommand command = new RunCommand(cli, FastAgent::settings, List.of());
         new CommandLine(command).addMixin("global", cli).parseArgs(arguments);
-        run = new FutureTask<>(command);
+        run = new FutureTask<>(() -> {
+            try {
+                return command.call();
+            } catch (RuntimeException | Error e) {
+                e.printStackTrace(stream);
+                throw e;
+            }
+        });
         thread = new Thread(run);
         thread.start();
     }
