@@ -51,7 +51,7 @@ final class RotateKeyCommand implements Callable<Integer> {
         Path rotated = file.resolveSibling(file.getFileName() + ".rotated");
         if (!Files.exists(rotated)) {
             KeyFile.create(rotated, current.rotate());
-        } else if (!KeyFile.read(rotated).opensObjectsOf(current)) {
+        } else if (Files.size(rotated) == 0 || !KeyFile.read(rotated).opensObjectsOf(current)) {
             throw new CommandFailure(
                     ExitCodes.CONFLICT, rotated + " exists, and lacks the current key", "move it elsewhere");
         }

@@ -383,6 +383,13 @@ class BackupCommandsIT {
     }
 
     @Test
+    void explainsHowToRepeatARotationThatLeftAnEmptyFile() throws IOException {
+        backup("create-key", key);
+        Files.createFile(dir.resolve("backup.key.rotated"));
+        assertExit(backup("rotate-key", "--key-file", key, "-y"), ExitCodes.CONFLICT, "move it elsewhere");
+    }
+
+    @Test
     void anEmptyBackupIsNoSuccessAndClearsNoAlert() {
         operator.prepare();
         operator.setStatus("on", store, "");
