@@ -9,6 +9,7 @@ import io.gramme.cli.InProcessCli.Result;
 import io.gramme.cli.api.StrongSupport;
 import io.gramme.cli.output.Json;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -156,6 +157,71 @@ class RestorePlanIT {
         assertThat(restore("b --in-place --dry-run -v --at " + NOW + " --until " + (NOW + 5_000))
                         .err())
                 .contains("create b/junk", "spare b/session");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"b/k", "b --prefix ke", "'b --prefix a,b'"})
+    void sparesADeleteDuringARestoreOfOtherKeys(String selection) throws IOException {
+        backup.commit(BEFORE, value("b", "k", "old"), value("b", "key", "old"), value("b", "a,b", "old"));
+        backup.commit(ACCIDENT, value("b", "kv", "of a client"));
+        backup.commit(UNTIL);
+        on("POST /v1/batch", "{'results':[{'status':204}]}");
+        assertThat(restore(selection + " --in-place --no-undo -y --at " + BEFORE)
+                        .out())
+                .contains("keys written: 1");
+        backup.commit(NOW + 1_000, deletedAt("kv", NOW));
+
+        assertThat(restore("b --in-place --dry-run -v --at " + ACCIDENT + " --until " + UNTIL)
+                        .err())
+                .contains("spare b/kv");
+    }
+
+    @Test
+    void sparesSettingsThatARestoreOfOneKeyDidNotWrite() throws IOException {
+        backup.commit(BEFORE, value("b", "k", "old"));
+        backup.settings("b", "{'r':1}");
+        backup.commit(ACCIDENT);
+        backup.commit(UNTIL);
+        backup.commit(NOW);
+        on("POST /v1/batch", "{'results':[{'status':204}]}");
+        assertThat(restore("b/k --in-place --no-undo -y --at " + BEFORE).code()).isZero();
+
+        assertThat(restore("b --in-place --dry-run --at " + ACCIDENT + " --until " + UNTIL)
+                        .err())
+                .contains("the settings of b stay {}");
+    }
+
+    @Test
+    void ignoresDamagedProgressFiles() throws IOException {
+        backup.commit(BEFORE, value("b", "k", "old"));
+        on("POST /v1/batch", "{'results':[{'status':412}]}");
+        String arguments = "b --in-place --no-undo -y --at " + BEFORE;
+        restore(arguments);
+        try (Stream<Path> files = Files.list(directory.resolve("home/progress"))) {
+            for (Path file : files.toList()) {
+                Files.writeString(file, Files.readString(file).replace("17672", "\0\0\0\0\0"));
+            }
+        }
+        on("POST /v1/batch", "{'results':[{'status':204}]}");
+
+        Result result = restore(arguments);
+
+        assertThat(result.out()).as("%s", result).contains("keys written: 1");
+    }
+
+    @Test
+    void blamesAnOutdatedKeyFileInsteadOfWaitingForTheBackup() throws IOException {
+        backup.commit(BEFORE, value("b", "k", "old"));
+        backup.commit(ACCIDENT);
+        backup.rotateKeyInAnotherFile();
+        backup.commit(NOW);
+        on("GET /v1/admin/backup/source", "{'time':" + NOW + ",'backup':{'state':'on'}}");
+
+        Result refused = restore("b --in-place -y --timeout 20s --at " + BEFORE);
+
+        assertThat(refused.code()).as("%s", refused).isEqualTo(1);
+        assertThat(refused.err()).contains("the key file does not open", "--key-file", "nothing was changed");
+        assertThat(bodies("POST")).isEmpty();
     }
 
     @Test

@@ -16,7 +16,6 @@ import io.gramme.cli.output.ProgressBar;
 import io.gramme.common.text.Units;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
@@ -91,11 +90,8 @@ final class BackupSelection {
     }
 
     /** Tests the keys of the selected bucket. */
-    Predicate<KeyId> keyFilter() {
-        byte[] start = ArgumentBytes.bytes(Objects.requireNonNullElse(commonPrefix(), ""));
-        boolean exact = key() != null;
-        return id -> Arrays.equals(
-                start, exact ? id.key() : Arrays.copyOf(id.key(), Math.min(start.length, id.key().length)));
+    KeyFilter keyFilter() {
+        return new KeyFilter(Objects.requireNonNullElse(commonPrefix(), ""), key() != null);
     }
 
     RestorePoint point(Catalog catalog, long nowMillis) throws IOException {

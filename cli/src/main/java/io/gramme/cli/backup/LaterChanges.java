@@ -87,14 +87,14 @@ final class LaterChanges {
                 download,
                 changes,
                 untilMillis,
-                (key, millis) -> table.put(isDuringRun(millis) ? CHANGED_DURING_RUN : CHANGED, key, new byte[0]));
+                (key, millis) -> table.put(isDuringRun(key, millis) ? CHANGED_DURING_RUN : CHANGED, key, new byte[0]));
         for (int i = 0; i < earlier.size(); i++) {
             int column = FIRST_RUN + i;
             Run run = earlier.get(i).run;
             download.read(earlier.get(i).point, entry -> table.put(column, entry.key(), entry.line()));
             if (run.untilMillis() < untilMillis) {
                 forEachChange(download, catalog.changesAfter(run.untilMillis()), run.untilMillis(), (key, millis) -> {
-                    if (millis < run.startMillis() && !isDuringRun(millis)) {
+                    if (run.selects(key) && millis < run.startMillis() && !isDuringRun(key, millis)) {
                         table.put(SPARED_BY_RUN, key, new byte[0]);
                     }
                 });
@@ -102,8 +102,8 @@ final class LaterChanges {
         }
     }
 
-    private boolean isDuringRun(long millis) {
-        return runs.stream().anyMatch(run -> run.covers(millis));
+    private boolean isDuringRun(KeyId key, long millis) {
+        return runs.stream().anyMatch(run -> run.covers(key, millis));
     }
 
     private static void forEachChange(Download download, Catalog.Changes changes, long afterMillis, ChangeSink sink)
@@ -120,9 +120,14 @@ final class LaterChanges {
 
     /** Decides what happens to a key, given its row and its saved and live siblings. */
     RestoreAction decide(
-            Map<Integer, byte[]> row, String siblings, List<StoredValue> saved, List<StoredValue> live, long nowMillis)
+            KeyId key,
+            Map<Integer, byte[]> row,
+            String siblings,
+            List<StoredValue> saved,
+            List<StoredValue> live,
+            long nowMillis)
             throws IOException {
-        if (!row.containsKey(CHANGED) && isRestored(row, siblings, live, nowMillis)) {
+        if (!row.containsKey(CHANGED) && isRestored(key, row, siblings, live, nowMillis)) {
             return RestoreAction.decide(saved, null, live, false);
         }
         JsonNode line = StoredValue.parseLine(row.get(UNTIL));
@@ -134,7 +139,8 @@ final class LaterChanges {
                 : action;
     }
 
-    private boolean isRestored(Map<Integer, byte[]> row, String siblings, List<StoredValue> live, long nowMillis)
+    private boolean isRestored(
+            KeyId key, Map<Integer, byte[]> row, String siblings, List<StoredValue> live, long nowMillis)
             throws IOException {
         long liveMillis = StoredValue.lastModifiedMillis(StoredValue.parseLine(row.get(RestorePlan.LIVE)));
         // A run may have shifted the expiry times, and values may have expired before or after it.
@@ -144,9 +150,10 @@ final class LaterChanges {
             JsonNode line = StoredValue.parseLine(row.get(FIRST_RUN + i));
             List<StoredValue> saved = StoredValue.withoutExpiry(StoredValue.visible(line, siblings, run.atMillis()));
             List<StoredValue> lasting = StoredValue.withoutExpiry(StoredValue.visible(line, siblings, nowMillis));
-            if (StoredValue.includes(saved, present)
+            if (run.selects(key)
+                    && StoredValue.includes(saved, present)
                     && StoredValue.includes(present, lasting)
-                    && (live.isEmpty() ? !row.containsKey(SPARED_BY_RUN) : run.covers(liveMillis))) {
+                    && (live.isEmpty() ? !row.containsKey(SPARED_BY_RUN) : run.covers(key, liveMillis))) {
                 return true;
             }
         }
@@ -156,6 +163,8 @@ final class LaterChanges {
     /** Whether someone other than a restore has changed a bucket's settings since {@code --until}. */
     boolean sparesSettings(String bucket, JsonNode live) {
         return !settings.of(bucket).equals(live)
-                && earlier.stream().noneMatch(each -> each.settings.of(bucket).equals(live));
+                && earlier.stream()
+                        .noneMatch(each -> each.run.keys().prefix().isEmpty()
+                                && each.settings.of(bucket).equals(live));
     }
 }

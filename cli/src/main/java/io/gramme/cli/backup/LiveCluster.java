@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.backup.catalog.Catalog;
 import io.gramme.backup.catalog.RestorePoint;
+import io.gramme.backup.format.BackupException;
 import io.gramme.backup.format.Commit;
 import io.gramme.backup.format.KeyId;
 import io.gramme.backup.format.Repository;
@@ -328,6 +329,7 @@ final class LiveCluster {
             if (mark.complete() >= nowMillis) {
                 return catalog.at(mark.at(), true);
             }
+            requireNewestKey(repository, remedy);
             Await.pause(Duration.ofSeconds(1));
         }
         throw new CommandFailure(
@@ -335,5 +337,18 @@ final class LiveCluster {
                 "the backup at " + repository.location() + " does not cover the present after "
                         + CliContext.formatDuration(timeout),
                 remedy);
+    }
+
+    /** The commits that an outdated key file cannot open would look like a backup that has stalled. */
+    private static void requireNewestKey(Repository repository, String remedy) throws IOException {
+        try {
+            repository.requireNewestKey();
+        } catch (BackupException lacksKey) {
+            throw new CommandFailure(
+                    ExitCodes.ERROR,
+                    "the key file does not open the newest commits at " + repository.location()
+                            + "; pass the file that the last gramme backup rotate-key wrote with --key-file",
+                    remedy);
+        }
     }
 }

@@ -355,7 +355,8 @@ final class Restore {
     private synchronized void remember(long sinceMillis, long endMillis) {
         if (command.inPlace) {
             long untilMillis = later == null ? Long.MAX_VALUE : later.untilMillis;
-            history.record(new RestoreHistory.Run(point.atMillis(), untilMillis, sinceMillis, endMillis));
+            history.record(new RestoreHistory.Run(
+                    point.atMillis(), untilMillis, sinceMillis, endMillis, selection.keyFilter(), !command.noStrong));
         }
     }
 

@@ -1,16 +1,18 @@
 package io.gramme.cli.backup;
 
+import io.gramme.backup.format.KeyId;
 import io.gramme.cli.data.ResumeCheckpoint;
 import io.gramme.cli.output.Console;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Properties;
-import java.util.stream.Stream;
 
 /** This user's last restores in place of one bucket, so that a later one can tell their writes from clients'. */
 final class RestoreHistory {
     private static final int MAX_RUNS = 8;
+    private static final int ENTRY_FIELDS = 6;
 
     /** How far the nodes' clocks may differ. */
     private static final long SKEW_MILLIS = 2_000;
@@ -20,9 +22,14 @@ final class RestoreHistory {
      *
      * @param untilMillis the time after which it spared changes, or {@link Long#MAX_VALUE}
      */
-    record Run(long atMillis, long untilMillis, long startMillis, long endMillis) {
-        boolean covers(long millis) {
-            return millis >= startMillis - SKEW_MILLIS && !endedBefore(millis);
+    record Run(long atMillis, long untilMillis, long startMillis, long endMillis, KeyFilter keys, boolean withStrong) {
+        boolean selects(KeyId key) {
+            return keys.test(key) && (withStrong || !key.strong());
+        }
+
+        /** Whether a change of this key at this time may be the run's. */
+        boolean covers(KeyId key, long millis) {
+            return selects(key) && millis >= startMillis - SKEW_MILLIS && !endedBefore(millis);
         }
 
         boolean endedBefore(long millis) {
@@ -40,11 +47,7 @@ final class RestoreHistory {
     List<Run> runs() {
         Properties saved = Objects.requireNonNullElseGet(file.load(), Properties::new);
         return saved.stringPropertyNames().stream()
-                .map(start -> Stream.of((start + "," + saved.getProperty(start)).split(","))
-                        .mapToLong(Long::parseLong)
-                        .toArray())
-                .filter(times -> times.length == 4)
-                .map(times -> new Run(times[1], times[2], times[0], times[3]))
+                .flatMap(start -> parse(start, saved.getProperty(start, "")).stream())
                 .sorted(Comparator.comparingLong(Run::startMillis).reversed())
                 .toList();
     }
@@ -61,6 +64,28 @@ final class RestoreHistory {
     }
 
     private static void put(Properties saved, Run run) {
-        saved.setProperty(Long.toString(run.startMillis), run.atMillis + "," + run.untilMillis + "," + run.endMillis);
+        saved.setProperty(
+                Long.toString(run.startMillis),
+                run.atMillis + "," + run.untilMillis + "," + run.endMillis + "," + run.withStrong + ","
+                        + run.keys.isExact() + "," + run.keys.prefix());
+    }
+
+    /** The writes of a run whose entry is damaged count as clients' writes, which are spared with a warning. */
+    private static Optional<Run> parse(String start, String entry) {
+        String[] fields = entry.split(",", ENTRY_FIELDS);
+        if (fields.length < ENTRY_FIELDS) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(new Run(
+                    Long.parseLong(fields[0]),
+                    Long.parseLong(fields[1]),
+                    Long.parseLong(start),
+                    Long.parseLong(fields[2]),
+                    new KeyFilter(fields[5], Boolean.parseBoolean(fields[4])),
+                    Boolean.parseBoolean(fields[3])));
+        } catch (NumberFormatException damaged) {
+            return Optional.empty();
+        }
     }
 }

@@ -26,8 +26,8 @@ final class RestoreNote {
     RestoreNote(Console console, long nowMillis, String... job) {
         checkpoint = new ResumeCheckpoint(console, "restore", job);
         Properties saved = Objects.requireNonNullElseGet(checkpoint.load(), Properties::new);
-        long startedMillis = Long.parseLong(saved.getProperty("started", "0"));
-        isResuming = nowMillis - Long.parseLong(saved.getProperty("lastRun", "0")) < RESUME_MILLIS;
+        long startedMillis = millisOf(saved, "started");
+        isResuming = startedMillis > 0 && nowMillis - millisOf(saved, "lastRun") < RESUME_MILLIS;
         firstRunMillis = isResuming ? startedMillis : nowMillis;
         String earlier = "the restore that began at " + PointInTime.format(startedMillis);
         if (isResuming) {
@@ -35,6 +35,12 @@ final class RestoreNote {
         } else if (startedMillis > 0) {
             console.note(earlier + " is not resumed, because it was interrupted over a day ago");
         }
+    }
+
+    /** Returns 0 if the time is missing or damaged. */
+    private static long millisOf(Properties saved, String name) {
+        String text = saved.getProperty(name, "");
+        return text.matches("\\d{1,18}") ? Long.parseLong(text) : 0;
     }
 
     void save(long nowMillis) {
