@@ -96,6 +96,17 @@ class ServiceHealthTest {
     }
 
     @Test
+    void aSoleMemberWithAStalledDiskStaysReady() {
+        cluster = SimHttpCluster.start(1);
+        cluster.nodes().slowDownFsyncs(0, Duration.ofSeconds(40));
+        put(0, "k");
+        cluster.run(Duration.ofSeconds(10));
+
+        assertThat(reasons(0)).containsExactly("n1 shard-stuck");
+        assertThat(readinessCodes(0)).isEmpty();
+    }
+
+    @Test
     void aClusterInWhichAllNodesAreDrainedHasNoQuorum() {
         cluster = SimHttpCluster.start(3);
         admin(0, "drain", "");
