@@ -122,11 +122,12 @@ final class LaterChanges {
     RestoreAction decide(
             KeyId key,
             Map<Integer, byte[]> row,
-            String siblings,
             List<StoredValue> saved,
             List<StoredValue> live,
-            long nowMillis)
+            RestorePlan.Rules rules)
             throws IOException {
+        String siblings = rules.settings().siblings(key);
+        long nowMillis = rules.nowMillis();
         if (!row.containsKey(CHANGED) && isRestored(key, row, siblings, live, nowMillis)) {
             return RestoreAction.decide(saved, null, live, false);
         }

@@ -84,7 +84,7 @@ final class RestorePlan implements Closeable {
         boolean mayOverwrite = rules.command.inPlace || (siblings.equals(DocumentSupport.MERGE) && saved.size() > 1);
         RestoreAction action = rules.later == null
                 ? RestoreAction.decide(saved, mayOverwrite ? null : List.of(), live, false)
-                : rules.later.decide(key, row, siblings, saved, live, rules.nowMillis);
+                : rules.later.decide(key, row, saved, live, rules);
         long fence = savedLine.path("fence").asLong();
         boolean isAbsent = saved.isEmpty() && live.isEmpty();
         if (!isAbsent) {
