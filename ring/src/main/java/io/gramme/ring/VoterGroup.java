@@ -2,11 +2,14 @@ package io.gramme.ring;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The voters that agree on the next ring version. Epoch e names the voters for epoch e+1, so a group's membership is
@@ -63,6 +66,41 @@ public record VoterGroup(List<Integer> nodes) {
         VoterAllocation.of(members, regions)
                 .forEach((region, count) -> voters.addAll(choose(members.activeIn(region), count, previous, dead)));
         return new VoterGroup(voters);
+    }
+
+    /**
+     * Exchanges one voter for another member of its region, if that spreads the region's voters over more zones, or
+     * replaces a dead voter and keeps as many zones. Repeated calls end, because each one improves the group.
+     *
+     * @param region the members of the region
+     * @param dead the members that have been down for long
+     * @param steady the members that have been up for long, which alone may become voters
+     * @return empty if no exchange improves the group
+     */
+    public Optional<VoterGroup> improve(List<Member> region, Set<Integer> dead, Set<Integer> steady) {
+        List<Member> voters = region.stream()
+                .filter(member -> contains(member.index()))
+                .sorted(Comparator.comparing(member -> !dead.contains(member.index())))
+                .toList();
+        List<Member> candidates = region.stream()
+                .filter(member -> member.isActive() && steady.contains(member.index()) && !contains(member.index()))
+                .toList();
+        for (Member leaving : voters) {
+            long requiredZones = countZones(voters.stream()) + (dead.contains(leaving.index()) ? 0 : 1);
+            for (Member candidate : candidates) {
+                if (countZones(voters.stream().map(voter -> voter.equals(leaving) ? candidate : voter))
+                        >= requiredZones) {
+                    return Optional.of(new VoterGroup(nodes.stream()
+                            .map(node -> node == leaving.index() ? candidate.index() : node)
+                            .toList()));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static long countZones(Stream<Member> members) {
+        return members.map(Member::zone).distinct().count();
     }
 
     private static List<Integer> choose(List<Member> active, int size, List<Integer> previous, Set<Integer> dead) {

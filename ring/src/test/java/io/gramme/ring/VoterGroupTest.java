@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,6 +36,39 @@ class VoterGroupTest {
                 .containsExactly(1, 4, 5);
         VoterGroup next = VoterGroup.choose(members, ONE_REGION, List.of(1, 4, 5), Set.of(4));
         assertThat(next.nodes()).contains(1, 5).hasSize(3).doesNotContain(4);
+    }
+
+    /** Member i is in the zone at position i. Voters, dead and steady members are lists of digits. */
+    @ParameterizedTest
+    @CsvSource({
+        "aaaaa, 012, 1, 0234, 023",
+        "aaaaa, 012, 1, 024,  024",
+        "aaaaa, 012, 1, 02,   012",
+        "aaaaa, 012, 9, 0234, 012",
+        "abcabc, 012, 2, 01345, 015",
+        "abcabc, 012, 25, 0134, 012",
+        "abcabc, 013, 9, 012345, 123",
+        "abcabc, 013, 3, 01245, 012",
+        "abcabc, 013, 9, 0134, 013"
+    })
+    void exchangesADeadVoterWithoutLosingAZoneAndSpreadsAgain(
+            String zones, String voters, String dead, String steady, String expected) {
+        List<Member> members = IntStream.range(0, zones.length())
+                .mapToObj(
+                        i -> RingFixture.node(i, zones.substring(i, i + 1), 100).toMember(i))
+                .toList();
+        VoterGroup group = new VoterGroup(digits(voters));
+
+        VoterGroup improved = group.improve(members, Set.copyOf(digits(dead)), Set.copyOf(digits(steady)))
+                .orElse(group);
+
+        assertThat(improved.nodes()).isEqualTo(digits(expected));
+        assertThat(improved.improve(members, Set.copyOf(digits(dead)), Set.copyOf(digits(steady))))
+                .isEmpty();
+    }
+
+    private static List<Integer> digits(String text) {
+        return text.chars().mapToObj(Character::getNumericValue).toList();
     }
 
     @Test

@@ -198,6 +198,21 @@ public final class RingChanges {
         return nextRing(ring, ring.members().with(List.of(member.withAddresses(addresses))), Map.of(), dead);
     }
 
+    /** Changes only the voters; see {@link VoterGroup#improve}. */
+    public static ChangeResult improveVoters(Ring ring, Set<Integer> dead, Set<Integer> steady) {
+        VoterGroup voters =
+                ring.voters().improve(ring.localMembers(), dead, steady).orElse(null);
+        if (voters == null) {
+            return refused(Reason.NOTHING_TO_DO, "no exchange improves the voters of ring " + ring.epoch());
+        }
+        ChangeResult change = nextRing(ring, ring.members(), Map.of(), Set.of());
+        if (!(change instanceof ChangeResult.Changed changed)) {
+            return change;
+        }
+        Ring next = changed.next();
+        return new ChangeResult.Changed(next.with(next.epoch(), next.members(), next.regions(), voters));
+    }
+
     /** Raises the feature level. The caller must check that all members support it. */
     public static ChangeResult raiseFeatureLevel(Ring ring, FeatureLevel level, Set<Integer> dead) {
         if (level.number() <= ring.level().number()) {
