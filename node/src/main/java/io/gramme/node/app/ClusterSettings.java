@@ -101,7 +101,11 @@ final class ClusterSettings {
                 config.node().zone(),
                 weight,
                 advertised,
-                supportedLevel);
+                supportedLevel,
+                config.node()
+                        .replaceAfter()
+                        .map(delay -> (int) delay.toSeconds())
+                        .orElse(0));
     }
 
     /** Returns the initial members and the number required for bootstrap. */

@@ -136,7 +136,15 @@ public final class Node {
                 config,
                 ports,
                 new RebalancerWiring.Dependencies(
-                        identity, membership, publisher, rings, transport, hooks.budget(), disk.savedRoles()),
+                        identity,
+                        membership,
+                        publisher,
+                        rings,
+                        transport,
+                        hooks.budget(),
+                        disk.savedRoles(),
+                        events,
+                        audit),
                 shards.all());
         this.regions = RegionWiring.node(config, this, shared, disk.lagReports());
         connectListeners();

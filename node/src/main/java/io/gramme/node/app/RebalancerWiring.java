@@ -1,9 +1,13 @@
 package io.gramme.node.app;
 
+import io.gramme.node.api.audit.AuditLog;
+import io.gramme.node.api.http.audit.AuditEvent;
+import io.gramme.node.api.http.audit.AuditTrail;
 import io.gramme.node.base.background.Background;
 import io.gramme.node.base.background.BackgroundBudget;
 import io.gramme.node.base.config.GrammeConfig;
 import io.gramme.node.base.runtime.Files;
+import io.gramme.node.cluster.membership.ClusterEvents;
 import io.gramme.node.cluster.membership.ClusterViewPublisher;
 import io.gramme.node.cluster.membership.LocalIdentity;
 import io.gramme.node.cluster.membership.Membership;
@@ -35,7 +39,9 @@ final class RebalancerWiring {
             RingService rings,
             NodeTransport transport,
             BackgroundBudget budget,
-            SavedOwnerships savedRoles) {}
+            SavedOwnerships savedRoles,
+            ClusterEvents events,
+            AuditLog audit) {}
 
     /** Creates the rebalancer and registers its handlers. */
     static Rebalancer create(GrammeConfig config, NodePorts ports, Dependencies dependencies, List<NodeShard> shards) {
@@ -56,7 +62,10 @@ final class RebalancerWiring {
                 dependencies.budget()::state,
                 ports.supportedLevel(),
                 config.upgrade().auto(),
-                ports.adminWorker());
+                ports.adminWorker(),
+                dependencies.events(),
+                (action, outcome, reason) -> new AuditTrail(dependencies.audit(), config.node()::name, ports.clock())
+                        .add(new AuditEvent("self-healing", "this machine", action, outcome, reason, "")));
         Rebalancer rebalancer = new Rebalancer(nodePorts, parts);
         dependencies.publisher().onRingOffered(dependencies.rings()::onDeltaOffered);
         for (int i = 0; i < shards.size(); i++) {

@@ -18,9 +18,6 @@ import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.base.runtime.sim.DiskLatency;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.cluster.transport.Message;
-import io.gramme.node.cluster.transport.MessageCodec;
-import io.gramme.node.cluster.transport.MessageCodec.MalformedMessage;
-import io.gramme.node.cluster.transport.kryo.KryoCodec;
 import io.gramme.node.replication.snapshot.SnapshotMerger;
 import io.gramme.node.replication.snapshot.Snapshots;
 import io.gramme.ring.FeatureLevel;
@@ -91,7 +88,7 @@ public final class SimNodes {
         spec.with("storage.segment", "1MiB");
         settings.forEach(spec::with);
         spec.shards = Integer.parseInt(settings.getOrDefault("node.shards", "1"));
-        spec.codec = () -> new InterceptedCodec(node);
+        spec.codec = () -> new InterceptedCodec(message -> interceptor.onSend(node, message));
         specs.add(spec);
         return node;
     }
@@ -107,30 +104,6 @@ public final class SimNodes {
     /** Returns a node's latest process. */
     SimCluster.Process process(int node) {
         return started.get(node).process();
-    }
-
-    private final class InterceptedCodec implements MessageCodec {
-        private final MessageCodec codec = new KryoCodec();
-        private final int node;
-
-        InterceptedCodec(int node) {
-            this.node = node;
-        }
-
-        @Override
-        public int encodeToBuffer(Message message) {
-            return codec.encodeToBuffer(interceptor.onSend(node, message));
-        }
-
-        @Override
-        public byte[] buffer() {
-            return codec.buffer();
-        }
-
-        @Override
-        public Message decode(byte[] bytes, int offset, int length) throws MalformedMessage {
-            return codec.decode(bytes, offset, length);
-        }
     }
 
     /** Replaces the interceptor of all nodes. */

@@ -75,7 +75,8 @@ final class ConfigBuilder {
                 values.get(Schema.ZONE),
                 values.get(Schema.WEIGHT),
                 values.get(Schema.DATA_DIR),
-                values.get(Schema.SHARDS));
+                values.get(Schema.SHARDS),
+                values.get(Schema.REPLACE_AFTER));
     }
 
     private Listen listen() {

@@ -3,6 +3,7 @@ package io.gramme.node.base.config;
 import io.gramme.node.base.config.GrammeConfig.Sync;
 import io.gramme.node.base.config.GrammeConfig.TlsMode;
 import io.gramme.node.base.config.GrammeConfig.TraceExporter;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +16,8 @@ final class CrossChecks {
 
     /** Gossip carries the region and the zone in one text of at most 63 characters, with a separator. */
     private static final int MAX_REGION_AND_ZONE_LENGTH = 62;
+
+    private static final Duration MIN_REPLACE_AFTER = Duration.ofMinutes(10);
 
     private final Values values;
     private final boolean hasTokens;
@@ -39,6 +42,7 @@ final class CrossChecks {
         checkExposure();
         checkTraces();
         checkEmulation();
+        checkReplacementDelay();
         checkObsoleteSettings();
         return List.copyOf(warnings);
     }
@@ -62,6 +66,15 @@ final class CrossChecks {
             values.reject(
                     Schema.REGIONS_EMULATION,
                     "is only for a cluster on one machine; remove it, or set listen.peer to a loopback address");
+        }
+    }
+
+    /** A short delay would replace a machine during its reboot, so it is only for trials on one machine. */
+    private void checkReplacementDelay() {
+        if (values.isValid(Schema.REPLACE_AFTER, Schema.LISTEN_PEER)
+                && values.get(Schema.REPLACE_AFTER).orElse(MIN_REPLACE_AFTER).compareTo(MIN_REPLACE_AFTER) < 0
+                && !values.get(Schema.LISTEN_PEER).isLoopback()) {
+            values.reject(Schema.REPLACE_AFTER, "must be at least 10m, unless listen.peer is a loopback address");
         }
     }
 

@@ -58,8 +58,16 @@ public record GrammeConfig(
      *
      * @param region the region that the node bootstraps or joins; empty for the cluster's only region
      * @param shards the number of event loops, a power of two; empty to derive it from the number of cores
+     * @param replaceAfter how long a member must be down before this node, as a spare, replaces it; empty for never
      */
-    public record Node(String name, String region, String zone, double weight, String dataDir, OptionalInt shards) {}
+    public record Node(
+            String name,
+            String region,
+            String zone,
+            double weight,
+            String dataDir,
+            OptionalInt shards,
+            Optional<Duration> replaceAfter) {}
 
     /**
      * The node's listeners.

@@ -91,6 +91,13 @@ final class Schema {
             "Failure domain. A partition's owners are placed in different zones if there are enough.");
     static final Setting<Double> WEIGHT = add(
             "node.weight", ValueTypes.decimal("0.01", "100"), "1.0", "Share of partitions, relative to other nodes.");
+    static final Setting<Optional<Duration>> REPLACE_AFTER = add(
+            "node.replaceAfter",
+            ValueTypes.durationOrOff("1s", "30d"),
+            "off",
+            "Makes a node that has not joined the ring a spare, which replaces a member that has been down for this"
+                    + " long. `30m` is recommended; less than `10m` needs a loopback `listen.peer`. Writes that only"
+                    + " the replaced member holds, as with `w=1`, are lost.");
     static final Setting<String> DATA_DIR = add(
             "node.dataDir",
             ValueTypes.path(),

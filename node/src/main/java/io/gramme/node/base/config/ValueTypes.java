@@ -32,6 +32,16 @@ final class ValueTypes {
         return new ValueType<>(expected, text -> Duration.ofMillis(inRange(Units.parseMillis(text), from, to)));
     }
 
+    /** Also accepts {@code false}, because YAML 1.1 tools rewrite {@code off} to it. */
+    static ValueType<Optional<Duration>> durationOrOff(String min, String max) {
+        ValueType<Duration> duration = duration(min, max);
+        return new ValueType<>(
+                "off, or " + duration.expected(),
+                text -> text.matches("(?i)|off|false")
+                        ? Optional.empty()
+                        : Optional.of(duration.parser().apply(text)));
+    }
+
     static ValueType<Long> size(String min, String max) {
         long from = Units.bytes(min);
         long to = Units.bytes(max);

@@ -125,7 +125,7 @@ final class AnnouncedState {
                 location.zoneText(),
                 nodeProfile.weight(),
                 version,
-                nodeProfile.supportedLevel().featureBits(),
+                AnnouncedFeatures.bitsOf(nodeProfile),
                 Condition.flags(publisher.writeBlocks())
                         | conditions
                         | location.flags()

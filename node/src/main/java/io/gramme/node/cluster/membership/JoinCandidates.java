@@ -47,7 +47,7 @@ public final class JoinCandidates {
                                         >= ring.level().number()));
     }
 
-    private static JoiningNode joiningNode(MemberView member) {
+    static JoiningNode joiningNode(MemberView member) {
         AnnouncedLocation location = AnnouncedLocation.of(member.meta());
         return new JoiningNode(
                 Membership.idOf(member),

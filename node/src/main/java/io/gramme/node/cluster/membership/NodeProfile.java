@@ -13,6 +13,7 @@ import io.gramme.ring.FeatureLevel;
  * @param weight the node's relative share of the partitions, 1..65535
  * @param addresses the advertised addresses
  * @param supportedLevel the highest feature level that this release supports
+ * @param replaceAfterSeconds the delay with which the node is a spare until it joins the ring; 0 if it is none
  */
 public record NodeProfile(
         String cluster,
@@ -21,4 +22,5 @@ public record NodeProfile(
         String zone,
         int weight,
         Addresses addresses,
-        FeatureLevel supportedLevel) {}
+        FeatureLevel supportedLevel,
+        int replaceAfterSeconds) {}

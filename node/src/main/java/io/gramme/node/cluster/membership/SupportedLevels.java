@@ -1,7 +1,6 @@
 package io.gramme.node.cluster.membership;
 
 import io.gramme.gossip.MemberView;
-import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Member;
 import io.gramme.ring.MemberState;
 import io.gramme.ring.Ring;
@@ -53,6 +52,6 @@ public final class SupportedLevels {
     }
 
     static int levelOf(MemberView node) {
-        return FeatureLevel.fromFeatureBits(node.meta().features());
+        return AnnouncedFeatures.of(node.meta()).level();
     }
 }

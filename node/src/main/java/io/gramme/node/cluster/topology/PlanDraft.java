@@ -22,6 +22,9 @@ import java.util.stream.IntStream;
 
 /** The result of planning a list of edits. The methods are pure and slow for large rings, so they run on a worker. */
 sealed interface PlanDraft {
+    /** The number of used node indices from which a plan that adds a node carries a warning. */
+    int INDEX_WARNING_THRESHOLD = 3_000;
+
     /** The edits cannot be applied. */
     record Invalid(Refusal refusal) implements PlanDraft {}
 
@@ -45,9 +48,6 @@ sealed interface PlanDraft {
 
     /** A plan that can be committed. */
     record Valid(Plan plan, String etag, boolean needsAllowFewer) implements PlanDraft {
-        /** The number of used node indices from which a plan that adds a node carries a warning. */
-        private static final int INDEX_WARNING_THRESHOLD = 3_000;
-
         PlanView view(List<String> edits, SizeEstimates sizes) {
             boolean removesRegion =
                     RegionLossCheck.droppedBy(plan) != null || plan.region().state() == RegionState.LEAVING;

@@ -88,6 +88,11 @@ public final class PlanService {
         }
     }
 
+    /** Proposes a plan once, and leaves the staged plan as it is. */
+    void commitUnstaged(PlanDraft.Valid draft, Consumer<PlanResult> onResult) {
+        propose(new Commit(draft, onResult), 0);
+    }
+
     private record Commit(PlanDraft.Valid staged, Consumer<PlanResult> onResult) {}
 
     /** Retries on the newer ring if the proposal lost only to partition switches; any other change voids it. */

@@ -4,13 +4,17 @@ import io.gramme.node.base.background.BudgetState;
 import io.gramme.node.base.runtime.CellWriter;
 import io.gramme.node.base.runtime.DurableCell;
 import io.gramme.node.base.runtime.Worker;
+import io.gramme.node.cluster.membership.ClusterEvents;
 import io.gramme.node.cluster.membership.JoinCandidates;
 import io.gramme.node.cluster.membership.LocalIdentity;
 import io.gramme.node.cluster.topology.AddressUpdater;
 import io.gramme.node.cluster.topology.FeatureLevelService;
 import io.gramme.node.cluster.topology.PlanService;
+import io.gramme.node.cluster.topology.ReplacementStatus;
+import io.gramme.node.cluster.topology.Replacer;
 import io.gramme.node.cluster.topology.RingProposer;
 import io.gramme.node.cluster.topology.RingService;
+import io.gramme.node.cluster.topology.SelfHealing;
 import io.gramme.node.cluster.topology.StagedPlan;
 import io.gramme.node.cluster.transport.Shards;
 import io.gramme.node.replication.rebalance.OwnershipCodec.Stored;
@@ -36,6 +40,7 @@ public final class Rebalancer {
     private final PlanService plans;
     private final AddressUpdater addresses;
     private final FeatureLevelService featureLevels;
+    private final SelfHealing healing;
 
     /** The opaque partition roles read from this node's disk. */
     public static final class SavedOwnerships {
@@ -72,7 +77,9 @@ public final class Rebalancer {
             Supplier<BudgetState> budget,
             FeatureLevel supportedLevel,
             boolean autoRaise,
-            Worker planner) {}
+            Worker planner,
+            ClusterEvents events,
+            Replacer.Audit audit) {}
 
     public Rebalancer(RebalancePorts ports, Dependencies dependencies) {
         this.ports = ports;
@@ -107,6 +114,16 @@ public final class Rebalancer {
                 proposer,
                 dependencies.supportedLevel(),
                 dependencies.autoRaise());
+        this.healing = new SelfHealing(
+                ports.clock(),
+                ports.timers(),
+                proposer,
+                new Replacer.Ports(
+                        plans,
+                        dependencies.planner(),
+                        sizeCollector::collect,
+                        dependencies.events(),
+                        dependencies.audit()));
     }
 
     /** Adds the next shard and registers its handlers. Call before anything runs. */
@@ -137,12 +154,14 @@ public final class Rebalancer {
         poller.start();
         addresses.start();
         featureLevels.start();
+        healing.start();
     }
 
     public void stop() {
         poller.stop();
         addresses.stop();
         featureLevels.stop();
+        healing.stop();
     }
 
     /** Discards transfer progress, because the data directory counts as restored and may have lost copied data. */
@@ -153,6 +172,11 @@ public final class Rebalancer {
     /** Returns the current transfers to and from this node. */
     public TransferStatus transfers() {
         return meter.transfers(ports.publisher().current().ring());
+    }
+
+    /** Returns the state of automatic replacement. Thread-safe. */
+    public ReplacementStatus replacement() {
+        return healing.status();
     }
 
     /** Returns the service through which operators change the ring. */

@@ -30,7 +30,7 @@ class AnnouncedLocationTest {
         Ring ring = ((ChangeResult.Changed)
                         InitialRing.create(RingShape.of(new ClusterId(1, 2), 16, 1), members, level))
                 .next();
-        NodeProfile profile = new NodeProfile("shop", "n1", "eu", zone, 100, ADDRESSES, FeatureLevel.SUPPORTED);
+        NodeProfile profile = new NodeProfile("shop", "n1", "eu", zone, 100, ADDRESSES, FeatureLevel.SUPPORTED, 0);
         AnnouncedLocation location = AnnouncedLocation.of(profile, ring);
         return meta(location.zoneText(), location.flags());
     }

@@ -1,0 +1,45 @@
+package io.gramme.node.cluster.topology;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of automatic replacement in this node's region.
+ *
+ * @param spares the names of the live spares
+ * @param outage {@code null} while every member is up
+ */
+public record ReplacementStatus(
+        List<String> spares, @Nullable Outage outage) {
+    static final ReplacementStatus NONE = new ReplacementStatus(List.of(), null);
+
+    /** The stages of a replacement. */
+    public enum Stage {
+        /** The delay has not elapsed. */
+        COUNTING,
+        /** A brake holds. */
+        BRAKED,
+        /** The delay has elapsed, and the plan is being checked or committed. */
+        DUE,
+        /** A committed plan moves the member's partitions. */
+        MOVING
+    }
+
+    /**
+     * A member that is down; of several, the one that has been down the longest.
+     *
+     * @param spare the spare that would replace it; empty if none is chosen
+     * @param remainingMillis the rest of the delay while counting; otherwise 0
+     * @param overdue whether the member has been down for longer than the delay, and no plan restores its copies
+     * @param text one sentence for operators
+     */
+    public record Outage(
+            String member,
+            String spare,
+            Stage stage,
+            Brake.@Nullable Kind brake,
+            long downMillis,
+            long remainingMillis,
+            boolean overdue,
+            String text) {}
+}
