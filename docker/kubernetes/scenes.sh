@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154 # the calling script sets the shared variables
 # The scenes of the Kubernetes check, which follow docs/how-to/run-on-kubernetes.md. Each scene leaves a healthy release
-# of three pods, so they can run in any order.
+# of three pods, or none, so they can run in any order.
 
 # The last release whose chart issued a certificate that OpenSSL rejects.
 readonly OLD_RELEASE=0.3.0
@@ -149,6 +149,22 @@ replace_disk() {
 scene_lost_disk() {
   require_release
   under_load "a lost disk blocks evictions and upgrades until the node is replaced" replace_disk
+}
+
+lose_disk_and_wait() {
+  quietly kubectl delete pvc data-shop-gramme-1 --wait=false
+  quietly kubectl delete pod shop-gramme-1
+  await 600 find_replacement
+  quietly kubectl wait --for condition=Ready pod/shop-gramme-1 --timeout 15m
+  await_rollout
+  await 120 members 3
+  await 60 evict shop-gramme-2
+}
+
+scene_self_healing() {
+  install "$CHART" --set replaceAfter=10m
+  under_load "a pod with a deleted volume returns to the ring by itself" lose_disk_and_wait
+  uninstall
 }
 
 # Local volumes do not grow, so this covers the claims and the StatefulSet.

@@ -11,6 +11,9 @@ image:
 replicas: 3
 # Number of initial members, which bootstrap the cluster. Do not change it after installation.
 founders: 3
+# A pod that returns with an empty volume replaces its former self after this time, and a pod that has not joined the
+# ring replaces a dead member of its zone. At least 10m; 30m is recommended. If empty, every replacement needs a plan.
+replaceAfter: ""
 
 # For a cluster in several regions, install one release in each. The releases need different names.
 region:

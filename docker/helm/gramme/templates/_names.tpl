@@ -107,6 +107,9 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- with dig "name" "" (.Values.region | default dict) -}}
 {{- $_ := set $own.node "region" (toString .) -}}
 {{- end -}}
+{{- with .Values.replaceAfter -}}
+{{- $_ := set $own.node "replaceAfter" (toString .) -}}
+{{- end -}}
 {{- with include "gramme.join" . -}}
 {{- $join := fromJson . -}}
 {{- $_ := set $own.cluster "name" $join.clusterName -}}

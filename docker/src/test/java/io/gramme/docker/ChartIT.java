@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.HashMap;
@@ -123,10 +124,11 @@ class ChartIT {
 
     @Test
     void nodesAcceptTheSettingsAndTheCertificates() {
-        Chart chart = Chart.with(Map.of("settings.limits.maxValue", "4MiB"));
+        Chart chart = Chart.with(Map.of("settings.limits.maxValue", "4MiB", "replaceAfter", "30m"));
         GrammeConfig thirdPod = loadConfig(chart, 2);
 
         assertThat(thirdPod.node().name()).isEqualTo(NAME + "-2");
+        assertThat(thirdPod.node().replaceAfter()).contains(Duration.ofMinutes(30));
         assertThat(thirdPod.limits().maxValueBytes()).isEqualTo(4 << 20);
         assertThat(thirdPod.cluster().seeds())
                 .hasSize(3)

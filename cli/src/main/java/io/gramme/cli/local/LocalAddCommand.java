@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Starts an additional node in a local cluster. The node joins the ring only through a plan. */
@@ -32,6 +33,9 @@ final class LocalAddCommand implements Callable<Integer> {
     @Nullable
     String region;
 
+    @Mixin
+    SpareOption spare = new SpareOption();
+
     LocalAddCommand(CliContext cli, LocalCommand local) {
         this.cli = cli;
         this.local = local;
@@ -42,7 +46,7 @@ final class LocalAddCommand implements Callable<Integer> {
         LocalCluster cluster = local.requireCluster();
         List<String> regions = LocalRegions.of(local.directory).names(cluster.nodes());
         String regionName = chooseRegion(regions);
-        LocalCluster expanded = LocalCluster.addNode(local.directory, cluster, regionName);
+        LocalCluster expanded = LocalCluster.addNode(local.directory, cluster, regionName, spare.delayFor(true));
         LocalNode added = expanded.nodes().get(expanded.nodes().size() - 1);
         expanded.start(added);
         NodeHttp http = new NodeHttp(Duration.ofSeconds(2), cli.target().credentials());
@@ -54,6 +58,10 @@ final class LocalAddCommand implements Callable<Integer> {
         cli.console()
                 .reportSuccess(added.name() + " is ready at " + added.dataUri() + "; it has not joined the ring yet");
         String endpointOption = local.endpointOption(expanded);
+        if (spare.isSet()) {
+            cli.console().suggestNext("gramme cluster status" + endpointOption + " shows it as a spare");
+            return ExitCodes.OK;
+        }
         String edit = regionName.isEmpty() || regions.contains(regionName)
                 ? "join " + added.name()
                 : "region add " + regionName + " --n 1";

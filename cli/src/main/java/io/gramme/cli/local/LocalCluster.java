@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster of node processes on this machine. Its directory holds {@code cluster.properties} and one subdirectory per
@@ -91,7 +92,12 @@ public final class LocalCluster {
         int nodesPerRegion = count / Math.max(1, regions.size());
         for (LocalNode node : cluster.nodes) {
             String region = regions.isEmpty() ? "" : regions.get((node.number() - 1) / nodesPerRegion);
-            LocalNodeFile.create(node, cluster.nodes, Math.min(3, nodesPerRegion), region, !regions.isEmpty());
+            LocalNodeFile.create(
+                    node,
+                    cluster.nodes,
+                    Math.min(3, nodesPerRegion),
+                    LocalNodeFile.entry("region", region),
+                    !regions.isEmpty());
             if (!regions.isEmpty()) {
                 wan.assign(node, region);
             }
@@ -113,7 +119,8 @@ public final class LocalCluster {
     }
 
     /** Adds the directory and configuration file of one more node, in a region or none, without starting it. */
-    static LocalCluster addNode(Path directory, LocalCluster existing, String region) throws IOException {
+    static LocalCluster addNode(Path directory, LocalCluster existing, String region, @Nullable String replaceAfter)
+            throws IOException {
         Properties properties = readProperties(directory).orElseGet(Properties::new);
         int count = existing.nodes.size() + 1;
         int basePort = Integer.parseInt(properties.getProperty("basePort"));
@@ -125,7 +132,8 @@ public final class LocalCluster {
         LocalCluster expanded = new LocalCluster(existing.directory, count, existing.initialMembers, basePort);
         LocalNode added = expanded.nodes.get(count - 1);
         LocalRegions wan = LocalRegions.of(directory);
-        LocalNodeFile.create(added, existing.nodes, Integer.parseInt(replicas), region, !wan.isEmpty());
+        String settings = LocalNodeFile.entry("region", region) + LocalNodeFile.entry("replaceAfter", replaceAfter);
+        LocalNodeFile.create(added, existing.nodes, Integer.parseInt(replicas), settings, !wan.isEmpty());
         if (!wan.isEmpty()) {
             wan.assign(added, region);
         }

@@ -10,6 +10,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the {@code gramme.yaml} of a local node. The data directory is an absolute path, so that the node can be
@@ -26,10 +27,10 @@ final class LocalNodeFile {
      * Writes the file of a new node.
      *
      * @param seeds the nodes that it contacts to discover the cluster
-     * @param region the node's region, or empty
+     * @param nodeSettings further entries of the section {@code node}, each followed by a comma
      * @param emulated whether the cluster has an emulated network between its regions
      */
-    static void create(LocalNode node, List<LocalNode> seeds, int replicas, String region, boolean emulated)
+    static void create(LocalNode node, List<LocalNode> seeds, int replicas, String nodeSettings, boolean emulated)
             throws IOException {
         List<String> addresses =
                 seeds.stream().map(seed -> '"' + seed.address(2) + '"').toList();
@@ -43,13 +44,18 @@ final class LocalNodeFile {
                         String.join(", ", addresses),
                         seeds.size(),
                         node.name(),
-                        region.isEmpty() ? "" : "region: \"" + region + "\", ",
+                        nodeSettings,
                         quoted(localDataDir(node)),
                         node.address(0),
                         node.address(1),
                         node.address(2),
                         replicas,
                         emulated ? "regions: {emulation: ../../" + LocalRegions.FILE_NAME + "}\n" : ""));
+    }
+
+    /** Returns an entry for {@link #create}, or nothing for an empty value. */
+    static String entry(String name, @Nullable String value) {
+        return value == null || value.isEmpty() ? "" : name + ": \"" + value + "\", ";
     }
 
     /**

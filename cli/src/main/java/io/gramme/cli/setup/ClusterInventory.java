@@ -34,9 +34,19 @@ final class ClusterInventory {
 
     private static final int SECRET_BYTES = 32;
     private static final int LETTERS = 26;
+    private static final String DELAY_SUFFIX = ".replaceAfter";
 
-    /** @param region empty if none is configured */
-    record Machine(String host, String zone, String region) {
+    /**
+     * One machine.
+     *
+     * @param region empty if none is configured
+     * @param replaceAfter the delay of a spare; empty for other machines
+     */
+    record Machine(String host, String zone, String region, String replaceAfter) {
+        Machine(String host, String zone, String region) {
+            this(host, zone, region, "");
+        }
+
         Machine(String host, String zone) {
             this(host, zone, "");
         }
@@ -105,7 +115,11 @@ final class ClusterInventory {
         List<Machine> machines = new ArrayList<>();
         for (int i = 1; properties.getProperty("n" + i) != null; i++) {
             String[] fields = properties.getProperty("n" + i).split(" ", 3);
-            machines.add(new Machine(fields[0], fields[1], fields.length > 2 ? fields[2] : ""));
+            machines.add(new Machine(
+                    fields[0],
+                    fields[1],
+                    fields.length > 2 ? fields[2] : "",
+                    properties.getProperty("n" + i + DELAY_SUFFIX, "")));
         }
         return machines;
     }
@@ -145,6 +159,9 @@ final class ClusterInventory {
                     "n" + (i + 1),
                     String.join(" ", machine.host(), machine.zone(), machine.region())
                             .strip());
+            if (!machine.replaceAfter().isEmpty()) {
+                properties.setProperty("n" + (i + 1) + DELAY_SUFFIX, machine.replaceAfter());
+            }
         }
         CliDirectory.write(
                 dir.resolve(FILE_NAME),
@@ -171,7 +188,8 @@ final class ClusterInventory {
                         new Machine(
                                 host,
                                 zone == null ? existing.zone() : zone,
-                                region == null ? existing.region() : region));
+                                region == null ? existing.region() : region,
+                                existing.replaceAfter()));
                 return i;
             }
         }
@@ -181,6 +199,27 @@ final class ClusterInventory {
                 .count();
         machines.add(new Machine(host, zone == null ? defaultZone((int) machinesInRegion) : zone, chosenRegion));
         return machines.size() - 1;
+    }
+
+    /** @throws CommandFailure if the machine is alone in its zone, and so could replace no member */
+    void makeSpare(int number, String delay) {
+        Machine spare = machines.get(number);
+        List<String> zones = machines.stream()
+                .filter(each -> each.region().equals(spare.region()))
+                .filter(each -> !each.equals(spare) || cluster.initialMembers().contains(each.host()))
+                .map(Machine::zone)
+                .distinct()
+                .toList();
+        if (!zones.contains(spare.zone())) {
+            throw CommandFailure.usage(
+                    "a spare replaces only members of its zone, but zone " + spare.zone() + " has none",
+                    "use --add " + spare.host() + "=ZONE with one of the zones " + String.join(", ", zones));
+        }
+        machines.set(number, new Machine(spare.host(), spare.zone(), spare.region(), delay));
+    }
+
+    String replaceAfter(int number) {
+        return machines.get(number).replaceAfter();
     }
 
     private String onlyRegion(String host) {

@@ -5,6 +5,7 @@ import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.command.RegionNames;
 import io.gramme.cli.local.LocalPorts;
+import io.gramme.cli.local.SpareOption;
 import io.gramme.cli.local.ThisMachine;
 import io.gramme.cli.setup.ClusterInventory.Machine;
 import java.io.IOException;
@@ -69,6 +70,9 @@ public final class InitCommand implements Callable<Integer> {
     String region;
 
     @Mixin
+    SpareOption spare = new SpareOption();
+
+    @Mixin
     InstallOptions install = new InstallOptions();
 
     public InitCommand(CliContext cli) {
@@ -81,6 +85,11 @@ public final class InitCommand implements Callable<Integer> {
         region = region == null ? null : RegionNames.parse(region);
         if (addedMachine != null) {
             return add(addedMachine);
+        }
+        if (spare.isSet()) {
+            throw CommandFailure.usage(
+                    "--replace-after applies only to an added machine",
+                    "create the cluster, then run gramme init --add HOST=ZONE --replace-after TIME");
         }
         InstalledNode existing = InstalledNode.load(install.directory).orElse(null);
         if (existing != null && !install.force) {
@@ -267,6 +276,10 @@ public final class InitCommand implements Callable<Integer> {
         }
         int number =
                 inventory.add(host, equalsIndex < 0 ? null : parseZone(argument.substring(equalsIndex + 1)), region);
+        String delay = spare.delayFor(ThisMachine.isLoopback(host));
+        if (delay != null) {
+            inventory.makeSpare(number, delay);
+        }
         inventory.save(install.directory);
         new JoinInvitations(cli, node, inventory).print(List.of(number));
         return ExitCodes.OK;

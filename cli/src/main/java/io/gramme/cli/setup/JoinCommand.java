@@ -114,8 +114,9 @@ public final class JoinCommand implements Callable<Integer> {
                 differences.add(SharedSettings.settingOf(name));
             }
         });
-        Map<String, JsonNode> settings =
-                SharedSettings.of(existing, setup.cluster(), List.of()).settings();
+        Map<String, JsonNode> settings = SharedSettings.of(existing, setup.cluster(), List.of())
+                .withReplaceAfter(existing.setting("node", "replaceAfter"))
+                .settings();
         setup.shared().settings().forEach((key, value) -> {
             if (!value.equals(settings.get(key))) {
                 differences.add(key);

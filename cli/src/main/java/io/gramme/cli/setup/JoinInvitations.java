@@ -39,7 +39,8 @@ final class JoinInvitations {
         SharedSettings shared = SharedSettings.of(node, inventory.cluster(), settingsOutsideTheFile());
         StringBuilder text = new StringBuilder();
         for (int number : machineNumbers) {
-            NodeSetup setup = inventory.createSetup(number).with(shared);
+            NodeSetup setup =
+                    inventory.createSetup(number).with(shared.withReplaceAfter(inventory.replaceAfter(number)));
             String code = JoinCode.encode(setup);
             ObjectNode join = joins.addObject()
                     .put("node", setup.name())

@@ -136,7 +136,7 @@ final class NodeInstaller {
             cli.console().note("\n" + status.waitingNote());
             return null;
         }
-        if (!status.needsPlan()) {
+        if (!status.needsPlan() || !node.setting("node", "replaceAfter").isEmpty()) {
             return "gramme cluster status";
         }
         String region = node.setting("node", "region").toLowerCase(Locale.ROOT);

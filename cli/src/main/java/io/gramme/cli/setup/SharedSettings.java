@@ -3,6 +3,7 @@ package io.gramme.cli.setup;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.gramme.cli.local.SpareOption;
 import io.gramme.cli.local.ThisMachine;
 import io.gramme.cli.output.Json;
 import java.io.IOException;
@@ -91,6 +92,15 @@ record SharedSettings(SortedMap<String, JsonNode> settings, SortedMap<String, St
         return new SharedSettings(settings, files, omitted);
     }
 
+    /** Adds the delay of a spare, unless it is empty. It travels with these settings, but is not a copied one. */
+    SharedSettings withReplaceAfter(String delay) {
+        SortedMap<String, JsonNode> all = new TreeMap<>(settings);
+        if (!delay.isEmpty()) {
+            all.put(SpareOption.SETTING, new TextNode(delay));
+        }
+        return new SharedSettings(all, files, omitted);
+    }
+
     boolean isEmpty() {
         return settings.isEmpty() && files.isEmpty() && omitted.isEmpty();
     }
@@ -99,6 +109,7 @@ record SharedSettings(SortedMap<String, JsonNode> settings, SortedMap<String, St
     List<String> names() {
         List<String> names = new ArrayList<>(settings.keySet());
         files.keySet().forEach(file -> names.add(settingOf(file)));
+        names.remove(SpareOption.SETTING);
         names.sort(null);
         return names;
     }

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -205,6 +206,27 @@ class InitIT {
         assertThat(Json.read(moved.out()).path("machines").path(0).path("zone").asText())
                 .isEqualTo("cellar");
         assertThat(runOn(2, "init", "--add", "127.0.0.5").err()).contains("no cluster was initialized in");
+    }
+
+    @Test
+    void anAddedSpareKeepsItsDelayAndNeedsAZoneWithMembers() throws IOException {
+        init();
+        assertThat(runOn(1, "init", "--add", "127.0.0.4", "--replace-after", "30m")
+                        .err())
+                .contains("zone d has none", "one of the zones a, b, c");
+        assertThat(runOn(1, "init", "--add", "127.0.0.4=b", "--replace-after", "31d")
+                        .err())
+                .contains("from 1s to 30d");
+        assertThat(runOn(1, "init", "--replace-after", "30m").err()).contains("only to an added machine");
+        assertThat(runOn(1, "init", "--add", "127.0.0.4=b", "--replace-after", "30 M")
+                        .code())
+                .isZero();
+
+        String code = codeFor("127.0.0.4");
+
+        assertThat(runOn(4, "join", code, "--no-start").err()).doesNotContain("copied from");
+        assertThat(configuration(4).config().node().replaceAfter()).contains(Duration.ofMinutes(30));
+        assertThat(runOn(4, "join", code, "--no-start").code()).isZero();
     }
 
     @Test
