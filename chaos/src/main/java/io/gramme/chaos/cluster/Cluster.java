@@ -175,6 +175,11 @@ public final class Cluster {
         hosts.forEach(host -> host.configure(key, value));
     }
 
+    /** Changes a setting of one machine, effective from its next start. */
+    public void configure(int number, String key, String value) {
+        hosts.get(number).configure(key, value);
+    }
+
     /** Sets the tap that observes every message sent from now on. */
     public void tapMessages(MessageTap newTap) {
         messageTap = newTap;

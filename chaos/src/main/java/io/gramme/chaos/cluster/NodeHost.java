@@ -80,7 +80,10 @@ final class NodeHost implements NodeProgram<RunningNode> {
         Map<String, String> flags = new HashMap<>(shape.flags());
         flags.put("node.name", ClusterShape.name(machine));
         flags.put("cluster.seeds", seeds);
-        flags.put("listen.peer", ClusterShape.name(machine) + ":" + PORT);
+        if (!flags.containsKey("node.replaceAfter")) {
+            // A short delay needs the default, a loopback address. The simulated transport has its own address.
+            flags.put("listen.peer", ClusterShape.name(machine) + ":" + PORT);
+        }
         flags.put("listen.insecure", "true");
         String region = shape.topology().regionOf(machine);
         if (shape.hasRegions() && (machine >= shape.nodes() || !region.equals(Region.DEFAULT_NAME))) {

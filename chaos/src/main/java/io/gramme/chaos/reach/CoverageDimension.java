@@ -37,6 +37,7 @@ public enum CoverageDimension {
     INTERVAL_FSYNC,
     UPGRADE(CoverageEvent.LEVEL_RAISED),
     MOVES(CoverageEvent.PARTITION_SWITCHED),
+    SPARES(CoverageEvent.SPARE_TOOK_OVER),
     REPLICAS_CHANGE(CoverageEvent.REPLICAS_CHANGED),
     HOME_CHANGE(CoverageEvent.HOME_CHANGED),
     REGION_ADDITION(CoverageEvent.REGION_ADDED),

@@ -45,6 +45,8 @@ public enum CoverageEvent {
     MOVE_REPLACED("a move was cancelled or retargeted"),
     MOVES_CANCELLED("an operator cancelled moves"),
     MEMBER_REMOVED("a member was removed from the ring"),
+    SPARE_TOOK_OVER("a spare replaced a member without an operator"),
+    HEALTH_CHECKED("a node reported full quorums during a lasting fault, and its requests succeeded"),
     LEVEL_RAISED("the feature level rose after an upgrade"),
     DIED_IN_MID_MOVE("a process died during a move"),
     GENERATION_RAISED("a node raised its generation"),

@@ -95,6 +95,10 @@ public enum Action {
     CLONE_ENDS(true),
     /** A bit flips in synced data. */
     BIT_FLIP(true),
+    /** The machine loses power while a spare runs, or loses its disk and returns as a spare itself. */
+    SPARE_OFFERED(true),
+    /** The machine returns, and the spare's offer ends. */
+    SPARE_WITHDRAWN(true),
     /** Clients write large values to one key at once, which merge into a record near or beyond the storage limit. */
     WRITE_BURST(true),
     /** All disks become small, and a client writes until they are full. */
@@ -174,7 +178,7 @@ public enum Action {
 
     /** Whether this changes the replica sets or the regions. */
     boolean changesRing() {
-        return this == RING_CHANGE || compareTo(REGION_LOSS) >= 0;
+        return this == RING_CHANGE || this == SPARE_OFFERED || compareTo(REGION_LOSS) >= 0;
     }
 
     /** Whether this may stop, slow or disconnect nodes within a region. */

@@ -95,6 +95,16 @@ final class LivenessCheck {
         requireSuccess(probes);
     }
 
+    /** Writes and reads every partition of a bucket without settings at one node, twice if need be. Returns the failures. */
+    List<String> probeDefaults(int machine) {
+        List<Probe> probes = new ArrayList<>();
+        addProbes("health", List.of(machine), probes);
+        return runProbes(List.copyOf(runProbes(probes).keySet())).entrySet().stream()
+                .map(failed -> failed.getKey().description + " fails: "
+                        + failed.getValue().result())
+                .toList();
+    }
+
     private void addProbes(String bucket, List<Integer> machines, List<Probe> probes) {
         Ring ring = Objects.requireNonNull(cluster.newestRing());
         int partitions = ring.shape().partitions().count();

@@ -45,6 +45,7 @@ final class RunContext {
     final CoverageCollector coverage;
     final LimitFaults limits;
     final FullDisks fullDisks;
+    final Spares spares;
     private int deadMachine;
     private Object phase = "start";
 
@@ -62,9 +63,7 @@ final class RunContext {
         this.oracle = new Oracle(
                 Set.of(Cluster.LWW_BUCKET), new Oracle.Conditions(plan.purges(), plan.clocksAgree()), loop::nowNanos);
         this.cluster = Cluster.bootstrapped(simulation, plan.shape(), bootstrapped, metrics);
-        for (int i = 0; i < plan.spares(); i++) {
-            cluster.addMachine(metrics);
-        }
+        addEmptyMachines(metrics);
         this.faults = new FaultInjector(cluster, plan, coverage);
         this.ringMonitor = new RingMonitor(cluster, coverage);
         this.operators = new Operators(cluster, faults, coverage, plan);
@@ -103,7 +102,17 @@ final class RunContext {
         this.indexes = new IndexTraffic(this);
         this.limits = new LimitFaults(this);
         this.fullDisks = new FullDisks(this);
+        this.spares = new Spares(this);
         this.cluster.tapMessages(coverage.tap(documents.tap(new RecordTap(oracle, SdkClients::owns)), cluster));
+    }
+
+    private void addEmptyMachines(NodeMetrics metrics) {
+        for (int i = 0; i < plan.spares(); i++) {
+            cluster.addMachine(metrics);
+        }
+        if (plan.has(Action.SPARE_OFFERED)) {
+            cluster.addMachineIn(plan.shape().topology().regionOf(plan.diskFaultMachine()));
+        }
     }
 
     /** The machine that stays dead while the others heal, or -1. */

@@ -90,6 +90,10 @@ final class SafetyPhase {
             run.regionOperator.apply(step);
         } else if (step.action() == Action.RING_CHANGE) {
             run.operators.changeRing(step.randomness());
+        } else if (step.action() == Action.SPARE_OFFERED) {
+            run.spares.offer(step.randomness());
+        } else if (step.action() == Action.SPARE_WITHDRAWN) {
+            run.spares.withdraw();
         } else if (step.action() == Action.RAISE_LEVEL) {
             run.faults.delaySomeNameIndexBuilds(step.randomness());
             run.operators.raiseFeatureLevel(step.randomness());

@@ -72,7 +72,7 @@ public record SwarmPlan(
         }
         plan = SettingSteps.maybeAddTo(plan);
         plan = plan.isShort() ? BackupSteps.maybeAddTo(plan) : plan;
-        return LimitSteps.maybeAddTo(IndexSteps.maybeAddTo(plan));
+        return Spares.maybeAddTo(LimitSteps.maybeAddTo(IndexSteps.maybeAddTo(plan)));
     }
 
     /** Consumers need a region that survives. */
@@ -179,12 +179,16 @@ public record SwarmPlan(
 
     /** Whether the limits on records, messages and queues are scaled down. */
     boolean hasTightLimits() {
-        return steps.stream().anyMatch(step -> step.action() == Action.WRITE_BURST);
+        return has(Action.WRITE_BURST);
+    }
+
+    boolean has(Action action) {
+        return steps.stream().anyMatch(step -> step.action() == action);
     }
 
     /** Whether the plan includes bit rot. */
     boolean hasBitRot() {
-        return steps.stream().anyMatch(step -> step.action() == Action.BIT_FLIP);
+        return has(Action.BIT_FLIP);
     }
 
     /** Whether an operator changes the replica sets. */
@@ -194,7 +198,7 @@ public record SwarmPlan(
 
     /** Whether the plan has no clock steps. */
     boolean clocksAgree() {
-        return steps.stream().noneMatch(step -> step.action() == Action.CLOCK_STEP);
+        return !has(Action.CLOCK_STEP);
     }
 
     /** The time of the first clock step, or {@link Long#MAX_VALUE}. */
@@ -208,7 +212,7 @@ public record SwarmPlan(
 
     /** Whether the operators enable strong keys, at the latest after healing. */
     boolean hasStrongKeys() {
-        return steps.stream().anyMatch(step -> step.action() == Action.ENABLE_STRONG);
+        return has(Action.ENABLE_STRONG);
     }
 
     /** Whether every machine is always reachable from its own region. */
@@ -218,7 +222,7 @@ public record SwarmPlan(
 
     /** Whether a disk may lose data that it has synced. */
     boolean losesData() {
-        return diskFaultMachine >= 0 || steps.stream().anyMatch(step -> step.action() == Action.REGION_RESTORE);
+        return diskFaultMachine >= 0 || has(Action.REGION_RESTORE);
     }
 
     /** The initial regions that are never removed, lost or restored. */

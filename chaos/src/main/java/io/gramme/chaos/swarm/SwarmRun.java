@@ -127,7 +127,7 @@ final class SwarmRun {
 
     /** Healing restarts stopped nodes, and would hide a stop that no fault justifies. One of two clones must stop. */
     private void checkUnexpectedStops() {
-        if (plan.steps().stream().noneMatch(step -> step.action() == Action.CLONED_DISK)) {
+        if (!plan.has(Action.CLONED_DISK)) {
             cluster.machines()
                     .forEach(machine -> machine.uninjectedFaults()
                             .forEach(fault -> oracle.reportProblem(

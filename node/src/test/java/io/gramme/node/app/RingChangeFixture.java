@@ -80,6 +80,11 @@ public final class RingChangeFixture {
                 .execute(() -> process.node.shards.repair().budget().setLimit(bytesPerSecond));
     }
 
+    /** Drains a node, as {@code gramme node drain} does. */
+    public static void drain(Node node) {
+        node.control().execute(() -> node.shards.drain().drain());
+    }
+
     public static int index(Process process) {
         return process.knownRing()
                 .members()
