@@ -164,7 +164,7 @@ class BackupSequencesIT {
 
         int logged = agent.toString().length();
         Files.move(separate, key, StandardCopyOption.ATOMIC_MOVE);
-        agent.await(() -> agent.toString().substring(logged).matches("(?s).*(previous|rotated) key.*"));
+        agent.await(() -> agent.toString().substring(logged).contains("Keeping the previous key"));
         long noticedMillis = System.currentTimeMillis();
         agent.await(() ->
                 status().path("ranges").isEmpty() || status().path("complete").asLong() > noticedMillis);
@@ -190,11 +190,18 @@ class BackupSequencesIT {
             JsonNode report = Json.read(result.out());
             assertRestored(report, present());
             if (undoes) {
-                change(Stream.of(report.path("undo").asText().split(" ", -1))
-                        .skip(1)
-                        .toArray());
-                assertThat(present()).isEqualTo(before);
+                undo(List.of(report.path("undo").asText().split(" ", -1)), before);
             }
+        }
+    }
+
+    /** A short retention may have deleted the time before the restore. */
+    private void undo(List<String> command, Map<String, String> before) throws IOException {
+        long fromMillis = System.currentTimeMillis();
+        Result result = gramme(command.stream().skip(1).toArray());
+        if (!hasExpired(result, Instant.parse(command.get(command.indexOf("--at") + 1)).toEpochMilli())) {
+            record(fromMillis);
+            assertThat(present()).isEqualTo(before);
         }
     }
 
