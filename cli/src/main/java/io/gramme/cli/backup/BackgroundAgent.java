@@ -41,7 +41,7 @@ record BackgroundAgent(CliContext cli, SavedBackup saved) {
     private List<String> arguments() {
         Map<String, String> settings = saved.settings();
         List<String> arguments = new ArrayList<>(List.of("backup", "run", settings.remove(StoreOptions.LOCATION)));
-        settings.remove(StoreOptions.PROFILE);
+        StoreOptions.VARIABLES.forEach(settings::remove);
         TargetCluster target = cli.target();
         settings.put("endpoints", target.baseUris().stream().map(URI::toString).collect(Collectors.joining(",")));
         StoreOptions.put(settings, "admin", target.admin());
@@ -59,11 +59,12 @@ record BackgroundAgent(CliContext cli, SavedBackup saved) {
     }
 
     String commandLine() {
-        String profile = saved.settings().get(StoreOptions.PROFILE);
-        String prefix = profile == null
-                ? ""
-                : "env " + StoreOptions.PROFILE_VARIABLE + "=" + ShellQuoting.quoteIfNeeded(profile) + " ";
-        return prefix
+        Map<String, String> settings = saved.settings();
+        String variables = StoreOptions.VARIABLES.stream()
+                .filter(settings::containsKey)
+                .map(name -> name + "=" + ShellQuoting.quoteIfNeeded(settings.getOrDefault(name, "")) + " ")
+                .collect(Collectors.joining());
+        return (variables.isEmpty() ? "" : "env " + variables)
                 + arguments().stream().map(ShellQuoting::quoteIfNeeded).collect(Collectors.joining(" ", "gramme ", ""));
     }
 

@@ -62,7 +62,7 @@ final class StartCommand implements Callable<Integer> {
         Map<String, String> last = saved.settings();
         Map<String, String> previous = BackupOptions.savedFor(given, Stream.of(saved));
         Map<String, String> settings =
-                StoreOptions.merge(given, previous.isEmpty() ? StoreOptions.carryOver(given, last) : previous);
+                StoreOptions.merge(given, previous.isEmpty() ? last : previous);
         String location = StoreOptions.require(settings, LOCATION, "LOCATION");
         JsonNode status = source.path("backup");
         String current = BackgroundAgent.hasLiveAgent(status)

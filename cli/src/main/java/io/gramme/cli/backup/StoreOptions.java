@@ -33,11 +33,12 @@ final class StoreOptions {
     static final String CREDENTIALS = "s3-credentials";
     static final String AWS_ROLES = "aws-roles";
     static final String VIRTUAL_HOST = "s3-virtual-host";
+    private static final String REGION = "s3-region";
+    private static final String PROFILE_VARIABLE = "AWS_PROFILE";
+    private static final String REGION_VARIABLE = "AWS_REGION";
 
-    /** This setting has no option, and comes from {@link #PROFILE_VARIABLE}. */
-    static final String PROFILE = "aws-profile";
-
-    static final String PROFILE_VARIABLE = "AWS_PROFILE";
+    /** These settings have no option. They save the variable of the same name, for commands that run without it. */
+    static final List<String> VARIABLES = List.of(PROFILE_VARIABLE, REGION_VARIABLE);
 
     @Option(
             names = "--key-file",
@@ -76,7 +77,7 @@ final class StoreOptions {
     Map<String, String> given(@Nullable String location) {
         Map<String, String> settings = new TreeMap<>();
         put(settings, ENDPOINT, endpoint);
-        put(settings, "s3-region", region);
+        put(settings, REGION, region);
         put(settings, CREDENTIALS, credentials);
         put(settings, AWS_ROLES, awsRoles ? "true" : null);
         put(settings, VIRTUAL_HOST, virtualHost ? "true" : null);
@@ -98,33 +99,35 @@ final class StoreOptions {
         }
     }
 
-    /** Adds the saved settings to the given ones. */
+    /** Adds the saved settings to the given ones. Those of an S3 service, such as credentials, apply to no other store. */
     static Map<String, String> merge(Map<String, String> given, Map<String, String> saved) {
-        return merge(given, saved, CliDirectory.firstNonBlank(System.getenv(PROFILE_VARIABLE)));
+        return merge(given, saved, System.getenv());
     }
 
-    /** @param profile the section of the credentials file that the environment selects */
-    static Map<String, String> merge(Map<String, String> given, Map<String, String> saved, @Nullable String profile) {
+    static Map<String, String> merge(
+            Map<String, String> given, Map<String, String> saved, Map<String, String> environment) {
         Map<String, String> settings = new TreeMap<>(saved);
+        boolean isS3 = isS3(given.getOrDefault(LOCATION, saved.getOrDefault(LOCATION, "")));
+        if (!isS3 || namesAnotherService(given, saved)) {
+            settings.keySet().retainAll(List.of(LOCATION, KEY_FILE, KEEP, TOKEN_FILE));
+        }
         if (given.containsKey(AWS_ROLES) || given.containsKey(CREDENTIALS)) {
             settings.keySet().removeAll(List.of(AWS_ROLES, CREDENTIALS));
         }
-        if (namesAnotherService(given, saved)) {
-            settings.remove(VIRTUAL_HOST);
-        }
         settings.putAll(given);
         if (!Objects.equals(settings.get(CREDENTIALS), saved.get(CREDENTIALS))) {
-            settings.remove(PROFILE);
+            settings.remove(PROFILE_VARIABLE);
         }
-        put(settings, PROFILE, settings.containsKey(CREDENTIALS) ? profile : null);
-        return settings;
-    }
-
-    /** The saved settings that also apply to a new location: all of them, except those of another S3 service. */
-    static Map<String, String> carryOver(Map<String, String> given, Map<String, String> saved) {
-        Map<String, String> settings = new TreeMap<>(saved);
-        if (!isS3(given.getOrDefault(LOCATION, "")) || namesAnotherService(given, saved)) {
-            settings.keySet().retainAll(List.of(KEY_FILE, KEEP));
+        if (settings.containsKey(CREDENTIALS)) {
+            put(settings, PROFILE_VARIABLE, CliDirectory.firstNonBlank(environment.get(PROFILE_VARIABLE)));
+        }
+        if (settings.containsKey(REGION)) {
+            settings.remove(REGION_VARIABLE);
+        } else if (isS3) {
+            put(
+                    settings,
+                    REGION_VARIABLE,
+                    CliDirectory.firstNonBlank(environment.get(REGION_VARIABLE), environment.get("AWS_DEFAULT_REGION")));
         }
         return settings;
     }
@@ -166,10 +169,10 @@ final class StoreOptions {
         String url = settings.get(ENDPOINT);
         String file = settings.get(CREDENTIALS);
         Map<String, String> environment = new TreeMap<>(System.getenv());
-        put(environment, PROFILE_VARIABLE, settings.get(PROFILE));
+        VARIABLES.forEach(name -> put(environment, name, settings.get(name)));
         S3Settings s3 = new S3Settings(
                 url == null ? null : URI.create(url),
-                settings.get("s3-region"),
+                settings.get(REGION),
                 file == null ? null : Path.of(file),
                 settings.containsKey(AWS_ROLES),
                 settings.containsKey(VIRTUAL_HOST),

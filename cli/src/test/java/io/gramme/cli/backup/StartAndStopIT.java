@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import java.util.TreeMap;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code start}, {@code stop} and {@code status} claim, and what a second {@code start} keeps. */
@@ -165,17 +166,6 @@ class StartAndStopIT {
     }
 
     @Test
-    void theAwsProfileStaysWithItsCredentialsFile() throws IOException {
-        Map<String, String> file = Map.of("s3-credentials", "/a");
-        Map<String, String> saved = StoreOptions.merge(file, Map.of(), "prod");
-        assertThat(StoreOptions.merge(Map.of(), saved, null)).containsEntry("aws-profile", "prod");
-        assertThat(StoreOptions.merge(file, saved, null)).containsEntry("aws-profile", "prod");
-        assertThat(StoreOptions.merge(Map.of(), saved, "test")).containsEntry("aws-profile", "test");
-        assertThat(StoreOptions.merge(Map.of("s3-credentials", "/b"), saved, null))
-                .containsOnlyKeys("s3-credentials");
-    }
-
-    @Test
     void usesTheSavedAwsProfileAndGivesItToAService() throws IOException {
         assumeThat(System.getenv("AWS_PROFILE")).isNull();
         Path file = Files.writeString(dir.resolve("aws"), "[default]\naws_access_key_id=a\naws_secret_access_key=b\n");
@@ -186,16 +176,31 @@ class StartAndStopIT {
                 "http://" + cluster.node.address(),
                 "s3-credentials",
                 file.toString(),
-                "aws-profile",
-                "my prod");
+                "AWS_PROFILE",
+                "my prod",
+                "AWS_REGION",
+                "eu-west-1");
         assertThatThrownBy(() -> StoreOptions.openStore(settings, Duration.ofSeconds(1), message -> {}))
                 .hasMessageContaining("my prod");
 
         SavedBackup saved = SavedBackup.of("ours");
         saved.save(settings, List.of());
         assertThat(new BackgroundAgent(new CliContext(System.out, System.err), saved).commandLine())
-                .startsWith("env AWS_PROFILE='my prod' gramme backup run")
-                .doesNotContain("--aws-profile");
+                .startsWith("env AWS_PROFILE='my prod' AWS_REGION=eu-west-1 gramme backup run")
+                .doesNotContain("--AWS");
+    }
+
+    @Test
+    void signsRequestsForTheSavedRegion() throws IOException {
+        Path file = Files.writeString(dir.resolve("aws"), "aws_access_key_id=a\naws_secret_access_key=b\n");
+        assumeThat(System.getenv("AWS_PROFILE")).isNull();
+        Map<String, String> settings = new TreeMap<>(Map.of("location", "s3://b/p", "AWS_REGION", "saved-1"));
+        settings.put("s3-endpoint", "http://" + cluster.node.address());
+        settings.put("s3-credentials", file.toString());
+        try (ObjectStore store = StoreOptions.openStore(settings, Duration.ofMinutes(1), message -> {})) {
+            assertThatThrownBy(() -> store.get("absent")).isInstanceOf(IOException.class);
+        }
+        assertThat(cluster.requests("GET /b/p/absent").toString()).contains("/saved-1/s3/aws4_request");
     }
 
     @Test
@@ -267,16 +272,6 @@ class StartAndStopIT {
         operator.backup("start", dir.resolve("third"), "--key-file", other, "--keep", "1d", "--no-agent", "-y");
         assertExit(operator.backup("verify", "--from", operator.store), ExitCodes.ERROR, "no complete copy");
         assertExit(operator.backup("start", operator.store, "--no-agent", "-y"), ExitCodes.OK, "keep: forever");
-    }
-
-    @Test
-    void aNewLocationKeepsTheS3OptionsOnlyForTheSameService() {
-        Map<String, String> saved = Map.of("s3-endpoint", "https://a", "s3-credentials", "/a", "keep", "90d");
-        assertThat(StoreOptions.carryOver(Map.of("location", "s3://b/2"), saved))
-                .isEqualTo(saved);
-        assertThat(StoreOptions.carryOver(Map.of("location", "s3://b/2", "s3-endpoint", "https://b"), saved))
-                .containsOnlyKeys("keep");
-        assertThat(StoreOptions.carryOver(Map.of("location", "/b"), saved)).containsOnlyKeys("keep");
     }
 
     @Test
