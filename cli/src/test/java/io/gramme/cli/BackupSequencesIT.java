@@ -199,7 +199,8 @@ class BackupSequencesIT {
     private void undo(List<String> command, Map<String, String> before) throws IOException {
         long fromMillis = System.currentTimeMillis();
         Result result = gramme(command.stream().skip(1).toArray());
-        if (!hasExpired(result, Instant.parse(command.get(command.indexOf("--at") + 1)).toEpochMilli())) {
+        if (!hasExpired(
+                result, Instant.parse(command.get(command.indexOf("--at") + 1)).toEpochMilli())) {
             record(fromMillis);
             assertThat(present()).isEqualTo(before);
         }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.api.KeyName;
-import io.gramme.cli.data.ExportCommand;
 import io.gramme.cli.data.GetCommand;
+import io.gramme.cli.data.JsonNames;
 import io.gramme.cli.output.Json;
 import io.gramme.client.GrammeClient;
 import io.gramme.client.transport.RawAnswer;
@@ -190,7 +190,8 @@ final class RoundTrip {
         assertThat(page.path("cursor").asText("")).isEmpty();
         Map<String, List<StoredValue>> valuesByKey = new TreeMap<>();
         for (JsonNode listed : page.path("keys")) {
-            String key = KeyName.percentEncode(ExportCommand.bytes(listed));
+            String key =
+                    KeyName.percentEncode(JsonNames.keyOf(listed, bucket, false).key());
             RawAnswer document = send("GET", key, Map.of("Accept", GetCommand.SIBLINGS_TYPE), new byte[0]);
             List<StoredValue> values = new ArrayList<>();
             for (JsonNode sibling : Json.read(document.body()).path("siblings")) {

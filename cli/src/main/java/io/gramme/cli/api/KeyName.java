@@ -1,8 +1,10 @@
 package io.gramme.cli.api;
 
+import io.gramme.backup.format.KeyId;
 import io.gramme.cli.command.ArgumentBytes;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ShellQuoting;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +22,25 @@ public record KeyName(String bucket, String key, @Nullable String sort, boolean 
             throw CommandFailure.usage("'" + text + "' is not a valid key; use BUCKET/KEY, such as cart/alice");
         }
         return new KeyName(text.substring(0, slash), text.substring(slash + 1), null, false);
+    }
+
+    public static KeyName of(KeyId id) {
+        byte[] sort = id.sort();
+        return new KeyName(text(id.bucket()), text(id.key()), sort == null ? null : text(sort), id.strong());
+    }
+
+    /** One part of a {@link KeyId}. */
+    public static String text(byte[] part) {
+        return ArgumentBytes.decode(ByteBuffer.wrap(part));
+    }
+
+    public KeyId toId() {
+        byte[] sortBytes = sort == null ? null : ArgumentBytes.bytes(sort);
+        return new KeyId(ArgumentBytes.bytes(bucket), ArgumentBytes.bytes(key), sortBytes, strong);
+    }
+
+    public KeyName withBucket(String other) {
+        return new KeyName(other, key, sort, strong);
     }
 
     public KeyName withSort(@Nullable String sortKey) {

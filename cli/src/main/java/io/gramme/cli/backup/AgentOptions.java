@@ -6,7 +6,6 @@ import io.gramme.backup.format.Repository;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.ConfirmationPrompt;
 import io.gramme.cli.command.CommandFailure;
-import io.gramme.cli.command.ExitCodes;
 import io.gramme.common.text.Units;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,8 +49,7 @@ final class AgentOptions {
 
     static long keepMillis(String text) {
         if (text.matches("[^a-zA-Z]+M\\s*")) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
+            throw CommandFailure.usage(
                     "--keep " + text.strip() + " could mean months or minutes",
                     "give days, such as 180d, or write minutes as min");
         }
@@ -64,8 +62,8 @@ final class AgentOptions {
         } catch (IllegalArgumentException e) {
             reason = e.getMessage();
         }
-        throw new CommandFailure(
-                ExitCodes.USAGE, "--keep " + text + " is invalid: " + reason, "give a period such as 14d, or forever");
+        throw CommandFailure.usage(
+                "--keep " + text + " is invalid: " + reason, "give a period such as 14d, or forever");
     }
 
     /**
@@ -96,8 +94,7 @@ final class AgentOptions {
 
     static void requireKeyOutside(String location, Path keyFile) throws IOException {
         if (!StoreOptions.isS3(location) && resolveLinks(keyFile).startsWith(resolveLinks(Path.of(location)))) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
+            throw CommandFailure.usage(
                     "the key file " + keyFile + " is inside the backup, where it would protect nothing",
                     "pass --key-file with a path outside " + location);
         }

@@ -32,7 +32,7 @@ record BackgroundAgent(CliContext cli, SavedBackup saved) {
 
     /** Whether, according to a status document, an agent is committing. */
     static boolean hasLiveAgent(JsonNode status) {
-        return status.path("state").asText().equals("on")
+        return BackupRoutes.isOn(status)
                 && status.hasNonNull("agent")
                 && status.path("agentSilentMillis").asLong() < TAKEOVER_MILLIS;
     }

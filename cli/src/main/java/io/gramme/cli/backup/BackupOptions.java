@@ -9,7 +9,6 @@ import io.gramme.backup.store.ObjectStore;
 import io.gramme.backup.store.StoreRefusedException;
 import io.gramme.backup.store.Stores;
 import io.gramme.cli.api.CliContext;
-import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.local.SavedBackup;
@@ -101,12 +100,7 @@ final class BackupOptions {
         Map<String, String> atAddress = savedFor(Map.of(), SavedBackup.at(cli.baseUris()));
         String cluster;
         try {
-            cluster = cli.http()
-                    .send(cli.baseUris(), CliRequest.get("/v1/ring"))
-                    .orFail()
-                    .json()
-                    .path("cluster")
-                    .asText();
+            cluster = cli.fetch("/v1/ring").path("cluster").asText();
         } catch (CommandFailure unknownCluster) {
             if (!atAddress.isEmpty()) {
                 cli.console()

@@ -71,7 +71,7 @@ final class BackupReport {
         StringBuilder out = new StringBuilder();
         line(out, "state", report.path("state").asText());
         line(out, "location", report.path("location").asText());
-        if (report.path("state").asText().equals("on")) {
+        if (BackupRoutes.isOn(report)) {
             String silence = formatSeconds(report.path("agentSilentMillis"));
             line(out, "agent", report.hasNonNull("agent") ? "reported " + silence + " ago" : "none is committing");
         }

@@ -2,10 +2,12 @@ package io.gramme.cli.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.backup.format.StoreId;
+import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.command.ShellQuoting;
+import io.gramme.cli.output.Json;
 
 /** The admin routes of backups. */
 final class BackupRoutes {
@@ -26,6 +28,24 @@ final class BackupRoutes {
                     "upgrade all nodes, then run gramme cluster upgrade");
         }
         return response.orFail();
+    }
+
+    static JsonNode fetch(AdminClient admin, String route) {
+        return require(admin.get(route)).json();
+    }
+
+    static boolean isOn(JsonNode status) {
+        return status.path("state").asText().equals("on");
+    }
+
+    /**
+     * The time until which the backup must be complete to have every write that was acknowledged before a source
+     * document. Another region's writes reach the backup through the home region.
+     */
+    static long presentMillis(JsonNode source) {
+        return source.path("time").asLong()
+                + Json.list(source.path("regionLagMillis"), JsonNode::asLong).stream()
+                        .reduce(0L, Math::max);
     }
 
     /** The location in a status document, without the id of its store. */

@@ -226,8 +226,7 @@ final class ClusterLink {
             try {
                 return fetch.apply(address);
             } catch (CommandFailure e) {
-                boolean isRefusal = e.exitCode() != ExitCodes.UNAVAILABLE && e.exitCode() != ExitCodes.TIMEOUT;
-                failure = failure == null || (isRefusal && failure.exitCode() != ExitCodes.AUTH) ? e : failure;
+                failure = failure == null || (!e.isTransient() && failure.exitCode() != ExitCodes.AUTH) ? e : failure;
             }
         }
         throw failure == null ? new CommandFailure(ExitCodes.UNAVAILABLE, "the ring has no member") : failure;

@@ -30,8 +30,7 @@ final class KeyFile {
     /** Refuses a backup's key, or the name for a new one, in the global option {@code --key}, which belongs to TLS. */
     static void requireNotInTlsOption(CliContext cli) {
         if (cli.key != null && (Files.notExists(Path.of(cli.key)) || isKey(Path.of(cli.key)))) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
+            throw CommandFailure.usage(
                     "--key takes the private key of a TLS client certificate, but names a backup's key or no file",
                     "pass the backup's key with --key-file");
         }

@@ -21,10 +21,8 @@ import io.gramme.cli.api.PrintableName;
 import io.gramme.cli.api.QueryStringBuilder;
 import io.gramme.cli.api.StrongSupport;
 import io.gramme.cli.api.TargetCluster;
-import io.gramme.cli.command.ArgumentBytes;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
-import io.gramme.cli.data.ExportCommand;
 import io.gramme.cli.data.GetCommand;
 import io.gramme.cli.data.JsonNames;
 import io.gramme.cli.data.Pager;
@@ -35,7 +33,6 @@ import io.gramme.ring.Partitions;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,31 +70,19 @@ final class LiveCluster {
                 .toList();
     }
 
-    static String text(byte[] name) {
-        return ArgumentBytes.decode(ByteBuffer.wrap(name));
-    }
-
     /** The key as it is written in a command. */
-    static String describe(KeyId key) {
-        byte[] sort = key.sort();
-        return PrintableName.escapeControls(
-                new KeyName(text(key.bucket()), text(key.key()), sort == null ? null : text(sort), key.strong())
-                        .toString());
+    static String describe(KeyName name) {
+        return PrintableName.escapeControls(name.toString());
     }
 
-    /** The key that a batch's operation, or an entry of a list, names. */
-    static KeyId keyOf(JsonNode json, String bucket, boolean strong) {
-        String sort = JsonNames.get(json, "sort");
-        return new KeyId(
-                ArgumentBytes.bytes(bucket),
-                ExportCommand.bytes(json),
-                sort == null ? null : ArgumentBytes.bytes(sort),
-                strong);
+    /** The key that a batch's operation names. */
+    static KeyName keyOf(JsonNode operation) {
+        return JsonNames.keyOf(operation, String.valueOf(JsonNames.get(operation, "bucket")), operation.has("strong"));
     }
 
     /** Returns the position of the first live owner of an operation's key among the live members. */
     int firstOwner(JsonNode operation) {
-        KeyId key = keyOf(operation, String.valueOf(JsonNames.get(operation, "bucket")), false);
+        KeyId key = keyOf(operation).toId();
         JsonNode rows = ring.path("rows");
         return rows.path(new Partitions(rows.size()).of(Key.of(key.bucket(), key.key())))
                 .valueStream()
@@ -148,7 +133,7 @@ final class LiveCluster {
 
     /** The cluster's time and the state of its backups. Fails below the feature level that restores need. */
     JsonNode source() {
-        return BackupRoutes.require(admin.get(BackupRoutes.SOURCE)).json();
+        return BackupRoutes.fetch(admin, BackupRoutes.SOURCE);
     }
 
     long timeMillis() {
@@ -251,7 +236,7 @@ final class LiveCluster {
     /** Receives a key with its siblings, context and ETag. */
     @FunctionalInterface
     interface KeyReader {
-        void accept(KeyId key, byte[] line) throws IOException;
+        void accept(KeyName key, byte[] line) throws IOException;
     }
 
     /** Lists a bucket's plain keys, items and strong keys, but no locks. Fails unless the list is complete. */
@@ -264,7 +249,7 @@ final class LiveCluster {
                     for (JsonNode entry : pager.next()) {
                         if (!strong || !GetCommand.isLock(entry.path("siblings").path(0))) {
                             reader.accept(
-                                    keyOf(entry, bucket, strong),
+                                    JsonNames.keyOf(entry, bucket, strong),
                                     Json.compact(entry).getBytes(StandardCharsets.UTF_8));
                         }
                         bar.show(++count, 0);
@@ -303,13 +288,7 @@ final class LiveCluster {
      */
     RestorePoint awaitBackup(Repository repository, String remedy) throws IOException {
         JsonNode source = source();
-        // Another region's writes reach the backup through the home region.
-        long nowMillis = source.path("time").asLong()
-                + source.path("regionLagMillis")
-                        .valueStream()
-                        .mapToLong(JsonNode::asLong)
-                        .max()
-                        .orElse(0);
+        long nowMillis = BackupRoutes.presentMillis(source);
         JsonNode status = source.path("backup");
         String state = status.path("stalled").asBoolean()
                 ? "stalled"

@@ -7,6 +7,7 @@ import io.gramme.backup.format.KeyId;
 import io.gramme.backup.format.Repository;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.DocumentSupport;
+import io.gramme.cli.api.KeyName;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.data.JsonNames;
@@ -70,11 +71,11 @@ final class LiveComparison {
                 .forEach(bucket -> buckets.add(String.valueOf(JsonNames.get(bucket, "bucket"))));
         try (ScratchTable table = new ScratchTable()) {
             new BackupSelection().download(cli.console(), repository, before, entry -> {
-                buckets.add(LiveCluster.text(entry.key().bucket()));
+                buckets.add(KeyName.text(entry.key().bucket()));
                 table.put(SAVED, entry.key(), entry.line());
             });
             for (String bucket : buckets) {
-                cluster.list(bucket, null, true, (key, line) -> table.put(LIVE, key, line));
+                cluster.list(bucket, null, true, (key, line) -> table.put(LIVE, key.toId(), line));
             }
             RestorePoint after = cluster.awaitBackup(repository, "see gramme backup status, or verify without --live");
             RestorePoint changes = after.since(before);
@@ -121,7 +122,7 @@ final class LiveComparison {
             if (different++ < MAX_REPORTED_KEYS) {
                 String kind =
                         saved.isEmpty() ? "missing in the backup" : live.isEmpty() ? "only in the backup" : "differs";
-                examples.add(LiveCluster.describe(key) + ": " + kind);
+                examples.add(LiveCluster.describe(KeyName.of(key)) + ": " + kind);
             }
         }
     }

@@ -10,7 +10,7 @@ import io.gramme.backup.format.KeyId;
 import io.gramme.backup.format.Repository;
 import io.gramme.cli.api.Await;
 import io.gramme.cli.api.CliContext;
-import io.gramme.cli.command.ArgumentBytes;
+import io.gramme.cli.api.KeyName;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.importer.ScratchTable;
@@ -152,7 +152,7 @@ final class Restore {
             buckets.addAll(savedIndexes.byBucket().keySet());
         }
         download(point, entry -> {
-            buckets.add(LiveCluster.text(entry.key().bucket()));
+            buckets.add(KeyName.text(entry.key().bucket()));
             table.put(RestorePlan.SAVED, entry.key(), entry.line());
         });
         if (later != null) {
@@ -181,7 +181,6 @@ final class Restore {
         String target = command.targetOf(bucket);
         boolean mustBeEmpty = !command.inPlace && !note.isResuming;
         Predicate<KeyId> isSelected = selection.keyFilter();
-        byte[] savedBucket = ArgumentBytes.bytes(bucket);
         cluster.list(target, mustBeEmpty ? null : selection.commonPrefix(), !command.noStrong, (key, line) -> {
             if (mustBeEmpty && notEmpty == null) {
                 notEmpty = refusal(
@@ -194,8 +193,9 @@ final class Restore {
                     throw notEmpty;
                 }
             }
-            if (isSelected.test(key)) {
-                table.put(RestorePlan.LIVE, new KeyId(savedBucket, key.key(), key.sort(), key.strong()), line);
+            KeyId saved = key.withBucket(bucket).toId();
+            if (isSelected.test(saved)) {
+                table.put(RestorePlan.LIVE, saved, line);
             }
         });
     }

@@ -5,7 +5,6 @@ import io.gramme.cli.data.ResumeCheckpoint;
 import io.gramme.cli.output.Console;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 
@@ -45,7 +44,7 @@ final class RestoreHistory {
 
     /** Newest first. */
     List<Run> runs() {
-        Properties saved = Objects.requireNonNullElseGet(file.load(), Properties::new);
+        Properties saved = file.load();
         return saved.stringPropertyNames().stream()
                 .flatMap(start -> parse(start, saved.getProperty(start, "")).stream())
                 .sorted(Comparator.comparingLong(Run::startMillis).reversed())

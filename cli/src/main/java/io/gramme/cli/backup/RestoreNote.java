@@ -4,7 +4,6 @@ import io.gramme.cli.data.ResumeCheckpoint;
 import io.gramme.cli.output.Console;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Properties;
 
 /**
@@ -25,7 +24,7 @@ final class RestoreNote {
     /** @param job has absolute times, so that an old note never changes the meaning of a relative time */
     RestoreNote(Console console, long nowMillis, String... job) {
         checkpoint = new ResumeCheckpoint(console, "restore", job);
-        Properties saved = Objects.requireNonNullElseGet(checkpoint.load(), Properties::new);
+        Properties saved = checkpoint.load();
         long startedMillis = millisOf(saved, "started");
         isResuming = startedMillis > 0 && nowMillis - millisOf(saved, "lastRun") < RESUME_MILLIS;
         firstRunMillis = isResuming ? startedMillis : nowMillis;

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.backup.format.KeyId;
 import io.gramme.cli.api.DocumentSupport;
-import io.gramme.cli.command.ArgumentBytes;
+import io.gramme.cli.api.KeyName;
 import io.gramme.cli.data.JsonNames;
 import io.gramme.cli.importer.ScratchTable;
 import io.gramme.cli.importer.Spill;
@@ -122,15 +122,15 @@ final class RestorePlan implements Closeable {
         counts.merge(action, 1L, Long::sum);
         if (action == RestoreAction.SPARE && isSaved && !rules.command.inPlace) {
             occupiedKeys++;
-            console.warn("conflict: " + describeTarget(key) + ": the key already has another value");
+            console.warn("conflict: " + LiveCluster.describe(targetOf(key)) + ": the key already has another value");
         } else if (action != RestoreAction.KEEP && console.isVerbose()) {
-            console.detail(action.name().toLowerCase(Locale.ROOT) + " " + describeTarget(key));
+            console.detail(action.name().toLowerCase(Locale.ROOT) + " " + LiveCluster.describe(targetOf(key)));
         }
     }
 
-    private String describeTarget(KeyId key) {
-        byte[] bucket = ArgumentBytes.bytes(rules.command.targetOf(LiveCluster.text(key.bucket())));
-        return LiveCluster.describe(new KeyId(bucket, key.key(), key.sort(), key.strong()));
+    private KeyName targetOf(KeyId key) {
+        KeyName saved = KeyName.of(key);
+        return saved.withBucket(rules.command.targetOf(saved.bucket()));
     }
 
     long count(RestoreAction action) {
@@ -145,11 +145,7 @@ final class RestorePlan implements Closeable {
     private ArrayNode operations(KeyId key, List<StoredValue> values, long fence) {
         ObjectNode common =
                 Json.object().put("op", values.isEmpty() ? "delete" : "put").put("restore", true);
-        JsonNames.put(common, "bucket", rules.command.targetOf(LiveCluster.text(key.bucket())));
-        JsonNames.put(common, "key", LiveCluster.text(key.key()));
-        if (key.sort() != null) {
-            JsonNames.put(common, "sort", LiveCluster.text(key.sort()));
-        }
+        JsonNames.put(common, targetOf(key));
         if (!key.strong()) {
             common.put("pw", rules.majority);
         } else if (fence == 0) {

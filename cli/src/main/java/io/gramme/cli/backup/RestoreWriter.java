@@ -9,7 +9,6 @@ import io.gramme.cli.api.RetryPolicy;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.command.UnexpectedErrors;
-import io.gramme.cli.data.JsonNames;
 import io.gramme.cli.output.Console;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.ProgressBar;
@@ -241,8 +240,7 @@ final class RestoreWriter implements AutoCloseable {
     }
 
     private static String describe(JsonNode operation) {
-        String bucket = String.valueOf(JsonNames.get(operation, "bucket"));
-        return LiveCluster.describe(LiveCluster.keyOf(operation, bucket, operation.has("strong")));
+        return LiveCluster.describe(LiveCluster.keyOf(operation));
     }
 
     @Override

@@ -104,7 +104,7 @@ final class RunCommand implements Callable<Integer> {
 
     private @Nullable String tokenFile(Map<String, String> settings) {
         if (tokenFile != null && cli.token != null) {
-            throw new CommandFailure(ExitCodes.USAGE, "--token and --token-file contradict each other; pass one");
+            throw CommandFailure.usage("--token and --token-file contradict each other; pass one");
         } else if (tokenFile != null || CliDirectory.firstNonBlank(cli.token, System.getenv("GRAMME_TOKEN")) != null) {
             return tokenFile;
         }

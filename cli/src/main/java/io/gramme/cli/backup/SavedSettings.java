@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.backup.catalog.RestorePoint;
 import io.gramme.backup.format.KeyId;
 import io.gramme.backup.format.Repository;
+import io.gramme.cli.api.KeyName;
 import io.gramme.cli.data.JsonNames;
 import io.gramme.cli.output.Json;
 import java.io.IOException;
@@ -43,7 +44,7 @@ record SavedSettings(Map<String, ObjectNode> byBucket) {
 
     /** The setting {@code siblings} of a key's bucket. */
     String siblings(KeyId key) {
-        return siblingsOf(of(LiveCluster.text(key.bucket())));
+        return siblingsOf(of(KeyName.text(key.bucket())));
     }
 
     /** A bucket's settings for a cluster with this N, which refuses higher quorums. */

@@ -57,12 +57,11 @@ final class StartCommand implements Callable<Integer> {
         KeyFile.requireNotInTlsOption(cli);
         Map<String, String> given = options.given();
         AdminClient admin = AdminClient.of(cli);
-        JsonNode source = BackupRoutes.require(admin.get(BackupRoutes.SOURCE)).json();
+        JsonNode source = BackupRoutes.fetch(admin, BackupRoutes.SOURCE);
         SavedBackup saved = SavedBackup.of(source.path("cluster").asText());
         Map<String, String> last = saved.settings();
         Map<String, String> previous = BackupOptions.savedFor(given, Stream.of(saved));
-        Map<String, String> settings =
-                StoreOptions.merge(given, previous.isEmpty() ? last : previous);
+        Map<String, String> settings = StoreOptions.merge(given, previous.isEmpty() ? last : previous);
         String location = StoreOptions.require(settings, LOCATION, "LOCATION");
         JsonNode status = source.path("backup");
         String current = BackgroundAgent.hasLiveAgent(status)

@@ -36,7 +36,7 @@ final class StatusCommand implements Callable<Integer> {
         KeyFile.requireNotInTlsOption(cli);
         ObjectNode report = options.isAnyGiven() ? fromStore() : fromCluster();
         BackupReport.print(cli.console(), report);
-        boolean lacksAgent = report.path("state").asText().equals("on") && !BackgroundAgent.hasLiveAgent(report);
+        boolean lacksAgent = BackupRoutes.isOn(report) && !BackgroundAgent.hasLiveAgent(report);
         if (report.path("state").asText().equals("off")) {
             cli.console().suggestNext("gramme backup start LOCATION");
         } else if (lacksAgent) {
@@ -54,13 +54,12 @@ final class StatusCommand implements Callable<Integer> {
 
     private ObjectNode fromCluster() {
         try {
-            JsonNode status = BackupRoutes.require(AdminClient.of(cli).get(BackupRoutes.STATUS))
-                    .json();
+            JsonNode status = BackupRoutes.fetch(AdminClient.of(cli), BackupRoutes.STATUS);
             ObjectNode report = Json.object().put("source", "cluster").setAll((ObjectNode) status);
             return status.has("location") ? report.put("location", BackupRoutes.locationOf(status)) : report;
         } catch (CommandFailure failure) {
-            boolean isDown = failure.exitCode() == ExitCodes.UNAVAILABLE || failure.exitCode() == ExitCodes.TIMEOUT;
-            if (!isDown || SavedBackup.at(cli.baseUris()).findAny().isEmpty()) {
+            if (!failure.isTransient()
+                    || SavedBackup.at(cli.baseUris()).findAny().isEmpty()) {
                 throw failure;
             }
             cli.console().warn(failure.getMessage() + "; reading the store instead");

@@ -49,8 +49,8 @@ final class StopCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         SavedBackup saved = SavedBackup.of(fetchClusterId());
         AdminClient admin = AdminClient.of(cli);
-        JsonNode before = BackupRoutes.require(admin.get(BackupRoutes.STATUS)).json();
-        if (!noWait && before.path("state").asText().equals("on")) {
+        JsonNode before = BackupRoutes.fetch(admin, BackupRoutes.STATUS);
+        if (!noWait && BackupRoutes.isOn(before)) {
             awaitCoverage(admin, saved, before.path("location").asText());
         }
         JsonNode status = BackupRoutes.require(
@@ -86,13 +86,8 @@ final class StopCommand implements Callable<Integer> {
             // Another region's writes reach the backup through the home region.
             await(admin, status -> String.join(", ", BackupReport.describeRegions(status)));
             JsonNode source = admin.fetch(BackupRoutes.SOURCE);
-            long presentMillis = source.path("time").asLong()
-                    + (source.path("members").asInt() > 1 ? CLOCK_MARGIN_MILLIS : 0)
-                    + source.path("regionLagMillis")
-                            .valueStream()
-                            .mapToLong(JsonNode::asLong)
-                            .max()
-                            .orElse(0);
+            long presentMillis =
+                    BackupRoutes.presentMillis(source) + (source.path("members").asInt() > 1 ? CLOCK_MARGIN_MILLIS : 0);
             await(admin, status -> status.path("complete").asLong() >= presentMillis ? "" : describeProgress(status));
             if (!saved.settings().isEmpty()) {
                 checkStore(saved, location, presentMillis);
@@ -156,7 +151,7 @@ final class StopCommand implements Callable<Integer> {
 
     /** Before an agent's first report, the lag counts from the start of backups. */
     private static boolean hasAgent(JsonNode status) {
-        return status.path("state").asText().equals("on")
+        return BackupRoutes.isOn(status)
                 && status.path("agentSilentMillis")
                                 .asLong(status.path("lagMillis").asLong())
                         < MAX_SILENCE_MILLIS;

@@ -82,10 +82,8 @@ final class StoreOptions {
         put(settings, AWS_ROLES, awsRoles ? "true" : null);
         put(settings, VIRTUAL_HOST, virtualHost ? "true" : null);
         if (location != null && !isS3(location) && !settings.isEmpty()) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
-                    "S3 options were given, but " + location
-                            + " is a directory; write s3://BUCKET/PREFIX, or omit them");
+            throw CommandFailure.usage("S3 options were given, but " + location
+                    + " is a directory; write s3://BUCKET/PREFIX, or omit them");
         }
         put(settings, LOCATION, location == null ? null : normalize(location));
         put(settings, KEY_FILE, keyFile);
@@ -127,7 +125,8 @@ final class StoreOptions {
             put(
                     settings,
                     REGION_VARIABLE,
-                    CliDirectory.firstNonBlank(environment.get(REGION_VARIABLE), environment.get("AWS_DEFAULT_REGION")));
+                    CliDirectory.firstNonBlank(
+                            environment.get(REGION_VARIABLE), environment.get("AWS_DEFAULT_REGION")));
         }
         return settings;
     }
@@ -140,8 +139,7 @@ final class StoreOptions {
     static String require(Map<String, String> settings, String name, String option) {
         String value = settings.get(name);
         if (value == null) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE,
+            throw CommandFailure.usage(
                     option + " is missing, and gramme backup start has saved none for this cluster and location");
         }
         return value;
@@ -160,7 +158,7 @@ final class StoreOptions {
                                     .replaceFirst("/$", "")
                     : Stores.directoryOf(location).toString();
         } catch (IOException e) {
-            throw new CommandFailure(ExitCodes.USAGE, FileErrors.describe(e));
+            throw CommandFailure.usage(FileErrors.describe(e));
         }
     }
 

@@ -53,7 +53,7 @@ record StoreSetup(
         boolean wasEmpty = Repository.isEmpty(store);
         if (!wasEmpty) {
             checkExistingBackup(cluster, keyFile, keep);
-        } else if (status().path("state").asText().equals("on") && isRecorded()) {
+        } else if (BackupRoutes.isOn(status()) && isRecorded()) {
             throw namesAnotherService()
                     ? otherBackup("another store at " + store.location())
                     : BackupRoutes.vanished(store.location());

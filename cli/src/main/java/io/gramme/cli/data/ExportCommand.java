@@ -7,21 +7,18 @@ import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.DocumentSupport;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp.CliRequest;
-import io.gramme.cli.command.ArgumentBytes;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.ProgressBar;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -52,8 +49,6 @@ public final class ExportCommand implements Callable<Integer> {
 
     /** A line from a merge bucket has {@code "document":true}, which release 0.3.0 ignores. */
     public static final String DOCUMENT = "document";
-
-    private static final Totals ZERO_TOTALS = new Totals(0, 0, 0, true);
 
     private final CliContext cli;
 
@@ -86,6 +81,14 @@ public final class ExportCommand implements Callable<Integer> {
     /** Whether the bucket is known to be a merge bucket. */
     private boolean hasDocuments;
 
+    /** Only an export to a file has a checkpoint. */
+    private @Nullable ResumeCheckpoint checkpoint;
+
+    private long keys;
+    private long items;
+    private long strongKeys;
+    private boolean fullCoverage;
+
     public ExportCommand(CliContext cli) {
         this.cli = cli;
     }
@@ -98,30 +101,36 @@ public final class ExportCommand implements Callable<Integer> {
         }
         if (file == null || file.toString().equals("-")) {
             inspectBucket();
-            return reportResult(export(cli.console().out(), null));
+            export(cli.console().out(), new Properties());
+            return reportResult();
         }
         Path dir = file.toAbsolutePath().getParent();
         if (dir != null && !Files.isDirectory(dir)) {
             throw new NoSuchFileException(file.toString());
         }
-        ResumeCheckpoint checkpoint = checkpointFor(file);
-        Properties saved = loadCheckpoint(checkpoint, file);
-        if (saved == null && Files.exists(file) && !cli.yes) {
+        checkpoint = checkpointFor(file);
+        Properties saved = checkpoint.load();
+        if (!Files.exists(file)
+                || !ResumeCheckpoint.tailHash(file, countIn(saved, "bytes")).equals(saved.getProperty("end"))) {
+            saved.clear();
+        }
+        if (saved.isEmpty() && Files.exists(file) && !cli.yes) {
             throw new CommandFailure(ExitCodes.ERROR, file + " already exists", "use -y to overwrite it");
         }
         inspectBucket();
-        if (saved != null && Boolean.parseBoolean(saved.getProperty("withItems")) != withItems) {
+        if (!saved.isEmpty() && Boolean.parseBoolean(saved.getProperty("withItems")) != withItems) {
             cli.console()
                     .note("starting over, because the interrupted export " + (withItems ? "omitted" : "included")
                             + " items");
-            saved = null;
+            saved.clear();
         }
-        ResumeState state = new ResumeState(checkpoint, saved, withItems);
-        state.truncate(file);
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            channel.truncate(countIn(saved, "bytes"));
+        }
         try (OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
-            Totals totals = export(out, state);
+            export(out, saved);
             checkpoint.delete();
-            return reportResult(totals);
+            return reportResult();
         }
     }
 
@@ -132,16 +141,6 @@ public final class ExportCommand implements Callable<Integer> {
 
     private boolean includesItems() {
         return !noItems && !onlyStrong && ItemsProbe.supportsItems(cli, bucket);
-    }
-
-    /** The checkpoint of an earlier run, or {@code null} if there is none or the file no longer matches it. */
-    private static @Nullable Properties loadCheckpoint(ResumeCheckpoint checkpoint, Path file) throws IOException {
-        Properties saved = Files.exists(file) ? checkpoint.load() : null;
-        if (saved == null) {
-            return null;
-        }
-        long length = Long.parseLong(saved.getProperty("bytes", "0"));
-        return ResumeCheckpoint.tailHash(file, length).equals(saved.getProperty("end")) ? saved : null;
     }
 
     /** An export resumes only for the same file, cluster, bucket, prefix and {@code --strong}. */
@@ -156,124 +155,95 @@ public final class ExportCommand implements Callable<Integer> {
                 String.valueOf(prefix));
     }
 
-    private record Totals(long keys, long items, long strongKeys, boolean fullCoverage) {
-        long total() {
-            return keys + items + strongKeys;
-        }
-
-        Totals plus(JsonNode line) {
-            return switch (line.path(TYPE).asText()) {
-                case STRONG -> new Totals(keys, items, strongKeys + 1, fullCoverage);
-                case ITEM -> new Totals(keys, items + 1, strongKeys, fullCoverage);
-                default -> new Totals(keys + 1, items, strongKeys, fullCoverage);
-            };
-        }
-
-        Totals withCoverageOf(Pager pager) {
-            return new Totals(keys, items, strongKeys, fullCoverage && pager.isCoverageFull());
-        }
+    private long total() {
+        return keys + items + strongKeys;
     }
 
-    private String describe(Totals totals) {
-        String strongText = totals.strongKeys() + " strong keys";
+    private String describeTotals() {
+        String strongText = strongKeys + " strong keys";
         if (onlyStrong) {
             return strongText;
         }
-        String itemsText =
-                totals.items() == 0 ? "" : (totals.strongKeys() == 0 ? " and " : ", ") + totals.items() + " items";
-        return totals.keys() + " keys" + itemsText + (totals.strongKeys() == 0 ? "" : " and " + strongText);
+        String itemsText = items == 0 ? "" : (strongKeys == 0 ? " and " : ", ") + items + " items";
+        return keys + " keys" + itemsText + (strongKeys == 0 ? "" : " and " + strongText);
     }
 
-    /** The resume state of an export: the valid length of the file and the cursor to continue from. */
-    private record ResumeState(
-            ResumeCheckpoint checkpoint, @Nullable Properties saved, boolean withItems) {
-        Totals savedTotals() {
-            return saved == null
-                    ? ZERO_TOTALS
-                    : new Totals(
-                            Long.parseLong(saved.getProperty("keys", "0")),
-                            Long.parseLong(saved.getProperty("items", "0")),
-                            Long.parseLong(saved.getProperty("strongKeys", "0")),
-                            Boolean.parseBoolean(saved.getProperty("full")));
-        }
-
-        /** The cursor to resume a list from; {@code null} if the export was not interrupted in that list. */
-        @Nullable
-        String cursor(Pager.Scope scope) {
-            return saved == null ? null : saved.getProperty(cursorProperty(scope));
-        }
-
-        private static String cursorProperty(Pager.Scope scope) {
-            return scope == Pager.Scope.STRONG ? "strongCursor" : "cursor";
-        }
-
-        void truncate(Path file) throws IOException {
-            long length = saved == null ? 0 : Long.parseLong(saved.getProperty("bytes", "0"));
-            try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-                channel.truncate(length);
-            }
-        }
-
-        void save(Path file, Totals totals, Pager.Scope scope, String cursor) throws IOException {
-            long length = Files.size(file);
-            Properties properties = new Properties();
-            properties.setProperty(cursorProperty(scope), cursor);
-            properties.setProperty("keys", Long.toString(totals.keys()));
-            properties.setProperty("items", Long.toString(totals.items()));
-            properties.setProperty("strongKeys", Long.toString(totals.strongKeys()));
-            properties.setProperty("withItems", Boolean.toString(withItems));
-            properties.setProperty("full", Boolean.toString(totals.fullCoverage()));
-            properties.setProperty("bytes", Long.toString(length));
-            properties.setProperty("end", ResumeCheckpoint.tailHash(file, length));
-            checkpoint.save(properties);
-        }
+    private static long countIn(Properties saved, String name) {
+        return Long.parseLong(saved.getProperty(name, "0"));
     }
 
-    /** Writes the plain keys and items, and then the strong keys. */
-    private Totals export(OutputStream out, @Nullable ResumeState state) throws IOException {
-        Totals totals = state == null ? ZERO_TOTALS : state.savedTotals();
-        if (totals.total() > 0) {
-            cli.console().note("resuming after " + describe(totals));
+    private static String cursorProperty(Pager.Scope scope) {
+        return scope == Pager.Scope.STRONG ? "strongCursor" : "cursor";
+    }
+
+    /** Saves the valid length of the file, and the cursor to continue from. */
+    private void saveCheckpoint(Pager.Scope scope, @Nullable String cursor) throws IOException {
+        if (checkpoint == null || file == null || cursor == null) {
+            return;
         }
-        boolean plainDone = state != null && state.cursor(Pager.Scope.STRONG) != null;
+        long length = Files.size(file);
+        Properties properties = new Properties();
+        properties.setProperty(cursorProperty(scope), cursor);
+        properties.setProperty("keys", Long.toString(keys));
+        properties.setProperty("items", Long.toString(items));
+        properties.setProperty("strongKeys", Long.toString(strongKeys));
+        properties.setProperty("withItems", Boolean.toString(withItems));
+        properties.setProperty("full", Boolean.toString(fullCoverage));
+        properties.setProperty("bytes", Long.toString(length));
+        properties.setProperty("end", ResumeCheckpoint.tailHash(file, length));
+        checkpoint.save(properties);
+    }
+
+    /**
+     * Writes the plain keys and items, and then the strong keys.
+     *
+     * @param saved the checkpoint to resume from; empty to start at the first key
+     */
+    private void export(OutputStream out, Properties saved) throws IOException {
+        keys = countIn(saved, "keys");
+        items = countIn(saved, "items");
+        strongKeys = countIn(saved, "strongKeys");
+        fullCoverage = saved.isEmpty() || Boolean.parseBoolean(saved.getProperty("full"));
+        if (total() > 0) {
+            cli.console().note("resuming after " + describeTotals());
+        }
         try (ProgressBar bar = new ProgressBar(cli.console(), "export " + bucket, "keys")) {
-            if (!onlyStrong && !plainDone) {
-                totals = exportPages(
-                        withItems ? Pager.Scope.PLAIN_AND_ITEMS : Pager.Scope.PLAIN, totals, out, state, bar);
+            if (!onlyStrong && !saved.containsKey(cursorProperty(Pager.Scope.STRONG))) {
+                exportPages(withItems ? Pager.Scope.PLAIN_AND_ITEMS : Pager.Scope.PLAIN, out, saved, bar);
             }
-            return noItems ? totals : exportPages(Pager.Scope.STRONG, totals, out, state, bar);
+            if (!noItems) {
+                exportPages(Pager.Scope.STRONG, out, saved, bar);
+            }
         }
     }
 
-    private Totals exportPages(
-            Pager.Scope scope, Totals initialTotals, OutputStream out, @Nullable ResumeState state, ProgressBar bar)
+    private void exportPages(Pager.Scope scope, OutputStream out, Properties saved, ProgressBar bar)
             throws IOException {
         boolean isOptional = scope == Pager.Scope.STRONG && !onlyStrong;
         Pager pager = Pager.ofKeys(cli, bucket, prefix, true, isOptional ? Pager.Scope.STRONG_IF_SUPPORTED : scope)
-                .from(state == null ? null : state.cursor(scope), Long.MAX_VALUE);
-        Totals totals = initialTotals;
+                .from(saved.getProperty(cursorProperty(scope)), Long.MAX_VALUE);
         while (pager.hasNext()) {
             for (JsonNode key : pager.next()) {
                 ObjectNode line = toLine(key, scope == Pager.Scope.STRONG);
                 if (line != null) {
                     out.write((Json.compact(line) + "\n").getBytes(StandardCharsets.UTF_8));
-                    totals = totals.plus(line);
+                    switch (line.path(TYPE).asText()) {
+                        case STRONG -> strongKeys++;
+                        case ITEM -> items++;
+                        default -> keys++;
+                    }
                 }
             }
             out.flush();
-            totals = totals.withCoverageOf(pager);
-            String cursor = pager.cursor();
-            bar.show(totals.total(), 0);
-            if (state != null && cursor != null && file != null) {
-                state.save(file, totals, scope, cursor);
-            }
+            fullCoverage &= pager.isCoverageFull();
+            bar.show(total(), 0);
+            saveCheckpoint(scope, pager.cursor());
         }
-        return totals;
     }
 
-    private int reportResult(Totals totals) {
-        cli.console().note(describe(totals) + " of " + bucket + " written");
-        if (!totals.fullCoverage()) {
+    private int reportResult() {
+        cli.console().note(describeTotals() + " of " + bucket + " written");
+        if (!fullCoverage) {
             cli.console().warn("some partitions did not respond; keys may be missing");
         }
         boolean upgraded = !withItems && includesItems();
@@ -282,7 +252,7 @@ public final class ExportCommand implements Callable<Integer> {
                     .warn(
                             "the cluster may have gained support for collections during the export, so items may be missing; export again");
         }
-        return totals.fullCoverage() && !upgraded ? ExitCodes.OK : ExitCodes.UNAVAILABLE;
+        return fullCoverage && !upgraded ? ExitCodes.OK : ExitCodes.UNAVAILABLE;
     }
 
     /**
@@ -313,25 +283,11 @@ public final class ExportCommand implements Callable<Integer> {
     }
 
     private @Nullable ObjectNode fetchSiblings(JsonNode listEntry, boolean strong) {
-        KeyName name = new KeyName(
-                bucket,
-                ArgumentBytes.decode(ByteBuffer.wrap(bytes(listEntry))),
-                JsonNames.get(listEntry, "sort"),
-                strong);
+        KeyName name = JsonNames.keyOf(listEntry, bucket, strong);
         CliRequest read = new CliRequest("GET", name.valuePath(), Map.of("Accept", GetCommand.SIBLINGS_TYPE), null);
         CliResponse response = name.requireSupported(cli.send(read));
         return response.status() == ExitCodes.HTTP_NOT_FOUND
                 ? null
                 : (ObjectNode) response.orFail().storedJson();
-    }
-
-    /** Extracts the key's bytes from an export line or a list entry. */
-    public static byte[] bytes(JsonNode key) {
-        if (key.isTextual()) {
-            return key.asText().getBytes(StandardCharsets.UTF_8);
-        }
-        return key.has("keyBase64")
-                ? Base64.getDecoder().decode(key.path("keyBase64").asText())
-                : key.path("key").asText().getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -2,6 +2,7 @@ package io.gramme.cli.data;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.cli.api.KeyName;
 import io.gramme.cli.command.ArgumentBytes;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,21 @@ public final class JsonNames {
         return base64 == null
                 ? document.path(field).textValue()
                 : ArgumentBytes.fromBase64(field + BASE64_SUFFIX, base64);
+    }
+
+    /** Adds a key's bucket, name and sort key. */
+    public static void put(ObjectNode document, KeyName name) {
+        put(document, "bucket", name.bucket());
+        put(document, "key", name.key());
+        if (name.sort() != null) {
+            put(document, "sort", name.sort());
+        }
+    }
+
+    /** The key that a batch's operation or an entry of a list names. A list without values may have only the text. */
+    public static KeyName keyOf(JsonNode entry, String bucket, boolean strong) {
+        String key = entry.isTextual() ? entry.asText() : get(entry, "key");
+        return new KeyName(bucket, key == null ? "" : key, get(entry, "sort"), strong);
     }
 
     public static boolean has(JsonNode document, String field) {

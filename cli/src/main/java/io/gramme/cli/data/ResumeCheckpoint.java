@@ -5,6 +5,7 @@ import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.output.Console;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +16,6 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Properties;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The checkpoint from which an interrupted export or import resumes. It is keyed by the job's parameters, not only by a
@@ -37,12 +37,12 @@ public final class ResumeCheckpoint {
         this.file = CliDirectory.directory().resolve("progress").resolve(command + "-" + hash + ".properties");
     }
 
-    /** The checkpoint of an interrupted run, or {@code null} if there is none or it is unreadable. */
-    public @Nullable Properties load() {
+    /** The checkpoint of an interrupted run; empty if there is none or it is unreadable. */
+    public Properties load() {
         try {
-            return CliDirectory.read(file).orElse(null);
+            return CliDirectory.read(file).orElseGet(Properties::new);
         } catch (CommandFailure unreadable) {
-            return null;
+            return new Properties();
         }
     }
 
@@ -71,10 +71,7 @@ public final class ResumeCheckpoint {
     public static String contentHash(InputStream content) throws IOException {
         MessageDigest digest = sha256();
         try (InputStream in = new DigestInputStream(content, digest)) {
-            byte[] buffer = new byte[1 << 16];
-            while (in.read(buffer) >= 0) {
-                // Reading updates the digest.
-            }
+            in.transferTo(OutputStream.nullOutputStream());
         }
         return HexFormat.of().formatHex(digest.digest());
     }

@@ -42,11 +42,7 @@ final class DryRun {
             String start = new String(bytes, 0, Math.min(bytes.length, MAX_VALUE_BYTES), StandardCharsets.UTF_8)
                     + (bytes.length > MAX_VALUE_BYTES ? "…" : "");
             ObjectNode row = first.addObject().put("line", entry.lineNumber());
-            JsonNames.put(row, "bucket", name.bucket());
-            JsonNames.put(row, "key", name.key());
-            if (name.sort() != null) {
-                JsonNames.put(row, "sort", name.sort());
-            }
+            JsonNames.put(row, name);
             row.put("preview", start);
             text.append(CONTROL_CHARACTER.matcher(name + "  " + start).replaceAll("?"))
                     .append('\n');

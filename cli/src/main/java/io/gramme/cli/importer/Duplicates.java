@@ -1,8 +1,6 @@
 package io.gramme.cli.importer;
 
-import io.gramme.backup.format.KeyId;
 import io.gramme.cli.api.KeyName;
-import io.gramme.cli.command.ArgumentBytes;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.IOException;
@@ -30,9 +28,8 @@ final class Duplicates implements Closeable {
 
     /** Adds the key of the next record. */
     void add(KeyName name) throws IOException {
-        byte[] sort = name.sort() == null ? null : ArgumentBytes.bytes(name.sort());
-        KeyId key = new KeyId(ArgumentBytes.bytes(name.bucket()), ArgumentBytes.bytes(name.key()), sort, name.strong());
-        positions.put(0, key, ByteBuffer.allocate(Long.BYTES).putLong(count++).array());
+        positions.put(
+                0, name.toId(), ByteBuffer.allocate(Long.BYTES).putLong(count++).array());
     }
 
     /** Returns a stream whose next byte is positive if the next record is superseded. */

@@ -4,14 +4,12 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.KeyName;
-import io.gramme.cli.command.ArgumentBytes;
 import io.gramme.cli.data.ExportCommand;
 import io.gramme.cli.data.JsonNames;
 import io.gramme.client.transport.StoredJson;
 import io.gramme.common.text.JsonSyntax;
 import io.gramme.common.text.Suggestions;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -186,7 +184,7 @@ record ImportLine(KeyName name, List<ImportValue> values, boolean implicitItem, 
         if (bytes.length == 0) {
             throw new IllegalArgumentException(field + " is empty");
         }
-        return ArgumentBytes.decode(ByteBuffer.wrap(bytes));
+        return KeyName.text(bytes);
     }
 
     static String requireString(JsonNode object, String field) {

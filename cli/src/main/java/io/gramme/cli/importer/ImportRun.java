@@ -8,12 +8,9 @@ import io.gramme.cli.output.Console;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
@@ -59,7 +56,7 @@ final class ImportRun {
         this.console = console;
         this.maxInFlight = maxInFlight;
         this.recordPermits = new Semaphore(maxInFlight);
-        this.saved = Objects.requireNonNullElseGet(checkpoint.load(), Properties::new);
+        this.saved = checkpoint.load();
         this.resumedRecords = Long.parseLong(saved.getProperty("records", "0"));
     }
 
@@ -169,10 +166,17 @@ final class ImportRun {
         try {
             throwFirstFailure();
             completed.onStarted(entry.number(), entry.lineNumber());
-            CompletableFuture.runAsync(writes.prepare(entry), threads).whenComplete((done, failure) -> {
-                onResult(entry, failure);
-                bytePermits.release(bytes);
-                recordPermits.release();
+            Runnable write = writes.prepare(entry);
+            threads.execute(() -> {
+                try {
+                    write.run();
+                    onStored(entry);
+                } catch (RuntimeException | Error failure) {
+                    onFailure(entry, failure);
+                } finally {
+                    bytePermits.release(bytes);
+                    recordPermits.release();
+                }
             });
         } catch (RuntimeException notSent) {
             recordPermits.release();
@@ -183,16 +187,14 @@ final class ImportRun {
         }
     }
 
-    private void onResult(ImportPlan.Entry entry, @Nullable Throwable failure) {
-        if (failure == null) {
-            if (entry.content().implicitItem()) {
-                storedImplicitItems = true;
-            }
-            completed.onDone(entry.number());
-            return;
+    private void onStored(ImportPlan.Entry entry) {
+        if (entry.content().implicitItem()) {
+            storedImplicitItems = true;
         }
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        completed.onDone(entry.number());
+    }
+
+    private void onFailure(ImportPlan.Entry entry, Throwable cause) {
         String line = "line " + entry.lineNumber() + ": ";
         String key = " (key " + InputErrors.quote(entry.content().name().toString()) + ")";
         if (cause instanceof RejectedRecord rejection) {

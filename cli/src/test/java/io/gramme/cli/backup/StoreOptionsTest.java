@@ -18,8 +18,10 @@ class StoreOptionsTest {
 
     @Test
     void theSameServiceKeepsItsSettings() {
-        assertThat(StoreOptions.merge(Map.of("s3-endpoint", "https://a"), SAVED, NONE)).isEqualTo(SAVED);
-        assertThat(StoreOptions.merge(Map.of("location", "s3://b/2"), SAVED, NONE)).hasSameSizeAs(SAVED);
+        assertThat(StoreOptions.merge(Map.of("s3-endpoint", "https://a"), SAVED, NONE))
+                .isEqualTo(SAVED);
+        assertThat(StoreOptions.merge(Map.of("location", "s3://b/2"), SAVED, NONE))
+                .hasSameSizeAs(SAVED);
     }
 
     @Test
@@ -34,9 +36,12 @@ class StoreOptionsTest {
 
     @Test
     void theAwsProfileStaysWithItsCredentialsFile() {
-        assertThat(StoreOptions.merge(Map.of("s3-credentials", "/a"), SAVED, NONE)).isEqualTo(SAVED);
-        assertThat(StoreOptions.merge(NONE, SAVED, Map.of("AWS_PROFILE", "test"))).containsEntry("AWS_PROFILE", "test");
-        assertThat(StoreOptions.merge(Map.of("s3-credentials", "/b"), SAVED, NONE)).doesNotContainKey("AWS_PROFILE");
+        assertThat(StoreOptions.merge(Map.of("s3-credentials", "/a"), SAVED, NONE))
+                .isEqualTo(SAVED);
+        assertThat(StoreOptions.merge(NONE, SAVED, Map.of("AWS_PROFILE", "test")))
+                .containsEntry("AWS_PROFILE", "test");
+        assertThat(StoreOptions.merge(Map.of("s3-credentials", "/b"), SAVED, NONE))
+                .doesNotContainKey("AWS_PROFILE");
     }
 
     @Test
