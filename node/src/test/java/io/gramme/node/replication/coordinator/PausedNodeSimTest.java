@@ -12,6 +12,7 @@ import io.gramme.node.replication.coordinator.FakeNetwork.Fault;
 import io.gramme.node.replication.coordinator.TestCluster.TestNode;
 import io.gramme.node.store.causality.RequestId;
 import io.gramme.ring.Key;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -80,21 +81,58 @@ class PausedNodeSimTest {
         return expectedValue;
     }
 
+    private static WriteRequest create(String value, long id) {
+        WriteRequest.Options ifAbsent =
+                new WriteRequest.Options(null, null, new Preconditions(List.of(), true, false), false);
+        return TestCluster.request(KEY, value, null, new RequestId(1, id), ifAbsent);
+    }
+
     @Test
-    void rejectsAConditionalWriteWhoseReadSpannedAPause() {
+    void rejectsAnUnconditionalWriteWhoseReadSpannedAPause() {
         TestCluster cluster = new TestCluster(3);
         cluster.bucketSettings = LWW;
         TestNode node = cluster.node(0);
-        WriteRequest.Options ifAbsent =
-                new WriteRequest.Options(null, null, new Preconditions(List.of(), true, false), false);
-        WriteRequest conditional = TestCluster.request(KEY, "v", null, new RequestId(1, 1), ifAbsent);
+        node.clock.stepWall(1_500);
         RequestFailure refused = failure(cluster.<WriteResult>await(onResult -> {
-            node.coordinator.execute(conditional, onResult);
+            node.coordinator.execute(request("v", 1), onResult);
             node.clock.stepWall(1_500);
         }));
         assertThat(refused.reason()).isEqualTo(RequestFailure.Reason.OVERLOADED);
         assertThat(refused.outcome()).isEqualTo(Outcome.NONE);
-        written(node.put(conditional));
+        written(node.put(request("v", 1)));
+    }
+
+    @Test
+    void checksAConditionAgainIfItsReadSpannedAPause() {
+        TestCluster cluster = new TestCluster(3);
+        cluster.bucketSettings = LWW;
+        TestNode first = cluster.owner(KEY, 0);
+        written(cluster.<WriteResult>await(onResult -> {
+            first.coordinator.execute(create("v", 1), onResult);
+            first.clock.stepWall(1_500);
+        }));
+        assertThat(replicaReadCount(cluster)).isEqualTo(4);
+    }
+
+    @Test
+    void competingConditionalWritesHaveOneWinnerAfterAPauseOfTheFirstOwner() {
+        for (int delayMillis = 0; delayMillis < 5; delayMillis++) {
+            TestCluster cluster = new TestCluster(3);
+            cluster.bucketSettings = LWW;
+            TestNode first = cluster.owner(KEY, 0);
+            List<WriteResult> results = new ArrayList<>();
+            cluster.owner(KEY, 1).coordinator.execute(create("before the pause", 1), results::add);
+            cluster.runFor(1);
+            first.clock.stepWall(1_500);
+            cluster.runFor(delayMillis);
+            first.coordinator.execute(create("after the pause", 2), results::add);
+            cluster.runFor(1_000);
+            assertThat(results)
+                    .as("%d ms after the pause", delayMillis)
+                    .hasSize(2)
+                    .filteredOn(WriteResult.Written.class::isInstance)
+                    .hasSize(1);
+        }
     }
 
     @Test

@@ -41,7 +41,7 @@ final class WriteOperation {
         READING,
         /** Reading another owner's copy, because the local one is unreadable. */
         RECOVERING,
-        /** Rejected, or handed over to replication. */
+        /** Rejected, or handed over to replication or to another operation. */
         OVER
     }
 
@@ -105,9 +105,7 @@ final class WriteOperation {
      */
     private void coordinate(@Nullable KeyRecord quorumRecord, @Nullable CausalContext context) {
         if (mayBeDelayedAttempt()) {
-            // The node paused again after the quorum read.
-            String detail = "this node was paused and may have missed newer writes";
-            refuse(Failures.refused(Reason.OVERLOADED, detail, RETRY_AFTER_MILLIS, route));
+            onPausedDuringRead();
             return;
         }
         LocalCopy copy = shard.localCopy(write.store(), route, write.key(), level.count());
@@ -150,6 +148,20 @@ final class WriteOperation {
             Replication.replicateNew(write, level, round, created);
         } else {
             Replication.replicateDuplicate(write, level, round, ((VersionAssigner.AlreadyApplied) assigned).write());
+        }
+    }
+
+    /**
+     * Starts a conditional write again while it has time. A refusal would send it to the next owner, which would check
+     * its condition at the same time as this node checks those of later writes.
+     */
+    private void onPausedDuringRead() {
+        if (!write.request().options().preconditions().isEmpty() && write.remainingMillis() > 0) {
+            transitionTo(State.OVER);
+            new WriteOperation(write, route, level, patchQueues).start();
+        } else {
+            String detail = "this node was paused and may have missed newer writes";
+            refuse(Failures.refused(Reason.OVERLOADED, detail, RETRY_AFTER_MILLIS, route));
         }
     }
 
