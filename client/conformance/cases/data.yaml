@@ -254,8 +254,10 @@
     - {unless: simple-batches, call: batch, operations: *gets, as: results, expect: {$list: {ok: {}}, times: 1001}}
     - {unless: simple-batches, call: get, key: k1000, expect: <results.1000.ok.values.0>}
 
+# The nodes store 51 MB in up to 17 consecutive requests, so the call needs more time than any other.
 - name: batch-of-many-bytes
   rule: 13
+  client: {timeoutMillis: 600000}
   steps:
     - call: batch
       operations: {$list: {op: put, key: k<i>, value: {$repeat: x, times: 1000000}}, times: 17}

@@ -28,10 +28,8 @@ import javax.net.ServerSocketFactory;
  * exception that the case could not be run. Used by one thread.
  */
 final class CaseRun {
-    /** The limit of every wait. It exceeds the client's timeout, so that a call that hangs reports its own error. */
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-
     private static final int CLIENT_TIMEOUT_MILLIS = 45_000;
+    private static final int PATIENCE_MARGIN_MILLIS = 15_000;
     private static final List<String> RUNNER_FIELDS =
             List.of("call", "start", "as", "expect", "error", "until", "despite");
 
@@ -39,6 +37,9 @@ final class CaseRun {
     private final Driver driver;
     private final FaultProxy proxy;
     private final Path tokenFile;
+    /** The limit of every wait. It exceeds the client's timeout, so that a call that hangs reports its own error. */
+    private final Duration patience;
+
     private final String id = "c" + UUID.randomUUID().toString().substring(24);
     private final Variables variables = new Variables();
     private final Map<String, List<Driver.Call>> startedCalls = new HashMap<>();
@@ -51,6 +52,8 @@ final class CaseRun {
         this.testCase = testCase;
         this.driver = driver;
         this.proxy = proxy;
+        long timeoutMillis = testCase.definition().at("/client/timeoutMillis").asLong();
+        this.patience = Duration.ofMillis(Math.max(timeoutMillis, CLIENT_TIMEOUT_MILLIS) + PATIENCE_MARGIN_MILLIS);
         variables.set("id", TextNode.valueOf(id));
         variables.set("token", TextNode.valueOf(Nodes.TOKEN));
     }
@@ -148,12 +151,12 @@ final class CaseRun {
             case "fired" -> {
                 Fault fault = named(namedFaults, subject);
                 int count = step.path("atLeast").asInt(1);
-                Await.until("the fault has not fired", PATIENCE, () -> fault.firedCount() >= count ? "" : subject);
+                Await.until("the fault has not fired", patience, () -> fault.firedCount() >= count ? "" : subject);
             }
             case "release" -> {
                 Fault fault = named(namedFaults, subject);
                 fault.release();
-                Await.until("the node has not responded", PATIENCE, () -> fault.isActive() ? subject : "");
+                Await.until("the node has not responded", patience, () -> fault.isActive() ? subject : "");
             }
             case "requests" -> checkRequests(subject, step);
             case "tokenFile" -> Files.writeString(tokenFile, subject);
@@ -183,7 +186,7 @@ final class CaseRun {
 
     /** Repeats an attempt as {@code until} and {@code despite} require, and checks the last response. */
     private void poll(JsonNode step, Attempt attempt) throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+        long deadlineNanos = System.nanoTime() + patience.toNanos();
         JsonNode response = attempt.response();
         while (response.has("ok")
                 ? step.has("until") && !Expectation.matches(step.path("until"), response.path("ok"))
@@ -214,11 +217,11 @@ final class CaseRun {
         return driver.send(op, arguments);
     }
 
-    private static JsonNode await(Driver.Call call) throws InterruptedException {
+    private JsonNode await(Driver.Call call) throws InterruptedException {
         try {
-            return call.response().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            return call.response().get(patience.toSeconds(), TimeUnit.SECONDS);
         } catch (TimeoutException e) {
-            throw new AssertionError("the call did not return within " + PATIENCE.toSeconds() + " s", e);
+            throw new AssertionError("the call did not return within " + patience.toSeconds() + " s", e);
         } catch (ExecutionException e) {
             throw new IllegalStateException(e.getMessage(), e);
         }
@@ -272,7 +275,7 @@ final class CaseRun {
 
     private void checkRequests(String regex, JsonNode step) {
         int atLeast = step.path("atLeast").asInt(1);
-        Await.until("too few requests", PATIENCE, () -> recorded(regex).size() >= atLeast ? "" : regex);
+        Await.until("too few requests", patience, () -> recorded(regex).size() >= atLeast ? "" : regex);
         List<ObjectNode> requests = recorded(regex);
         require(requests.size() <= step.path("atMost").asInt(Integer.MAX_VALUE), requests.size() + " requests");
         for (JsonNode field : step.path("same")) {

@@ -42,12 +42,17 @@ final class Nodes {
         return new Nodes(cluster.nodes().stream().map(node -> node.data()).toList());
     }
 
-    /** Starts three nodes that accept browsers, and whose timeouts are too long for a loaded machine to reach. */
+    /**
+     * Starts three nodes that accept browsers, and whose timeouts are too long for a loaded machine to reach. That
+     * includes the failure detector's: while a node is suspected, two owners may accept competing conditional writes.
+     */
     static RealCluster startCluster() {
         RealCluster cluster = RealCluster.builder()
                 .token(TOKEN)
                 .set("timeouts.request", "40s")
                 .set("timeouts.replica", "30s")
+                .set("gossip.probeInterval", "1m")
+                .set("gossip.probeTimeout", "30s")
                 .set("listen.allowedOrigins", "[\"*\"]")
                 .start();
         cluster.enableDocuments(DOCUMENTS);
