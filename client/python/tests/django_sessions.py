@@ -98,6 +98,26 @@ class EngineTests(SessionTestsMixin, TestCase):
         with mock.patch.object(gramme.Bucket, "get", from_fallbacks):
             self.assertEqual(SessionStore(key).get("user"), "ann")
 
+    def test_overtaken_save_of_a_large_session_leaves_no_sibling(self):
+        key = stored(draft="x" * 40_000)
+        first, second = loaded(key), loaded(key)
+        with before_write(saving(first, a=1)):
+            saving(second, b=2)()
+        self.assertEqual(len(_Key(key).read().values), 1)
+        self.assertEqual(SessionStore(key).load().keys(), {"draft", "a", "b"})
+
+    def test_save_of_a_large_session_succeeds_although_it_is_always_overtaken(self):
+        key, put = stored(draft="x" * 40_000), gramme.Bucket.put
+
+        def overtaken(bucket, name, value, **options):
+            entry = bucket.get(name)
+            put(bucket, name, entry.value, context=entry.context)
+            return put(bucket, name, value, **options)
+
+        with mock.patch.object(gramme.Bucket, "put", overtaken), mock.patch("gramme.django.sessions.sleep"):
+            saving(loaded(key), a=1)()
+        self.assertEqual(SessionStore(key)["a"], 1)
+
     def test_parallel_requests_keep_each_others_attributes_and_removals(self):
         key = stored(removed=1, cart=[])
         first, second, third = loaded(key), loaded(key), loaded(key)

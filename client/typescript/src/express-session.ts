@@ -39,7 +39,12 @@ const MAX_TIMEOUT_MS = 19 * 365 * 86_400_000;
 const ACCESS_WRITE_FRACTION = 1 / 30;
 /** express-session derives `originalMaxAge` from the clock whenever it touches a session, so that value drifts. */
 const MAX_AGE_DRIFT_MS = 1000;
-const MAX_ROUNDS = 16;
+const MAX_ROUNDS = 26;
+/** A node rewrites all siblings with each write, so saves of a large session first try to avoid creating one. */
+const CONDITIONAL_ROUNDS = 10;
+const LARGE_SESSION_CHARACTERS = 32_768;
+const FIRST_PAUSE_MS = 50;
+const MAX_PAUSE_MS = 500;
 /** Differs from the JSON of every attribute, so that the next save stores or removes it. */
 const UNCERTAIN = "";
 const checkOptions = only("bucket ttlMs");
@@ -187,7 +192,7 @@ export class GrammeStore extends Store {
     const key = await sha256(id);
     let written: StoredSession | undefined;
     for (let round = 1; round <= MAX_ROUNDS; round++) {
-      const {value: stored, context} = await this.#bucket.get(key);
+      const {value: stored, context, etag} = await this.#bucket.get(key);
       if (written && (!stored || (stored.longestMs <= written.longestMs && stored.isEnded === written.isEnded))) {
         return true;
       }
@@ -197,14 +202,15 @@ export class GrammeStore extends Store {
       }
       const isAnnouncement = stored !== undefined && next.longestMs > stored.longestMs;
       const version = isAnnouncement ? {...stored, longestMs: next.longestMs} : next;
+      const condition = stored && round <= CONDITIONAL_ROUNDS && isLarge(version) ? {ifMatch: etag} : {};
       try {
-        await this.#bucket.put(key, version, {context, ttlMs: version.longestMs + TTL_MARGIN_MS});
+        await this.#bucket.put(key, version, {...condition, context, ttlMs: version.longestMs + TTL_MARGIN_MS});
         written = isAnnouncement ? undefined : next;
       } catch (error) {
-        if (expected(error).type !== "too-many-siblings") {
+        if (!["too-many-siblings", "precondition-failed"].includes(expected(error).type)) {
           throw error;
         }
-        await sleep(backoffMs(round));
+        await sleep(backoffMs(round, MAX_PAUSE_MS, FIRST_PAUSE_MS));
       }
       if (written && !mustOutlastOthers) {
         return true;
@@ -221,6 +227,10 @@ export class GrammeStore extends Store {
   #timeoutMs(attributes: Attributes): number {
     return Math.min(cookieOf(attributes).originalMaxAge ?? this.#ttlMs, MAX_TIMEOUT_MS);
   }
+}
+
+function isLarge(session: StoredSession): boolean {
+  return [...attributesOf(session).values()].reduce((sum, json) => sum + json.length, 0) > LARGE_SESSION_CHARACTERS;
 }
 
 function cookieOf(attributes: Attributes | undefined): StoredCookie {

@@ -102,6 +102,25 @@ for (const pause of ["slow", "held"]) {
   });
 }
 
+test("an overtaken save of a large session leaves no sibling", async (t) => {
+  const {visit, held, bucket, key} = await setUp(t);
+  await visit((session) => (session.draft = "x".repeat(40_000)));
+  const finish = await held((session) => (session.a = 1));
+  await visit((session) => (session.b = 2));
+  await finish();
+  assert.equal((await bucket.siblings(key)).values.length, 1);
+  assert.deepEqual(Object.keys((await visit())[1]).sort(), ["a", "b", "draft", "user"]);
+});
+
+test("a save of a large session succeeds although it is always overtaken", async (t) => {
+  const {visit, cluster, bucket, key} = await setUp(t);
+  await visit((session) => (session.draft = "x".repeat(40_000)));
+  t.mock.method(Math, "random", () => 0);
+  cluster.intercept = ({method}) => method === "PUT" && bucket.update(key, (stored) => stored);
+  await visit((session) => (session.a = 1));
+  assert.equal((await visit())[1].a, 1);
+});
+
 test("twenty parallel requests keep each other's attributes", async (t) => {
   const {visit} = await setUp(t);
   const names = Array.from({length: 20}, (_, i) => `a${i}`);

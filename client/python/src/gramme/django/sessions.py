@@ -20,7 +20,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace
 from datetime import timedelta
-from time import time
+from time import sleep, time
 from typing import Any
 
 from django.conf import settings
@@ -30,9 +30,10 @@ from django.utils import timezone
 from django.utils.crypto import get_random_string
 
 from .._bucket import Bucket
+from .._call import backoff
 from .._client import Client
 from .._entry import Entry
-from .._errors import ConflictError, GrammeError, UnavailableError
+from .._errors import ConflictError, GrammeError, PreconditionFailedError, UnavailableError
 from ._connection import MAX_TTL_SECONDS, connect, options_in
 from ._record import CODEC, Record
 
@@ -41,6 +42,9 @@ __all__ = ["SessionStore"]
 _TTL_MARGIN_SECONDS = 3600
 """Allows for clock skew, slow requests and partitions."""
 _TRIES = 20
+_LARGE_SESSION_CHARACTERS = 32_768
+_CONDITIONAL_TRIES = 10
+"""A node rewrites all siblings with each write, so saves of a large session first try to avoid creating one."""
 _UNCERTAIN = ""
 """Differs from every serialized attribute, so that the next save stores or removes it."""
 
@@ -87,12 +91,12 @@ class _Key:
                 self.write(record, entry)
         return entry
 
-    def write(self, record: Record, read: Entry[Record]) -> bool:
-        """Returns `False` if the key has too many siblings, which a new read resolves."""
-        ttl = record.longest + _TTL_MARGIN_SECONDS
+    def write(self, record: Record, read: Entry[Record], if_match: str | None = None) -> bool:
+        """Returns `False` if the condition fails or the key has too many siblings, which a new read resolves."""
+        ttl = min(record.longest + _TTL_MARGIN_SECONDS, MAX_TTL_SECONDS)
         try:
-            self._bucket.put(self._name, record, context=read.context, ttl=min(ttl, MAX_TTL_SECONDS))
-        except ConflictError:
+            self._bucket.put(self._name, record, context=read.context, ttl=ttl, if_match=if_match)
+        except (ConflictError, PreconditionFailedError):
             return False
         return True
 
@@ -165,7 +169,7 @@ class SessionStore(SessionBase):
         """Does nothing, because sessions expire by their TTL."""
 
     def _update(self, key: _Key, texts: dict[str, str], lifetime: int) -> None:
-        for _ in _tries():
+        for tries in _tries():
             now, entry = time(), key.read()
             record = entry.value
             # The session may expire during a request, but not so long before that a logout could have expired too.
@@ -181,10 +185,12 @@ class SessionStore(SessionBase):
             self._seen = {
                 name: texts[name] if seen.get(name) == texts.get(name) else _UNCERTAIN for name in seen | texts
             }
-            if key.write(changed, entry):
+            is_large = sum(map(len, changed.texts().values())) > _LARGE_SESSION_CHARACTERS
+            if key.write(changed, entry, entry.etag if is_large and tries < _CONDITIONAL_TRIES else None):
                 if seen != texts and key.confirm(changed).ended:
                     raise UpdateError
                 return
+            sleep(backoff(tries + 1, first=0.05, longest=0.5))
 
     def _valid_data(self, session_key: str | None) -> dict[str, Any] | None:
         record = _Key(session_key).read().value if session_key else None
