@@ -201,13 +201,23 @@ def test_model_is_read_after_a_byte_order_mark(kind):
     assert gramme.model_codec(model_of(kind, int)).decode('{"field":1}'.encode("utf-8-sig")).field == 1
 
 
-@pytest.mark.parametrize("alias", ["serialization_alias", "validation_alias"])
-@pytest.mark.parametrize("default", [..., "other"])
-def test_refusal_names_an_alias_that_applies_in_one_direction(alias, default):
-    inner = pydantic.create_model("Inner", title=(str, pydantic.Field(default, **{alias: "heading"})))
-    model = model_of("pydantic", list[inner])
-    with pytest.raises(ValueError, match=r"Inner\.title is written as '\w+', but read from '\w+'.*`alias`"):
-        gramme.model_codec(model).encode(model(field=[{"title": "a", "heading": "a"}]))
+@pytest.mark.parametrize(("alias", "name"), [("serialization_alias", "title"), ("validation_alias", "heading")])
+@pytest.mark.parametrize("default", [..., "a", "other"])
+def test_field_with_an_alias_for_one_direction_is_stored_under_the_name_that_is_read(alias, name, default):
+    title, views = pydantic.Field(default, **{alias: "heading"}), pydantic.Field(alias="viewCount")
+    inner = pydantic.create_model("Inner", title=(str, title), views=(int, views))
+    model = model_of("pydantic", dict[int, pydantic.RootModel[list[inner]]])
+    stored = {"field": {"7": [{name: "a", "viewCount": 1}]}}
+    codec, value = gramme.model_codec(model), model(**stored)
+    assert json.loads(codec.encode(value)) == stored
+    assert codec.decode(codec.encode(value)) == value
+
+
+def test_refusal_names_a_field_that_is_read_only_from_a_path():
+    title = pydantic.Field(validation_alias=pydantic.AliasPath("headings", 0))
+    model = model_of("pydantic", list[pydantic.create_model("Inner", title=(str, title))])
+    with pytest.raises(ValueError, match=r"Inner\.title is read only from a path.*`AliasChoices`"):
+        gramme.model_codec(model).encode(model(field=[{"headings": ["a"]}]))
 
 
 @pytest.mark.parametrize("kind", ["dataclass", "pydantic"])

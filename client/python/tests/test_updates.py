@@ -85,11 +85,27 @@ def test_update_of_a_model_keeps_unknown_fields(db, name, kind):
 @every_kind
 def test_former_name_of_a_field_does_not_undo_an_update(db, name, kind):
     class Account(pydantic.BaseModel):
-        balance: int = pydantic.Field(validation_alias=pydantic.AliasChoices("credit", "balance"))
+        balance: int = pydantic.Field(validation_alias=pydantic.AliasChoices(pydantic.AliasPath("credit"), "balance"))
 
     keys_of(db, name, kind).put(name, {"credit": 1, "vip": True})
     keys_of(db, name, kind, gramme.model_codec(Account)).update(name, lambda old: Account(balance=old.balance + 1))
     assert keys_of(db, name, kind).get(name).value == {"balance": 2, "vip": True}
+
+
+@every_kind
+@pytest.mark.parametrize("names", [["home_address"], ["homeAddress"], ["home_address", "homeAddress"]])
+def test_update_keeps_the_stored_names_of_a_field(db, name, kind, names):
+    class User(pydantic.BaseModel, populate_by_name=True):
+        home_address: Address = pydantic.Field(alias="homeAddress")
+        log_ins: int = pydantic.Field(alias="logIns")
+
+    def stored(city):
+        return {each: {"city": city, "zip": 9000} for each in names} | {"log_ins": 1}
+
+    keys_of(db, name, kind).put(name, stored("Ghent"))
+    users = keys_of(db, name, kind, gramme.model_codec(User))
+    users.update(name, lambda user: user.model_copy(update={"home_address": Address("Liège")}))
+    assert keys_of(db, name, kind).get(name).value == stored("Liège")
 
 
 def test_order_of_a_set_does_not_affect_unknown_fields(db, name):

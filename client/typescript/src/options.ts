@@ -79,7 +79,7 @@ export interface ValueOptions {
   ttlMs?: number;
   /** Replaces the codec's content type. */
   contentType?: string;
-  /** Text that can be sent as headers. Names are case-insensitive. */
+  /** Text that can be sent as headers. Names are case-insensitive, and values lose their surrounding spaces. */
   metadata?: Record<string, string>;
 }
 

@@ -16,6 +16,7 @@ from types import UnionType
 from typing import Any, Literal, Union, get_args, get_origin, get_type_hints
 from uuid import UUID
 
+from ._aliases import read_names, with_read_names
 from ._codecs import JSON, Codec, V
 from ._json import ExactJson, dump_json, text_names
 
@@ -47,7 +48,7 @@ def model_codec(model: type[V]) -> Codec[V]:
         try:
             _require_same(value, decode(data), kind.__name__)
         except ValueError:
-            _require_symmetric_names(value)
+            _require_read_names(value)
             raise
         return data
 
@@ -82,29 +83,26 @@ def _is_syntax_error(error: Any) -> bool:
 
 def _dump_pydantic(value: Any) -> bytes:
     try:
-        text: str = value.model_dump_json(by_alias=True, round_trip=True)
+        data: bytes = value.model_dump_json(by_alias=True, round_trip=True).encode()
     except ValueError:
         # This escapes a lone surrogate, and repeats any other failure.
-        return dump_json(value.model_dump(mode="json", by_alias=True, round_trip=True))
-    return text.encode()
+        data = dump_json(value.model_dump(mode="json", by_alias=True, round_trip=True))
+    exact = ExactJson()
+    written = exact.load(data)
+    renamed = with_read_names(value, written)
+    return data if renamed == written else exact.dump(renamed)
 
 
-def _require_symmetric_names(value: Any) -> None:
-    """Explains a failed round trip if a pydantic field has an alias for only one direction."""
+def _require_read_names(value: Any) -> None:
+    """Explains a failed round trip if a pydantic field has no name under which it could be stored."""
     kind = type(value)
-    config = getattr(kind, "model_config", {})
-    for name, field in getattr(kind, "model_fields", {}).items():
-        written, read = field.serialization_alias or name, field.validation_alias or name
-        accepted = list(getattr(read, "choices", [read]))
-        if config.get("populate_by_name") or config.get("validate_by_name"):
-            accepted.append(name)
-        if written not in accepted:
+    for name in getattr(kind, "model_fields", {}):
+        if not read_names(kind, name):
             raise ValueError(
-                f"{kind.__name__}.{name} is written as {written!r}, but read from {read!r}; "
-                "give it one `alias` for both directions, or list both names in `AliasChoices`"
+                f"{kind.__name__}.{name} is read only from a path; add a plain name to it with `AliasChoices`"
             ) from None
     for member in (_members(value) or {}).values():
-        _require_symmetric_names(member)
+        _require_read_names(member)
 
 
 def _members(value: Any) -> dict[Any, Any] | None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import Any
 
+from ._aliases import with_read_names
 from ._codecs import Codec
 from ._json import ExactJson
 from ._models import ModelCodec
@@ -23,7 +24,7 @@ class UnknownFields:
 
     def in_value(self) -> Any:
         """Returns the new JSON."""
-        value, new = self._restored(omits_defaults=False), self._json.load(self._data)
+        value, new = self._restored(omits_defaults=False), self._new()
         if self._is_read_correctly(value):
             return value
         # A model may read a field under a former name, which must not override the new value.
@@ -32,7 +33,16 @@ class UnknownFields:
             parent[name] = member
             if not self._is_read_correctly(value):
                 del parent[name]
-        return value if self._is_read_correctly(value) else new
+        return value if self._is_read_correctly(value) else self._json.load(self._data)
+
+    def _new(self) -> Any:
+        return self._named_like(self._data, self._stored[0]) if self._stored else self._json.load(self._data)
+
+    def _named_like(self, data: bytes, stored: bytes) -> Any:
+        value = self._json.load(data)
+        if not isinstance(self._codec, ModelCodec):
+            return value
+        return with_read_names(self._codec.decode(data), value, self._json.load(stored))
 
     def _is_read_correctly(self, value: Any) -> bool:
         return not isinstance(self._codec, ModelCodec) or self._codec._reads_alike(self._json.dump(value), self._data)
@@ -52,9 +62,10 @@ class UnknownFields:
                     members[name] = member
             return members
 
-        value = load(self._data)
+        value = self._new()
         for stored in self._stored:
-            value = restore(load(stored), load(self._codec.encode(self._codec.decode(stored))), value)
+            known = self._named_like(self._codec.encode(self._codec.decode(stored)), stored)
+            value = restore(load(stored), known, value)
         return value
 
 
