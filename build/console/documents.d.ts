@@ -47,6 +47,7 @@ interface ClusterDocument {
   partitions: {ok: number; degraded: number; withoutQuorum: number};
   troubles: {member: string; reason: string; since: string; text: string; next: string}[];
   members: MemberDocument[];
+  replacement?: {spares: string[]; outage?: {text: string}};
   withoutSeat: {name: string; zone: string}[];
 }
 
@@ -71,6 +72,17 @@ interface RegionDocument {
   roundTripMillis?: number;
   progress?: {done: number; total: number};
   lag: {to: string; seconds: number; partitionsDue: number; reportedSecondsAgo: number}[];
+}
+
+interface StalenessDocument {
+  seconds: number;
+  sampledReads: number;
+  supersededReads: number;
+  incompleteReads: number;
+  oldestMissedMillis?: number;
+  pairs: number;
+  uncomparedPairs: number;
+  agreedSecondsAgo?: number;
 }
 
 interface HintsDocument {

@@ -77,7 +77,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: shop}
             exp_annotations:
-              summary: "256 partitions lack a majority of their owners: n2 (disk-full) n2 (stopped) n3 (stopped)"
+              summary: "256 partitions fail reads or writes: n2 (disk-full) n2 (stopped) n3 (stopped)"
               runbook: docs/how-to/runbook.md#grammequorumlost
 
   - name: all nodes are down from minute 10 to minute 30
@@ -141,7 +141,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: shop, namespace: staging}
             exp_annotations:
-              summary: "256 partitions lack a majority of their owners: n2 (dead)"
+              summary: "256 partitions fail reads or writes: n2 (dead)"
               runbook: docs/how-to/runbook.md#grammequorumlost
 
   - name: strong keys wait for a recovery in one cluster, and their owners are down in another
@@ -379,3 +379,16 @@ tests:
             exp_annotations:
               summary: Finds fail because too many keys exceed the limits of an index
               runbook: docs/how-to/runbook.md#grammeindexoverflows
+
+  - name: a brake keeps a dead node from being replaced
+    interval: 1m
+    input_series:
+      - {series: 'gramme_replacement_overdue{job="shop", instance="n1"}', values: "0x4 1x9 0x5"}
+      - {series: 'gramme_replacement_overdue{job="shop", instance="n2"}', values: "0x20"}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 9m, exp_samples: []}
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 11m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="GrammeCopiesMissing", alertstate="firing", job="shop", severity="critical"}', value: 1}
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 16m, exp_samples: []}

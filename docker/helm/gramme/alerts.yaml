@@ -56,7 +56,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: >-
-            {{ $value }} partitions lack a majority of their owners:
+            {{ $value }} partitions fail reads or writes:
             {{- range printf "max by (member, reason) (gramme_member_trouble{job='%s', namespace='%s'})"
             $labels.job $labels.namespace | query | sortByLabel "reason" | sortByLabel "member" }} {{ .Labels.member }} ({{ .Labels.reason }}){{ end }}
           runbook: docs/how-to/runbook.md#grammequorumlost
@@ -81,6 +81,14 @@ groups:
             {{- range printf "max by (member, reason) (gramme_member_trouble{job='%s', namespace='%s'})"
             $labels.job $labels.namespace | query | sortByLabel "reason" | sortByLabel "member" }} {{ .Labels.member }} ({{ .Labels.reason }}){{ end }}
           runbook: docs/how-to/runbook.md#grammequorumindanger
+      # The delay is the spares' setting node.replaceAfter, or 30 minutes without a spare.
+      - alert: GrammeCopiesMissing
+        expr: max by (job, namespace) (gramme_replacement_overdue) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: A node has been down for longer than the replacement delay, and nothing restores its copies
+          runbook: docs/how-to/runbook.md#grammecopiesmissing
       - alert: GrammeNodeDead
         expr: max by (job, namespace, member) (gramme_member_trouble{reason="dead"}) > 0
         for: 2m

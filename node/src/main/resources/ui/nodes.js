@@ -200,16 +200,16 @@ export function nodesPage([nameSegment = ""]) {
   if (member) {
     return nodeDetails(member);
   }
-  const unjoinedNodes = appState.cluster?.withoutSeat ?? [];
+  const spares = appState.cluster?.replacement?.spares ?? [];
+  const unjoinedNodes = (appState.cluster?.withoutSeat ?? []).map(({name}) =>
+    spares.includes(name) ? `${name} (spare)` : name,
+  );
   const slowDisk = slowDiskWarning();
   return [
     pageHeader("Nodes", "Requests and latencies cover the last two minutes."),
     slowDisk && h("p", {class: "remark", role: "status"}, slowDisk),
     comparisonTable(),
     unjoinedNodes.length > 0 &&
-      remark(
-        `Running, but not in the ring: ${unjoinedNodes.map((node) => node.name).join(", ")}. `,
-        link("#/changes", "Add to the ring"),
-      ),
+      remark(`Running, but not in the ring: ${unjoinedNodes.join(", ")}. `, link("#/changes", "Add to the ring")),
   ];
 }

@@ -1,10 +1,12 @@
 /** The start page: the cluster's health, its problems and its load. */
+import {queryNodes} from "./api.js";
 import {backupSection} from "./backup.js";
 import {h} from "./lib/preact.module.js";
 import {loadCharts} from "./loads.js";
 import {findSlowDisk} from "./metrics.js";
-import {emptyNote, pageHeader, sortedMembers, section, link, note, memberNames} from "./parts.js";
+import {emptyNote, loadOnVisit, pageHeader, sortedMembers, section, link, note, memberNames} from "./parts.js";
 import {regionsSection} from "./regions.js";
+import {describeAgreement, describeStaleReads} from "./staleness.js";
 import {appState} from "./state.js";
 import {formatLatency, formatCount, renderTime, renderText} from "./text.js";
 
@@ -15,7 +17,7 @@ function healthSummary(cluster) {
   if (withoutQuorum > 0) {
     return [
       "No quorum for some keys",
-      `${withoutQuorum} of ${total} partitions have too few live owners for normal reads and writes.`,
+      `${withoutQuorum} of ${total} partitions have too few usable nodes for reads or writes with the default quorums.`,
     ];
   } else if (degraded > 0) {
     return [
@@ -91,6 +93,34 @@ export function problemItem({member, reason, since, text, next}) {
   );
 }
 
+/** The nodes' measurements, by name. @type {Record<string, StalenessDocument> | null} */
+let staleness = null;
+
+async function loadStaleness() {
+  const alive = sortedMembers().filter((member) => member.state === "alive" && member.reachable);
+  const {responses} = await queryNodes(
+    "v1/admin/staleness",
+    alive.map((member) => member.name),
+  );
+  staleness = responses;
+}
+
+function stalenessSection() {
+  loadOnVisit("staleness", loadStaleness, 5000);
+  if (!staleness) {
+    return null;
+  }
+  const reports = Object.values(staleness);
+  const reporters = Object.keys(staleness);
+  const silent = memberNames().filter((name) => !reporters.includes(name));
+  const scope = (appState.ring?.regions?.length ?? 0) > 1 ? " within each region" : "";
+  return section(
+    "Staleness",
+    h("p", null, h("b", null, "Stale reads: "), describeStaleReads(reports, silent)),
+    h("p", null, h("b", null, `Replicas agree${scope}: `), renderText(describeAgreement(reports, silent))),
+  );
+}
+
 export function overviewPage() {
   const cluster = /** @type {ClusterDocument} */ (appState.cluster);
   const [title, summary] = healthSummary(cluster);
@@ -99,10 +129,12 @@ export function overviewPage() {
   const hintTargets = [...new Set(pending.map((hint) => hint.node))].sort().join(", ");
   const problems = cluster.troubles.map(problemItem);
   const slow = slowDiskWarning();
+  const outage = cluster.replacement?.outage;
   const notices = [
     slow && h("li", {key: "slow"}, slow),
     hintCount > 0 &&
       h("li", null, `${formatCount(hintCount, "hint")} pending for ${hintTargets}. `, link("#/ring", "See where")),
+    outage && h("li", {key: "outage"}, renderText(outage.text)),
     movesItem(),
     ...drainedNodeItems(),
   ].filter(Boolean);
@@ -114,6 +146,7 @@ export function overviewPage() {
     regionsSection(),
     backupSection(),
     loadCharts(),
+    stalenessSection(),
     section(
       "Recent events",
       events.length === 0 ? emptyNote("This node has no events yet.") : eventList(events),

@@ -191,6 +191,11 @@ public final class Gossip {
         return step(now);
     }
 
+    /** Whether a peer has suspected this process since it became unhealthy. */
+    public boolean isAccused() {
+        return refutation.isAccused();
+    }
+
     /** Publishes an announcement, if it beats the current one of its kind. */
     public Step onAnnounce(long now, Announcement announcement) {
         detectPause(now);

@@ -67,6 +67,11 @@ final class Refutation {
         disseminator.spread(local.delta());
     }
 
+    /** Whether an accusation waits for this process to become healthy. */
+    boolean isAccused() {
+        return accusedIncarnation >= local.incarnation;
+    }
+
     /** Refutes the accusations that arrived while this process was unhealthy. */
     void onHealthy() {
         if (accusedIncarnation >= local.incarnation) {

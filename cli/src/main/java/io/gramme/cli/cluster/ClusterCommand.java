@@ -1,6 +1,7 @@
 package io.gramme.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
@@ -14,6 +15,7 @@ import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.local.LocalCluster;
 import io.gramme.cli.local.LocalNode;
+import io.gramme.cli.output.Json;
 import io.gramme.cli.output.TextTable;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -61,13 +63,19 @@ public final class ClusterCommand {
         JsonNode document = admin.fetch(ClusterStatus.ROUTE);
         boolean allResponded = admin.addHintCounts(document.path("members"));
         ClusterStatus cluster = ClusterStatus.of(document);
+        if (document.has(ClusterStaleness.FIELD)) {
+            JsonNode own = document.get(ClusterStaleness.FIELD);
+            ((ObjectNode) document).set(ClusterStaleness.FIELD, ClusterStaleness.collect(admin, cluster, own));
+        }
         cli.console()
                 .document(
                         document,
                         () -> summary(cluster, document)
                                 + movesLine(admin, document)
-                                + membersTable(cluster.membership()));
+                                + replacementLine(document)
+                                + membersTable(cluster.membership(), spares(document)));
         advise(cluster, document.has("reasons"));
+        adviseUnjoinedNodes(cluster.membership(), spares(document));
         if (allResponded && cluster.featureLevel() > 0) {
             adviseUpgrade(admin, cluster.featureLevel());
         }
@@ -93,6 +101,9 @@ public final class ClusterCommand {
                 + partitions.withoutQuorum() + " without quorum"
                 + (cluster.node().isEmpty() ? "" : "; reported by " + cluster.node()) + "\n"
                 + (cluster.strongKeys() == null ? "" : "strong keys: " + strongKeys + "\n")
+                + ClusterStaleness.lines(
+                        document.path(ClusterStaleness.FIELD),
+                        cluster.membership().regions().size() > 1)
                 + regionLines(cluster.membership().regions());
     }
 
@@ -111,6 +122,15 @@ public final class ClusterCommand {
         return "moves: " + moving + " partitions, "
                 + (progress.isEmpty() ? "progress unknown, because a receiving node has not reported it" : progress)
                 + "\n";
+    }
+
+    private static String replacementLine(JsonNode status) {
+        JsonNode text = status.at("/replacement/outage/text");
+        return text.isMissingNode() ? "" : "replacement: " + text.asText() + "\n";
+    }
+
+    private static List<String> spares(JsonNode status) {
+        return Json.strings(status.at("/replacement/spares"));
     }
 
     private static String regionLines(List<Region> regions) {
@@ -149,7 +169,6 @@ public final class ClusterCommand {
                         .suggestNext("gramme node undrain " + name + ", if " + name + " should serve clients again");
             }
         }
-        adviseUnjoinedNodes(cluster.membership());
     }
 
     /** Whether a member is absent because another node runs at its address, so that starting it is no remedy. */
@@ -205,13 +224,16 @@ public final class ClusterCommand {
         return problem.remedy();
     }
 
-    /** Suggests a plan for each node that has not joined. A node named NAME~suffix may be a replacement for NAME. */
-    private void adviseUnjoinedNodes(Membership membership) {
+    /** Suggests a plan for each waiting node but the spares. A node named NAME~suffix may replace NAME. */
+    private void adviseUnjoinedNodes(Membership membership, List<String> spares) {
         List<String> knownRegions = membership.regions().isEmpty()
                 ? List.of("default")
                 : membership.regions().stream().map(Region::name).toList();
         Set<String> newRegions = new HashSet<>();
         for (Member unjoined : membership.unjoined()) {
+            if (spares.contains(unjoined.name())) {
+                continue;
+            }
             String region = unjoined.region();
             if (!region.isEmpty() && !knownRegions.contains(region)) {
                 if (newRegions.add(region)) {
@@ -230,7 +252,7 @@ public final class ClusterCommand {
         }
     }
 
-    private static String membersTable(Membership membership) {
+    private static String membersTable(Membership membership, List<String> spares) {
         boolean showRegions = membership.regions().size() > 1
                 || membership.unjoined().stream()
                         .anyMatch(node -> !node.region().isEmpty());
@@ -246,7 +268,8 @@ public final class ClusterCommand {
             table.row(memberRow(member, state(member), showRegions ? "default" : null));
         }
         for (Member unjoined : Member.sortedByName(membership.unjoined())) {
-            table.row(memberRow(unjoined, "not joined", showRegions ? "-" : null));
+            table.row(memberRow(
+                    unjoined, spares.contains(unjoined.name()) ? "spare" : "not joined", showRegions ? "-" : null));
         }
         return table.text();
     }
@@ -293,8 +316,8 @@ public final class ClusterCommand {
     int members() {
         JsonNode document = AdminClient.of(cli).fetch(Membership.ROUTE);
         Membership membership = Membership.of(document);
-        cli.console().document(document, () -> membersTable(membership));
-        adviseUnjoinedNodes(membership);
+        cli.console().document(document, () -> membersTable(membership, List.of()));
+        adviseUnjoinedNodes(membership, List.of());
         return ExitCodes.OK;
     }
 

@@ -102,7 +102,7 @@ public final class ClusterChecks {
         long degraded = partitions.degraded();
         if (withoutQuorum > 0) {
             return Finding.fail(
-                    "quorum", withoutQuorum + " partitions lack a quorum of owners", "gramme cluster status");
+                    "quorum", withoutQuorum + " partitions lack a quorum for reads or writes", "gramme cluster status");
         }
         return degraded > 0
                 ? Finding.warn("quorum", degraded + " partitions have an unavailable owner", "gramme cluster status")

@@ -7,9 +7,9 @@ import io.gramme.node.api.http.admin.AdminServices;
 import io.gramme.node.api.http.admin.AuditRoutes;
 import io.gramme.node.api.http.admin.BackupRoutes;
 import io.gramme.node.api.http.admin.BootstrapRoutes;
-import io.gramme.node.api.http.admin.ClusterHealthGauges;
 import io.gramme.node.api.http.admin.DrainRoutes;
 import io.gramme.node.api.http.admin.EventRoutes;
+import io.gramme.node.api.http.admin.HealthInputs;
 import io.gramme.node.api.http.admin.OperatorRoutes;
 import io.gramme.node.api.http.admin.PlanRoutes;
 import io.gramme.node.api.http.admin.RegionRoutes;
@@ -30,6 +30,7 @@ import io.gramme.node.base.background.Tasks;
 import io.gramme.node.base.config.GrammeConfig;
 import io.gramme.node.base.isolation.FailingKey;
 import io.gramme.node.base.metrics.ClusterHealthSample;
+import io.gramme.node.base.metrics.Staleness;
 import io.gramme.node.base.metrics.dropwizard.DropwizardMetrics;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Randomness;
@@ -39,6 +40,7 @@ import io.gramme.node.cluster.access.AccessTokenTable;
 import io.gramme.node.cluster.backup.BackupStatus;
 import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.cluster.membership.JoinCandidates;
+import io.gramme.node.cluster.topology.ReplacementStatus;
 import io.gramme.node.cluster.transport.Transport;
 import io.gramme.node.replication.handoff.HintTarget;
 import io.gramme.node.replication.snapshot.Snapshots;
@@ -136,13 +138,23 @@ final class NodeHttpSource implements HttpAssembly.ComponentSource {
     }
 
     @Override
-    public List<String> unjoinedWithKeys() {
-        return node.membership().unjoinedWithKeys();
+    public HealthInputs health() {
+        return NodeHealth.inputs(node);
+    }
+
+    @Override
+    public Staleness staleness() {
+        return NodeHealth.staleness(node);
+    }
+
+    @Override
+    public ReplacementStatus replacement() {
+        return node.rebalancer().replacement();
     }
 
     @Override
     public ReplicationLag lag() {
-        return new ReplicationLag(node.regionStatus(), node.config.regions().maxLag());
+        return NodeHealth.lag(node);
     }
 
     @Override
@@ -157,8 +169,7 @@ final class NodeHttpSource implements HttpAssembly.ComponentSource {
 
     /** Returns the current values of the health metrics. Control loop only. */
     ClusterHealthSample healthSample() {
-        return ClusterHealthGauges.sample(views().current(), unjoinedWithKeys(), hints(), lag(), backup())
-                .with(failingKeys().stream().map(ClusterHealthGauges::sampleOf).toList());
+        return NodeHealth.sample(node);
     }
 
     @Override

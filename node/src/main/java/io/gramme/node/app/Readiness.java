@@ -40,7 +40,7 @@ final class Readiness {
             conditions.add(new UnmetCondition(code, "a ring: " + status.text()));
         } else {
             checkMembership(ring, view, node.membership().profile())
-                    .or(() -> checkStall(ring, view))
+                    .or(() -> checkStall(node, view))
                     .or(() -> checkStartup(node, view))
                     .or(() -> checkRejoin(ring, view, node.shards.rejoins().partitionsToRejoin()))
                     .ifPresent(conditions::add);
@@ -60,9 +60,12 @@ final class Readiness {
         return conditions;
     }
 
-    /** Peers regard a stalled member as dead. A sole member stays ready, because it may still serve reads. */
-    private static Optional<UnmetCondition> checkStall(Ring ring, ClusterView view) {
-        return view.isStuck() && ring.members().all().size() > 1
+    /**
+     * A stalled node gives way only once a responsive peer has noticed. If all disks stall, the last node to do so
+     * therefore stays ready, and serves reads.
+     */
+    private static Optional<UnmetCondition> checkStall(Node node, ClusterView view) {
+        return view.isStuck() && node.membership().isAccused()
                 ? unmet("shard-stuck", "its disk or an event loop, which has stalled")
                 : Optional.empty();
     }

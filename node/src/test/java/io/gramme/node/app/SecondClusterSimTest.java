@@ -4,11 +4,8 @@ import static io.gramme.node.app.ReadinessSimTest.firstReason;
 import static io.gramme.node.app.ReadinessSimTest.unmetCodes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.node.api.http.admin.ClusterHealthGauges;
-import io.gramme.node.api.http.admin.ReplicationLag;
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
-import io.gramme.node.cluster.backup.BackupStatus;
 import io.gramme.node.cluster.membership.JoinCandidates;
 import io.gramme.node.cluster.topology.BootstrapGuard.FormerMembership;
 import io.gramme.node.cluster.transport.PeerAddress;
@@ -76,10 +73,7 @@ class SecondClusterSimTest {
     }
 
     private static List<String> problems(Process process) {
-        return ClusterHealthGauges.sample(
-                        process.node.views(0).current(), List.of(), List.of(), ReplicationLag.NONE, BackupStatus.OFF)
-                .problems()
-                .stream()
+        return NodeHealth.sample(process.node).problems().stream()
                 .map(problem -> problem.member() + " " + problem.reason())
                 .toList();
     }

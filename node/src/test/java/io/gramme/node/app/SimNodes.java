@@ -150,6 +150,7 @@ public final class SimNodes {
                 node,
                 snapshots,
                 new OperatorRoutes.Settings(loaded.settings(), Logging::setLevel, Logging::recentLines));
+        metrics.setClusterHealthSource(source::healthSample);
         GrammeConfig.Replication replication = config.replication();
         HttpAssembly.StaticServices services = new HttpAssembly.StaticServices(
                 config.node().name(),

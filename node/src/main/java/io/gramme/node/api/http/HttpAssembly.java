@@ -7,6 +7,7 @@ import io.gramme.node.api.http.admin.AdminRoutes;
 import io.gramme.node.api.http.admin.AdminServices;
 import io.gramme.node.api.http.admin.ConsoleRoutes;
 import io.gramme.node.api.http.admin.ExplainRoutes;
+import io.gramme.node.api.http.admin.HealthInputs;
 import io.gramme.node.api.http.admin.ReplicationLag;
 import io.gramme.node.api.http.admin.TaskRoutes;
 import io.gramme.node.api.http.admin.UnmetCondition;
@@ -30,6 +31,7 @@ import io.gramme.node.base.admission.ReadMemory;
 import io.gramme.node.base.background.Tasks;
 import io.gramme.node.base.isolation.FailingKey;
 import io.gramme.node.base.metrics.HttpMetrics;
+import io.gramme.node.base.metrics.Staleness;
 import io.gramme.node.base.requests.RecentRequests;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Randomness;
@@ -42,6 +44,7 @@ import io.gramme.node.cluster.buckets.BucketEditor;
 import io.gramme.node.cluster.buckets.BucketViews;
 import io.gramme.node.cluster.indexes.ShardIndexes;
 import io.gramme.node.cluster.membership.ClusterViews;
+import io.gramme.node.cluster.topology.ReplacementStatus;
 import io.gramme.node.cluster.transport.Transport;
 import io.gramme.node.replication.coordinator.Coordinator;
 import io.gramme.node.replication.feed.Feeds;
@@ -106,8 +109,14 @@ public final class HttpAssembly {
         /** Returns the live nodes that have not joined the ring. Control loop only. */
         List<JoiningNode> unjoinedNodes();
 
-        /** Returns the names of live nodes that hold keys but are not ring members. Control loop only. */
-        List<String> unjoinedWithKeys();
+        /** Returns the facts that determine health. Control loop only. */
+        HealthInputs health();
+
+        /** Returns this node's measurements of staleness. Control loop only. */
+        Staleness staleness();
+
+        /** Returns the state of automatic replacement. Thread-safe. */
+        ReplacementStatus replacement();
 
         /** Returns the replication lag between the regions. Thread-safe. */
         ReplicationLag lag();
@@ -270,8 +279,9 @@ public final class HttpAssembly {
                 source.worker(),
                 source::hints,
                 source::unjoinedNodes,
-                source::unjoinedWithKeys,
-                source::lag,
+                source::health,
+                source::staleness,
+                source::replacement,
                 source::backup,
                 source::failingKeys,
                 staticServices.quorum(),

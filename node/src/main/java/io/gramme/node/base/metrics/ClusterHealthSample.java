@@ -6,12 +6,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * A snapshot of the cluster's health, as one node sees it.
  *
- * @param fullyAvailable the number of partitions with all owners up
- * @param degraded the number of partitions that lack an owner but still have a majority
- * @param withoutQuorum the number of partitions without a majority of their owners
+ * @param fullyAvailable the number of partitions that serve default requests and have all their copies
+ * @param degraded the number of partitions that serve default requests but lack a copy
+ * @param withoutQuorum the number of partitions whose default reads or writes fail
  * @param problems the problems, by member; empty if the cluster is healthy
  * @param oldestHintSeconds the age of this node's oldest hint, or 0 if it has none
  * @param backup {@code null} unless backups are on
+ * @param copiesOverdue whether a member has been down for longer than the delay of its replacement
  */
 public record ClusterHealthSample(
         int fullyAvailable,
@@ -20,11 +21,13 @@ public record ClusterHealthSample(
         List<MemberProblem> problems,
         long oldestHintSeconds,
         @Nullable Backup backup,
-        List<KeyFailures> failingKeys) {
+        List<KeyFailures> failingKeys,
+        Staleness staleness,
+        boolean copiesOverdue) {
     /** The value before anything is known. */
     public static final ClusterHealthSample NONE = new ClusterHealthSample(0, 0, 0, List.of(), 0, null);
 
-    /** Creates a sample without failing keys. */
+    /** Creates a sample without failing keys or measurements of staleness. */
     public ClusterHealthSample(
             int fullyAvailable,
             int degraded,
@@ -32,12 +35,42 @@ public record ClusterHealthSample(
             List<MemberProblem> problems,
             long oldestHintSeconds,
             @Nullable Backup backup) {
-        this(fullyAvailable, degraded, withoutQuorum, problems, oldestHintSeconds, backup, List.of());
+        this(
+                fullyAvailable,
+                degraded,
+                withoutQuorum,
+                problems,
+                oldestHintSeconds,
+                backup,
+                List.of(),
+                Staleness.UNKNOWN,
+                false);
     }
 
     public ClusterHealthSample with(List<KeyFailures> keys) {
         return new ClusterHealthSample(
-                fullyAvailable, degraded, withoutQuorum, problems, oldestHintSeconds, backup, keys);
+                fullyAvailable,
+                degraded,
+                withoutQuorum,
+                problems,
+                oldestHintSeconds,
+                backup,
+                keys,
+                staleness,
+                copiesOverdue);
+    }
+
+    public ClusterHealthSample with(Staleness measured, boolean overdue) {
+        return new ClusterHealthSample(
+                fullyAvailable,
+                degraded,
+                withoutQuorum,
+                problems,
+                oldestHintSeconds,
+                backup,
+                failingKeys,
+                measured,
+                overdue);
     }
 
     /** How often one kind of work has failed for a key on this node. */

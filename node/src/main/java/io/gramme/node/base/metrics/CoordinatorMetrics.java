@@ -21,6 +21,13 @@ public interface CoordinatorMetrics {
     /** A read sent the merged record to this many stale replicas. */
     default void readRepaired(int replicas) {}
 
+    /**
+     * A read's response was compared with its late replies.
+     *
+     * @param ageMillis the age of the oldest version that a superseded response lacked
+     */
+    default void compared(Comparison result, long ageMillis) {}
+
     /** A request was forwarded to an owner, because this node does not own the key. */
     default void forwarded() {}
 
@@ -93,6 +100,25 @@ public interface CoordinatorMetrics {
         private final String text;
 
         Result(String text) {
+            this.text = text;
+        }
+
+        @Override
+        public String text() {
+            return text;
+        }
+    }
+
+    /** How a read's response compares with the replies of all owners. */
+    enum Comparison implements Label {
+        CURRENT("current"),
+        SUPERSEDED("superseded"),
+        /** No reply had a newer version, but an owner did not reply. */
+        INCOMPLETE("incomplete");
+
+        private final String text;
+
+        Comparison(String text) {
             this.text = text;
         }
 

@@ -1,5 +1,6 @@
 package io.gramme.node.base.requests;
 
+import io.gramme.node.base.metrics.Staleness;
 import io.gramme.node.base.requests.ObjectiveTracker.BucketBudgets;
 import io.gramme.node.base.requests.RecentRequests.Bucket;
 import io.gramme.node.base.requests.RecentRequests.Top;
@@ -85,6 +86,13 @@ public final class NodeRequests {
         return syncs.list().stream()
                 .sorted(Comparator.comparingLong(SlowSyncs.Sync::nanos).reversed())
                 .toList();
+    }
+
+    /** Returns how the recent reads compared with their late replies. */
+    public Staleness.Reads comparedReads() {
+        return shards.stream()
+                .map(shard -> shard.comparisons().total(clock.monotonicNanos()))
+                .reduce(Staleness.Reads.NONE, Staleness.Reads::plus);
     }
 
     /** Collects the most requested recent keys. Each key is counted by only one shard. */

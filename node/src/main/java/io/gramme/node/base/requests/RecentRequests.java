@@ -15,6 +15,7 @@ public final class RecentRequests {
     private final Slowest<SlowRequest> slowRequests = new Slowest<>();
     private final TopList<Key> keys = new TopList<>(MAX_KEYS);
     private final TopList<Bucket> buckets = new TopList<>(MAX_BUCKETS);
+    private final RecentComparisons comparisons = new RecentComparisons();
     private final ObjectiveTracker objectives;
     private Bucket lastBucket = new Bucket(EMPTY);
 
@@ -75,6 +76,11 @@ public final class RecentRequests {
      */
     public void onCompleted(byte[] bucket, boolean succeeded, long nanos, long nowNanos) {
         objectives.onCompleted(bucket, succeeded, nanos, nowNanos);
+    }
+
+    /** Thread-safe. */
+    public RecentComparisons comparisons() {
+        return comparisons;
     }
 
     Map<Bucket, ObjectiveTracker.BucketBudgets> budgets(long nowNanos) {

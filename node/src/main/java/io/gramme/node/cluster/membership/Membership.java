@@ -393,6 +393,12 @@ public final class Membership {
         driver.onHealth(healthy);
     }
 
+    /** Whether a responsive peer has noticed this node's stall. */
+    public boolean isAccused() {
+        Gossip gossip = driver.machine();
+        return gossip != null && gossip.isAccused();
+    }
+
     private void onEffect(Effect effect) {
         switch (effect.kind()) {
             case RESTORED_DISK_DETECTED -> {
@@ -401,21 +407,10 @@ public final class Membership {
                         restored.reported().bootCounter(), restored.reported().marks(), marks(), newestEpoch());
             }
             case REFUSED -> onRefused((Effect.Refused) effect);
-            case IDENTITY_CONFLICT -> {
-                Effect.IdentityConflict conflict = (Effect.IdentityConflict) effect;
-                parts.events()
-                        .reportAlarm(
-                                "two processes run as node " + conflict.known().node() + ": " + conflict.known()
-                                        + " and "
-                                        + conflict.newProcess() + ", which receives the verdict " + conflict.verdict()
-                                        + "; a data directory was copied");
-            }
-            case FOREIGN_CLUSTER_DETECTED -> {
-                Effect.ForeignClusterDetected foreign = (Effect.ForeignClusterDetected) effect;
-                parts.events()
-                        .reportAlarm("ignoring packets of another cluster, " + foreign.cluster() + ", from "
-                                + foreign.from() + "; check the seeds of both clusters");
-            }
+            case IDENTITY_CONFLICT ->
+                parts.events().reportAlarm(GossipAlarms.describe((Effect.IdentityConflict) effect));
+            case FOREIGN_CLUSTER_DETECTED ->
+                parts.events().reportAlarm(GossipAlarms.describe((Effect.ForeignClusterDetected) effect));
             case MEMBER_CHANGED -> onMemberChanged((Effect.MemberChanged) effect);
             case MEMBER_FORGOTTEN -> onForgotten(((Effect.MemberForgotten) effect).last());
             case ANNOUNCEMENT_CHANGED -> {

@@ -51,6 +51,7 @@ public final class AntiEntropy {
     private boolean paused;
     private boolean ticking;
     private int reportedDue;
+    private volatile Agreement agreement = Agreement.NONE;
     private Totals totals = new Totals(0, 0, 0, 0);
 
     /**
@@ -223,6 +224,11 @@ public final class AntiEntropy {
         return totals;
     }
 
+    /** Thread-safe. */
+    Agreement agreement() {
+        return agreement;
+    }
+
     /** Returns every pair, ordered by partition. */
     public List<PairStatus> pairStatuses() {
         return schedule.statuses(nowNanos()).stream()
@@ -264,6 +270,7 @@ public final class AntiEntropy {
             }
         }
         schedule.setPairs(self, pairs, nowNanos());
+        agreement = schedule.agreement();
         reportDue();
     }
 
@@ -345,6 +352,10 @@ public final class AntiEntropy {
 
     private void endExchange(Pair pair, ExchangeResult result, long elapsedNanos, Consumer<ExchangeResult> onEnd) {
         schedule.onEnded(pair, result, nowNanos());
+        if (result.complete()) {
+            schedule.onAgreed(pair, nowNanos() - elapsedNanos);
+            agreement = schedule.agreement();
+        }
         totals = result.isPostponed() ? totals : totals.with(result);
         ports.metrics().exchanged(outcome(result), elapsedNanos);
         ports.metrics().repaired(result.repaired());

@@ -59,6 +59,11 @@ public final class NodeRepair {
         return shards.get(shard);
     }
 
+    /** Returns what the exchanges of all shards have proved. */
+    public Agreement agreement() {
+        return shards.stream().map(shard -> shard.antiEntropy().agreement()).reduce(Agreement.NONE, Agreement::plus);
+    }
+
     /** Collects the status of all shards. The callback runs on the control loop. */
     public void collectStatus(Consumer<RepairView> onView) {
         ScatterGather.<ShardRepair.Status>queryLoops(

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,9 @@ final class RepairSchedule {
         private final boolean initiates;
         private long lastRoundNanos;
         private boolean everCompleted;
+        /** The start of the last complete exchange that this node started. */
+        private OptionalLong agreedNanos = OptionalLong.empty();
+
         private long dueSinceNanos;
         private boolean due;
         private boolean running;
@@ -167,6 +171,21 @@ final class RepairSchedule {
         } else if (!state.due && !result.complete() && result.failure() == null) {
             markDue(state, nowNanos);
         }
+    }
+
+    /** Records that both owners have everything that either had at the given time. */
+    void onAgreed(Pair pair, long startNanos) {
+        State state = pairs.get(pair);
+        if (state != null) {
+            state.agreedNanos = OptionalLong.of(startNanos);
+        }
+    }
+
+    Agreement agreement() {
+        return pairs.values().stream()
+                .filter(state -> state.initiates)
+                .map(state -> new Agreement(1, state.agreedNanos.isEmpty() ? 1 : 0, state.agreedNanos))
+                .reduce(Agreement.NONE, Agreement::plus);
     }
 
     /** Records that the peer has started an exchange. */

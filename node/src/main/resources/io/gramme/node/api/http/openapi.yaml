@@ -1827,7 +1827,7 @@ paths:
     get:
       tags: [health]
       operationId: clusterHealth
-      summary: Counts the healthy partitions, the degraded ones and those without a quorum, and lists each node's problems with their start time and remedy.
+      summary: Counts the partitions that have all copies, those that lack one, and those whose default reads or writes fail, and lists each node's problems with their start time and remedy.
       responses: {"200": {description: Every partition has a quorum., content: {application/json: {schema: {$ref: "#/components/schemas/ClusterHealth"}}}}, "503": {description: Some partitions have no quorum., content: {application/json: {schema: {$ref: "#/components/schemas/ClusterHealth"}}}}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /health/cluster, status: 200}]
   /version:
@@ -1884,8 +1884,16 @@ paths:
       tags: [operations]
       operationId: cluster
       summary: Returns this node's view of the cluster.
-      responses: {"200": {description: "Epoch, feature level, `strongKeys`, N, R, W, health, members, and `movingPartitions` while there are any."}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {description: "Epoch, feature level, `strongKeys`, N, R, W, health, `staleness` as in /v1/admin/staleness, members, and `movingPartitions` while there are any. `replacement` has the region's `spares` and, while a member is down, an `outage` with `member`, `spare`, `stage` (counting, braked, due or moving), any `brake`, `downMillis`, `remainingMillis`, `overdue` and `text`."}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /v1/admin/cluster, status: 200, contains: '"healthy"'}]
+  /v1/admin/staleness:
+    parameters: [{$ref: "#/components/parameters/node"}]
+    get:
+      tags: [operations]
+      operationId: staleness
+      summary: Returns this node's measurements of staleness. For the cluster, add up the counts of all members and take the greatest ages.
+      responses: {"200": {description: A figure without evidence is absent., content: {application/json: {schema: {$ref: "#/components/schemas/Staleness"}}}}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
+      x-examples: [{path: /v1/admin/staleness, status: 200, contains: '"sampledReads"'}]
   /v1/admin/cluster/strong:
     parameters: [{$ref: "#/components/parameters/node"}]
     post:
@@ -3093,6 +3101,19 @@ components:
               since: {type: string, format: date-time, description: The time when this node first observed the problem.}
               text: {type: string}
               next: {type: string, description: The suggested command.}
+    Staleness:
+      type: object
+      required: [seconds, sampledReads, supersededReads, incompleteReads, pairs, uncomparedPairs]
+      properties:
+        seconds: {type: integer, description: The period in which the reads were counted.}
+        sampledReads: {type: integer, description: The reads that this node coordinated and sent to all owners.}
+        supersededReads: {type: integer, description: Those whose response lacked a version that a late reply had.}
+        incompleteReads: {type: integer, description: Those of the rest to which an owner did not reply.}
+        supersededShare: {type: number, description: "From 0 to 1. Absent without reads, or if none was superseded but some were incomplete."}
+        oldestMissedMillis: {type: integer, description: The age of the oldest version that a response lacked.}
+        pairs: {type: integer, description: The pairs of replicas whose anti-entropy this node initiates.}
+        uncomparedPairs: {type: integer, description: Those without a complete exchange since this node started or the partition moved.}
+        agreedSecondsAgo: {type: integer, description: "The time since the oldest of their last exchanges began, or the age of this node's oldest hint if greater. Absent while a pair is uncompared."}
     NodeThread:
       type: object
       required: [name, state, cpuMillis, stack]

@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The probes agree with what requests can do, also while the nodes are up. */
 @Tag("full")
@@ -93,6 +95,23 @@ class ServiceHealthTest {
 
         cluster.runUntil("it is ready", () -> cluster.nodes().isReady(0));
         assertThat(reasons(0)).doesNotContain("n1 shard-stuck");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5})
+    void aStallOfAllDisksLeavesANodeReadyToServeReads(int secondsApart) {
+        cluster = SimHttpCluster.start(3);
+        assertThat(put(0, "k?w=3")).isEqualTo(204);
+        for (int node = 0; node < 3; node++) {
+            cluster.nodes().slowDownFsyncs(node, Duration.ofSeconds(100));
+            cluster.data(node).begin("PUT", "/v1/kv/b/stalls" + node, Map.of(), new byte[1]);
+            cluster.run(Duration.ofSeconds(secondsApart));
+        }
+        cluster.run(Duration.ofSeconds(40));
+
+        assertThat(readinessCodes(2)).isEmpty();
+        assertThat(cluster.data(2).get("/v1/kv/b/k").status()).isEqualTo(200);
+        assertThat(reasons(2)).containsExactly("n3 shard-stuck");
     }
 
     @Test

@@ -6,15 +6,18 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.node.api.http.admin.AdminForwarder;
 import io.gramme.node.api.http.admin.AdminServices;
 import io.gramme.node.api.http.admin.ForwardedCall;
+import io.gramme.node.api.http.admin.HealthInputs;
 import io.gramme.node.api.http.admin.ReplicationLag;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.HttpSettings;
 import io.gramme.node.api.http.exchange.Json;
 import io.gramme.node.app.Node;
 import io.gramme.node.base.metrics.HttpMetrics;
+import io.gramme.node.base.metrics.Staleness;
 import io.gramme.node.base.runtime.SeededRandomness;
 import io.gramme.node.base.runtime.Worker;
 import io.gramme.node.cluster.backup.BackupStatus;
+import io.gramme.node.cluster.topology.ReplacementStatus;
 import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminReply;
 import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminRequest;
 import io.gramme.node.cluster.transport.Failure;
@@ -22,6 +25,7 @@ import io.gramme.node.cluster.transport.PeerOutcome;
 import io.gramme.node.cluster.transport.Refusal;
 import io.gramme.node.cluster.transport.Refusal.NotServed;
 import io.gramme.node.cluster.transport.Transport;
+import io.gramme.node.replication.coordinator.CoordinatorSettings;
 import io.vertx.core.MultiMap;
 import java.lang.reflect.Proxy;
 import java.util.List;
@@ -57,8 +61,9 @@ class UnresponsivePeerTest {
                 new Worker(node.control(), node.control()),
                 List::of,
                 List::of,
-                List::of,
-                () -> ReplicationLag.NONE,
+                () -> new HealthInputs(CoordinatorSettings.DEFAULT, List.of(), ReplicationLag.NONE),
+                () -> Staleness.UNKNOWN,
+                () -> new ReplacementStatus(List.of(), null),
                 () -> BackupStatus.OFF,
                 List::of,
                 new AdminServices.Quorum(OptionalInt.empty(), OptionalInt.empty()),

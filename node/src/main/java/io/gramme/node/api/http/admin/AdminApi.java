@@ -14,6 +14,7 @@ import io.gramme.node.api.http.exchange.RouteTable;
 import io.gramme.node.base.config.GrammeConfig.Permission;
 import io.gramme.node.base.isolation.FailingKey;
 import io.gramme.node.base.metrics.HttpMetrics;
+import io.gramme.node.base.metrics.Staleness;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.base.runtime.Worker;
 import io.gramme.node.cluster.backup.BackupStatus.Alarm;
@@ -55,8 +56,7 @@ public final class AdminApi {
             AuditTrail auditTrail) {
         this.services = services;
         this.forwarder = forwarder;
-        this.healthTracker = new HealthProblemTracker(
-                services.views(), services.unjoinedWithKeys(), services.lag(), services.clock());
+        this.healthTracker = new HealthProblemTracker(services.views(), services.health(), services.clock());
         this.metrics = metrics;
         this.requestIds = new RequestIds(services.randomness());
         this.access = access;
@@ -75,6 +75,7 @@ public final class AdminApi {
         routes.on("GET", MEMBERS_PATH + "/", this::member);
         routes.on("GET", "/v1/admin/ring", this::ring);
         routes.on("GET", "/v1/admin/hints", this::hints);
+        routes.on("GET", "/v1/admin/staleness", exchange -> exchange.json(200, staleness()));
         forwarder.serve(this::handleForwarded);
     }
 
@@ -312,9 +313,28 @@ public final class AdminApi {
             ClusterHealth health = healthTracker.evaluate(view, ring);
             json.put("healthy", health.isHealthy());
             putHealth(json, health, true);
+            json.set("staleness", staleness());
+            MemberDocuments.putReplacement(json, services.replacement().get());
             MemberDocuments.putAll(json, view, ring, services.unjoinedNodes().get());
             exchange.json(200, json);
         });
+    }
+
+    private ObjectNode staleness() {
+        Staleness staleness = services.staleness().get();
+        Staleness.Reads reads = staleness.reads();
+        ObjectNode json = Json.object()
+                .put("seconds", Staleness.WINDOW_SECONDS)
+                .put("sampledReads", reads.sampled())
+                .put("supersededReads", reads.superseded())
+                .put("incompleteReads", reads.incomplete());
+        reads.supersededShare().ifPresent(share -> json.put("supersededShare", share));
+        if (reads.superseded() > 0) {
+            json.put("oldestMissedMillis", reads.maxAgeMillis());
+        }
+        json.put("pairs", staleness.pairs()).put("uncomparedPairs", staleness.uncomparedPairs());
+        staleness.agreedSecondsAgo().ifPresent(seconds -> json.put("agreedSecondsAgo", seconds));
+        return json;
     }
 
     private void members(HttpExchange exchange) {
@@ -348,7 +368,7 @@ public final class AdminApi {
                         () -> Json.bytes(RingRoutes.document(
                                 view,
                                 ring,
-                                services.lag().get().status()::localLag,
+                                services.health().get().lag().status()::localLag,
                                 services.settings().scheme()))));
     }
 

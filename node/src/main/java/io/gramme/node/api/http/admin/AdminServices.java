@@ -2,11 +2,13 @@ package io.gramme.node.api.http.admin;
 
 import io.gramme.node.api.http.exchange.HttpSettings;
 import io.gramme.node.base.isolation.FailingKey;
+import io.gramme.node.base.metrics.Staleness;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.Worker;
 import io.gramme.node.cluster.backup.BackupStatus;
 import io.gramme.node.cluster.membership.ClusterViews;
+import io.gramme.node.cluster.topology.ReplacementStatus;
 import io.gramme.node.replication.handoff.HintTarget;
 import io.gramme.ring.plan.JoiningNode;
 import java.util.List;
@@ -23,8 +25,7 @@ import java.util.function.Supplier;
  * @param worker builds large responses off the control loop
  * @param hints the pending hints by target node
  * @param unjoinedNodes the live nodes that have not joined the ring
- * @param unjoinedWithKeys the names of those that hold keys
- * @param lag the replication lag between the regions
+ * @param health the facts that determine health
  * @param failingKeys the oldest of this node's failing keys
  * @param quorum the default R and W, for display
  */
@@ -36,8 +37,9 @@ public record AdminServices(
         Worker worker,
         Supplier<List<HintTarget>> hints,
         Supplier<List<JoiningNode>> unjoinedNodes,
-        Supplier<List<String>> unjoinedWithKeys,
-        Supplier<ReplicationLag> lag,
+        Supplier<HealthInputs> health,
+        Supplier<Staleness> staleness,
+        Supplier<ReplacementStatus> replacement,
         Supplier<BackupStatus> backup,
         Supplier<List<FailingKey>> failingKeys,
         Quorum quorum,

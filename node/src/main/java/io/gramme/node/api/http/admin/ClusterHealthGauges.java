@@ -5,7 +5,6 @@ import io.gramme.node.base.metrics.ClusterHealthSample;
 import io.gramme.node.base.metrics.ClusterHealthSample.MemberProblem;
 import io.gramme.node.cluster.backup.BackupStatus;
 import io.gramme.node.cluster.membership.ClusterView;
-import io.gramme.node.replication.handoff.HintTarget;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.nio.charset.StandardCharsets;
@@ -16,25 +15,14 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterHealthGauges {
     private ClusterHealthGauges() {}
 
-    /**
-     * Computes the current values.
-     *
-     * @param unjoinedWithKeys the names of live nodes that hold keys but are not ring members
-     * @param hints the pending hints by target node
-     */
+    /** Computes the current values. */
     public static ClusterHealthSample sample(
-            ClusterView view,
-            List<String> unjoinedWithKeys,
-            List<HintTarget> hints,
-            ReplicationLag lag,
-            BackupStatus backup) {
-        long oldestHintSeconds =
-                hints.stream().mapToLong(HintTarget::oldestAgeSeconds).max().orElse(0);
+            ClusterView view, HealthInputs inputs, long oldestHintSeconds, BackupStatus backup) {
         Ring ring = view.ring();
         if (ring == null) {
             return new ClusterHealthSample(0, 0, 0, List.of(), oldestHintSeconds, null);
         }
-        ClusterHealth health = ClusterHealth.of(view, ring, unjoinedWithKeys, lag);
+        ClusterHealth health = ClusterHealth.of(view, ring, inputs);
         List<MemberProblem> problems = health.reasons().stream()
                 .map(reason -> new MemberProblem(reason.member(), reason.reason()))
                 .toList();

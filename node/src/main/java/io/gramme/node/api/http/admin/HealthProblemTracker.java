@@ -5,24 +5,19 @@ import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.ring.Ring;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
 /** Tracks when this node first observed each health problem. Confined to the control loop. */
 final class HealthProblemTracker {
-    private final Supplier<List<String>> unjoinedWithKeys;
-    private final Supplier<ReplicationLag> lag;
+    private final Supplier<HealthInputs> inputs;
     private final Clock clock;
     private Map<Cause, Long> startMillisByCause = new HashMap<>();
 
     private record Cause(String member, String reason) {}
 
-    /** @param unjoinedWithKeys the names of live nodes that hold keys but are not ring members */
-    HealthProblemTracker(
-            ClusterViews views, Supplier<List<String>> unjoinedWithKeys, Supplier<ReplicationLag> lag, Clock clock) {
-        this.lag = lag;
-        this.unjoinedWithKeys = unjoinedWithKeys;
+    HealthProblemTracker(ClusterViews views, Supplier<HealthInputs> inputs, Clock clock) {
+        this.inputs = inputs;
         this.clock = clock;
         views.onChange((before, after) -> {
             if (after.ring() != null) {
@@ -33,7 +28,7 @@ final class HealthProblemTracker {
 
     /** Computes the current health and updates the start times. */
     ClusterHealth evaluate(ClusterView view, Ring ring) {
-        ClusterHealth health = ClusterHealth.of(view, ring, unjoinedWithKeys.get(), lag.get());
+        ClusterHealth health = ClusterHealth.of(view, ring, inputs.get());
         Map<Cause, Long> current = new HashMap<>();
         for (HealthReason reason : health.reasons()) {
             Cause cause = new Cause(reason.member(), reason.reason());

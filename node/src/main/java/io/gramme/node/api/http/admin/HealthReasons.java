@@ -22,8 +22,12 @@ final class HealthReasons {
 
     private HealthReasons() {}
 
-    /** @param unjoinedWithKeys the names of live nodes that hold keys but are not ring members */
-    static List<HealthReason> of(ClusterView view, Ring ring, List<String> unjoinedWithKeys, ReplicationLag lag) {
+    /**
+     * @param local the availability of this node's region
+     * @param allServed whether every partition is available in some region that serves clients
+     */
+    static List<HealthReason> of(
+            ClusterView view, Ring ring, HealthInputs inputs, Availability local, boolean allServed) {
         List<HealthReason> reasons = new ArrayList<>();
         String selfName = view.selfName();
         // In these two states the node's verdicts on its peers are wrong, and would blame them or the network.
@@ -37,21 +41,30 @@ final class HealthReasons {
         } else if (view.isStuck()) {
             addCondition(reasons, selfName, Condition.SHARD_STUCK);
         }
-        return reasons.isEmpty() ? ofCluster(view, ring, unjoinedWithKeys, lag) : reasons;
+        if (reasons.isEmpty()) {
+            addDrained(reasons, ring, local);
+            reasons.addAll(ofCluster(view, ring, inputs, allServed));
+        }
+        return reasons;
     }
 
-    private static List<HealthReason> ofCluster(
-            ClusterView view, Ring ring, List<String> unjoinedWithKeys, ReplicationLag lag) {
+    private static void addDrained(List<HealthReason> reasons, Ring ring, Availability local) {
+        String region = ring.region().name();
+        long uncoordinated = IntStream.range(0, ring.shape().partitions().count())
+                .filter(local::lacksUndrainedCoordinator)
+                .count();
+        if (local.isAllDrained() || uncoordinated > 0) {
+            String text = local.isAllDrained()
+                    ? "all running nodes of region " + region + " are drained, so none serves clients"
+                    : "in region " + region + ", all nodes that could coordinate the writes of " + uncoordinated
+                            + " partitions are drained";
+            reasons.add(new HealthReason(region, "all-drained", text, "gramme node undrain NODE"));
+        }
+    }
+
+    private static List<HealthReason> ofCluster(ClusterView view, Ring ring, HealthInputs inputs, boolean allServed) {
         List<HealthReason> reasons = new ArrayList<>();
         String selfName = view.selfName();
-        if (ClusterHealth.isDrained(view, ring)) {
-            String region = ring.region().name();
-            reasons.add(new HealthReason(
-                    region,
-                    "all-drained",
-                    "all running nodes of region " + region + " are drained, so none serves clients",
-                    "gramme node undrain NODE"));
-        }
         if (!view.lostMajorityMessage().isEmpty()) {
             reasons.add(
                     new HealthReason(
@@ -61,8 +74,8 @@ final class HealthReasons {
                             "run gramme cluster status against one of them to find the cause; start them, reduce the load, or fix the network"));
         }
         addOtherClusters(reasons, view, ring);
-        RegionHealth regions = new RegionHealth(view, ring, lag);
-        reasons.addAll(regions.reasons());
+        RegionHealth regions = new RegionHealth(view, ring, inputs.lag());
+        reasons.addAll(regions.reasons(allServed));
         reasons.addAll(ReplicaSetHealth.reasons(ring));
         Map<Integer, AbsentMembers> absent = new HashMap<>();
         for (Member member : ring.members().all()) {
@@ -88,7 +101,7 @@ final class HealthReasons {
             }
         }
         reasons.addAll(new StrongHealth(view, ring).reasons());
-        for (String name : unjoinedWithKeys) {
+        for (String name : inputs.unjoinedWithKeys()) {
             add(
                     reasons,
                     name,

@@ -4,11 +4,14 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.node.api.http.data.RingRoutes;
 import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.topology.Brake;
+import io.gramme.node.cluster.topology.ReplacementStatus;
 import io.gramme.ring.Member;
 import io.gramme.ring.Region;
 import io.gramme.ring.Ring;
 import io.gramme.ring.plan.JoiningNode;
 import java.util.List;
+import java.util.Locale;
 
 /** Describes the nodes of the whole cluster. Regions appear only if the cluster has named one. */
 final class MemberDocuments {
@@ -26,6 +29,28 @@ final class MemberDocuments {
         ring.members().all().forEach(member -> members.add(of(view, ring, member, loads)));
         ArrayNode unjoinedJson = json.putArray("withoutSeat");
         unjoined.forEach(node -> describe(unjoinedJson.addObject(), node));
+    }
+
+    /** Adds the spares, and the member that may need one. */
+    static void putReplacement(ObjectNode document, ReplacementStatus status) {
+        ObjectNode json = document.putObject("replacement");
+        status.spares().forEach(json.putArray("spares")::add);
+        ReplacementStatus.Outage outage = status.outage();
+        if (outage == null) {
+            return;
+        }
+        ObjectNode outageJson = json.putObject("outage")
+                .put("member", outage.member())
+                .put("spare", outage.spare())
+                .put("stage", outage.stage().name().toLowerCase(Locale.ROOT))
+                .put("downMillis", outage.downMillis())
+                .put("remainingMillis", outage.remainingMillis())
+                .put("overdue", outage.overdue())
+                .put("text", outage.text());
+        Brake.Kind brake = outage.brake();
+        if (brake != null) {
+            outageJson.put("brake", brake.text());
+        }
     }
 
     static ObjectNode of(ClusterView view, Ring ring, Member member) {

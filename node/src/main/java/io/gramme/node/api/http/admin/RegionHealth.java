@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** Describes the regions that are unreachable, lag behind, or are filling or leaving. Each reason names a region. */
 final class RegionHealth {
@@ -23,15 +22,12 @@ final class RegionHealth {
     private final Ring ring;
     private final ReplicationLag lag;
     private final List<Region> unreachable;
-    private final boolean allPartitionsServed;
 
     RegionHealth(ClusterView view, Ring ring, ReplicationLag lag) {
         this.view = view;
         this.ring = ring;
         this.lag = lag;
         this.unreachable = unreachableRegions(view, ring);
-        this.allPartitionsServed = IntStream.range(0, ring.shape().partitions().count())
-                .allMatch(p -> ClusterHealth.isServed(view, ring, p));
     }
 
     /** Returns the other regions of which no member is up. */
@@ -52,7 +48,8 @@ final class RegionHealth {
         return unreachable.stream().anyMatch(region -> region.id() == id);
     }
 
-    List<HealthReason> reasons() {
+    /** @param allServed whether every partition is available in some region that serves clients */
+    List<HealthReason> reasons(boolean allServed) {
         List<HealthReason> reasons = new ArrayList<>();
         unreachable.forEach(region -> reasons.add(unreachableReason(region)));
         for (Region region : ring.regions().all()) {
@@ -65,7 +62,7 @@ final class RegionHealth {
             // A filling region lags by design.
             String excessLag = region.isServing() ? describeExcessLag(region) : "";
             if (!region.isServing()) {
-                reasons.add(transitionReason(region));
+                reasons.add(transitionReason(region, allServed));
             } else if (!excessLag.isEmpty()) {
                 reasons.add(lagReason(region, excessLag));
             }
@@ -144,7 +141,7 @@ final class RegionHealth {
                                 + "; if they are lost too, follow the advice for them or their region");
     }
 
-    private HealthReason transitionReason(Region region) {
+    private HealthReason transitionReason(Region region, boolean allServed) {
         RegionProgress progress = lag.status().progress(region.id());
         String text = region.name()
                 + (region.state() == RegionState.FILLING
@@ -158,7 +155,7 @@ final class RegionHealth {
                     + ")";
         }
         String remedy = "gramme cluster wait --for balanced";
-        if (!allPartitionsServed) {
+        if (!allServed) {
             text += "; no region that is reachable from here serves all keys";
             remedy = ring.regions().all().stream()
                     .filter(Region::isServing)

@@ -45,6 +45,16 @@ final class ClusterRecorder {
         publishedKeys.forEach(key -> instruments
                 .settableGauge(Families.FAILING_KEYS, key.bucket(), key.key(), key.work())
                 .set(key.count()));
+        instruments
+                .settableGauge(Families.UNCOMPARED_PAIRS)
+                .set(sample.staleness().uncomparedPairs());
+        sample.staleness()
+                .agreedSecondsAgo()
+                .ifPresentOrElse(
+                        seconds ->
+                                instruments.settableGauge(Families.AGREED_AGE).set(seconds),
+                        () -> instruments.remove(Families.AGREED_AGE));
+        instruments.settableGauge(Families.REPLACEMENT_OVERDUE).set(sample.copiesOverdue() ? 1 : 0);
         ClusterHealthSample.Backup backup = sample.backup();
         if (backup == null) {
             instruments.remove(Families.BACKUP_LAG);

@@ -16,6 +16,8 @@ final class CoordinatorRecorder implements CoordinatorMetrics {
             new AtomicReferenceArray<>(Operation.values().length * RESULT_COUNT);
     private final Distribution.Cell siblings;
     private final Counter readRepairs;
+    private final LabeledMetrics<Comparison, Counter> comparisons;
+    private final Distribution.Cell staleReadAge;
     private final Counter forwards;
     private final Counter fallbackCoordinations;
     private final Counter staleRing;
@@ -31,6 +33,8 @@ final class CoordinatorRecorder implements CoordinatorMetrics {
         this.instruments = instruments;
         this.siblings = instruments.cell(Families.SIBLINGS);
         this.readRepairs = instruments.counter(Families.READ_REPAIRS);
+        this.comparisons = instruments.counters(Families.READ_COMPARISONS, Comparison.class);
+        this.staleReadAge = instruments.cell(Families.STALE_READ_AGE);
         this.forwards = instruments.counter(Families.FORWARDS);
         this.fallbackCoordinations = instruments.counter(Families.FALLBACK_COORDINATIONS);
         this.staleRing = instruments.counter(Families.STALE_RING);
@@ -86,6 +90,14 @@ final class CoordinatorRecorder implements CoordinatorMetrics {
     @Override
     public void readRepaired(int replicas) {
         readRepairs.inc(replicas);
+    }
+
+    @Override
+    public void compared(Comparison result, long ageMillis) {
+        comparisons.of(result).inc();
+        if (result == Comparison.SUPERSEDED) {
+            staleReadAge.record(ageMillis * 1_000);
+        }
     }
 
     @Override

@@ -46,6 +46,12 @@ final class Families {
     static final Family SIBLINGS = Family.numberHistogram("gramme_siblings", "Siblings returned by reads.");
     static final Family READ_REPAIRS =
             Family.counter("gramme_read_repairs_total", "Stale replicas updated by read repair.");
+    static final Family READ_COMPARISONS = Family.counter(
+            "gramme_read_comparisons_total",
+            "Reads that queried all owners: current, superseded by a late reply, or incomplete without an owner's reply.",
+            "result");
+    static final Family STALE_READ_AGE = Family.secondsHistogram(
+            "gramme_stale_read_age_seconds", "Age of the oldest version that a superseded read lacked.");
     static final Family FORWARDS = Family.counter("gramme_forwards_total", "Requests forwarded to an owner.");
     static final Family FALLBACK_COORDINATIONS = Family.counter(
             "gramme_fallback_coordinations_total",
@@ -150,6 +156,12 @@ final class Families {
             Family.gauge("gramme_hints_pending_bytes", "Size of the hints awaiting delivery.");
     static final Family HINTS_OLDEST =
             Family.gauge("gramme_hints_oldest_seconds", "Age of the oldest pending hint, accurate to a minute.");
+    static final Family AGREED_AGE = Family.gauge(
+            "gramme_replicas_agreed_age_seconds",
+            "Age of the oldest hint or last complete exchange that this node is responsible for. Absent if unknown.");
+    static final Family UNCOMPARED_PAIRS = Family.gauge(
+            "gramme_replicas_uncompared_pairs",
+            "Pairs of replicas that this node has yet to compare since it started or the partition moved.");
     static final Family HINTS_REPLAYED = Family.counter("gramme_hints_replayed_total", "Hints delivered.");
     static final Family HINTS_DROPPED =
             Family.counter("gramme_hints_dropped_total", "Hints dropped undelivered.", "reason");
@@ -232,8 +244,11 @@ final class Families {
             Family.gauge("gramme_gossip_members", "Members by state, including this node.", "state");
     static final Family PARTITIONS = Family.gauge(
             "gramme_ring_partitions",
-            "Partitions by whether all of their owners, a majority, or fewer are up.",
+            "Partitions that have all copies (whole), lack one (degraded), or fail default reads or writes (without_quorum).",
             "state");
+    static final Family REPLACEMENT_OVERDUE = Family.gauge(
+            "gramme_replacement_overdue",
+            "1 while a member has been down for longer than the replacement delay, and no plan restores its copies.");
     static final Family MEMBER_PROBLEMS = Family.gauge(
             "gramme_member_trouble",
             "1 for each current problem that this node sees on a member or region; absent if the cluster is healthy.",
@@ -302,6 +317,8 @@ final class Families {
             QUORUM_FAILURES,
             SIBLINGS,
             READ_REPAIRS,
+            READ_COMPARISONS,
+            STALE_READ_AGE,
             FORWARDS,
             FALLBACK_COORDINATIONS,
             STALE_RING,
@@ -353,6 +370,8 @@ final class Families {
             SPANS_DROPPED,
             EXCHANGE_SECONDS,
             KEYS_REPAIRED,
+            AGREED_AGE,
+            UNCOMPARED_PAIRS,
             REPAIR_BYTES,
             PARTITIONS_DUE,
             TREE_DRIFT,
@@ -375,6 +394,7 @@ final class Families {
             BACKGROUND_BUDGET,
             MEMBERS,
             MEMBER_PROBLEMS,
+            REPLACEMENT_OVERDUE,
             FAILING_KEYS,
             BACKUP_LAG,
             BACKUP_DAMAGED,

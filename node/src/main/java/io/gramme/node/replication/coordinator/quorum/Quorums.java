@@ -49,13 +49,27 @@ public final class Quorums {
     private static ConsistencyLevel readLevel(
             Overrides requested, BucketSettings bucket, CoordinatorSettings settings, Route route) {
         ConsistencyLevel defaults = new ConsistencyLevel(settings.r(), settings.pr(), isSloppy(bucket, settings));
-        return resolve(requested.orElse(bucket.r(), bucket.pr()), defaults, route);
+        return resolve(requested.orElse(bucket.r(), bucket.pr()), defaults, route.ring(), route.partition());
     }
 
     private static ConsistencyLevel writeLevel(
             Overrides requested, BucketSettings bucket, CoordinatorSettings settings, Route route) {
         ConsistencyLevel defaults = new ConsistencyLevel(settings.w(), settings.pw(), isSloppy(bucket, settings));
-        return resolve(requested.orElse(bucket.w(), bucket.pw()), defaults, route);
+        return resolve(requested.orElse(bucket.w(), bucket.pw()), defaults, route.ring(), route.partition());
+    }
+
+    /** Returns the level of a read for which neither the request nor the bucket sets anything. */
+    public static ConsistencyLevel defaultRead(CoordinatorSettings settings, Ring ring, int partition) {
+        return defaultLevel(new ConsistencyLevel(settings.r(), settings.pr(), settings.sloppy()), ring, partition);
+    }
+
+    /** Like {@link #defaultRead}, for a write. */
+    public static ConsistencyLevel defaultWrite(CoordinatorSettings settings, Ring ring, int partition) {
+        return defaultLevel(new ConsistencyLevel(settings.w(), settings.pw(), settings.sloppy()), ring, partition);
+    }
+
+    private static ConsistencyLevel defaultLevel(ConsistencyLevel configured, Ring ring, int partition) {
+        return resolve(new Overrides(null, null), configured, ring, partition).forReplicaSet(ring.current(partition));
     }
 
     /** Returns the regions that a read needs: those of the request, then those of the bucket, or the local one. */
@@ -135,10 +149,10 @@ public final class Quorums {
         return sloppy != null ? sloppy : settings.sloppy();
     }
 
-    private static ConsistencyLevel resolve(Overrides overrides, ConsistencyLevel defaults, Route route) {
+    private static ConsistencyLevel resolve(Overrides overrides, ConsistencyLevel defaults, Ring ring, int partition) {
         Integer count = overrides.count();
-        boolean majority = count == null && isMajority(defaults.count(), route.ring(), route.partition());
-        int defaultCount = majority ? route.preferences().current().size() / 2 + 1 : defaults.count();
+        boolean majority = count == null && isMajority(defaults.count(), ring, partition);
+        int defaultCount = majority ? ring.current(partition).size() / 2 + 1 : defaults.count();
         int owners = Objects.requireNonNullElse(overrides.owners(), defaults.ownersNeeded());
         return new ConsistencyLevel(
                 Math.max(count != null ? count : defaultCount, owners), owners, defaults.sloppy(), majority);

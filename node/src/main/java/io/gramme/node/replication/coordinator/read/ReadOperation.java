@@ -76,6 +76,10 @@ public final class ReadOperation implements RequestTimer.Timed {
     /** Whether the read was restarted, refused or cut short, so that this operation ignores all further events. */
     private boolean abandoned;
 
+    /** A read that leaves out owners queries them only on a sign of trouble, so it would bias the measurement. */
+    private boolean measured;
+
+    private @Nullable LateReplies lateReplies;
     private boolean awaitsRing;
     private boolean repairAdmitted;
     private boolean repairRefused;
@@ -172,6 +176,7 @@ public final class ReadOperation implements RequestTimer.Timed {
             onRead.accept(new QuorumRead.Failed(RequestFailure.readMemoryFull(shard.ports.readMemory())));
             return;
         }
+        measured = requestId != null && spareSlots == 0;
         shard.timer.add(this);
         List<ReadEffect> effects = core.start(spareSlots);
         ReadEffect localQuery = null;
@@ -422,6 +427,7 @@ public final class ReadOperation implements RequestTimer.Timed {
     private void respond(Respond respond) {
         QuorumResult result = respond.result();
         if (result.failure() == null) {
+            lateReplies = measured ? new LateReplies(shard, respond.merged()) : null;
             onRead.accept(new QuorumRead.Merged(respond.merged(), core.achievedQuorum(route.epoch())));
             return;
         }
@@ -442,6 +448,9 @@ public final class ReadOperation implements RequestTimer.Timed {
             skipRepair();
         }
         boolean continues = checkDeadlines(nowNanos) && nowNanos - deadlineNanos < RequestTimer.MAX_OVERTIME_NANOS;
+        if (!continues && lateReplies != null) {
+            lateReplies.compare(core.replicas(), route.preferences().current().size(), nowNanos);
+        }
         if (!continues && memory != null) {
             // The timer keeps this operation and its records until now.
             memory.release();

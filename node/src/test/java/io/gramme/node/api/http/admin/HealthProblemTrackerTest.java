@@ -9,6 +9,7 @@ import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.cluster.membership.Condition;
 import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.cluster.membership.PeerProblem;
+import io.gramme.node.replication.coordinator.CoordinatorSettings;
 import io.gramme.ring.Addresses;
 import io.gramme.ring.ClusterId;
 import io.gramme.ring.Epoch;
@@ -74,13 +75,17 @@ class HealthProblemTrackerTest {
                 .next();
     }
 
+    private static HealthInputs inputs(String... unjoinedWithKeys) {
+        return new HealthInputs(CoordinatorSettings.DEFAULT, List.of(unjoinedWithKeys), ReplicationLag.NONE);
+    }
+
     private ClusterView view(PeerView second, PeerView third) {
         return new ClusterView(ring, new NodeId(0, 0), Map.of(1, second, 2, third), true);
     }
 
     @Test
     void reportsWhenAProblemStartedRegardlessOfQueryTime() {
-        HealthProblemTracker tracker = new HealthProblemTracker(views, List::of, () -> ReplicationLag.NONE, clock);
+        HealthProblemTracker tracker = new HealthProblemTracker(views, () -> inputs(), clock);
         listeners.get(0).onView(view(ALIVE, ALIVE), view(DEAD, ALIVE));
         nowMillis = 5_000;
         ClusterView later = view(DEAD, DEAD);
@@ -100,15 +105,13 @@ class HealthProblemTrackerTest {
     @Test
     void everyDegradedStateNamesItsCauseAndRemedy() {
         for (Liveness liveness : List.of(Liveness.DEAD, Liveness.LEFT, Liveness.UNKNOWN)) {
-            ClusterHealth health =
-                    ClusterHealth.of(view(new PeerView(liveness, false), ALIVE), ring, List.of(), ReplicationLag.NONE);
+            ClusterHealth health = ClusterHealth.of(view(new PeerView(liveness, false), ALIVE), ring, inputs());
             assertThat(health.degraded()).isPositive();
             assertThat(health.reasons()).as("%s", liveness).hasSize(1);
         }
         PeerView withAllProblems =
                 new PeerView(Liveness.ALIVE, true, Set.of(Condition.values()), Set.of(PeerProblem.values()));
-        List<HealthReason> reasons = ClusterHealth.of(
-                        view(withAllProblems, DEAD), ring, List.of("n9"), ReplicationLag.NONE)
+        List<HealthReason> reasons = ClusterHealth.of(view(withAllProblems, DEAD), ring, inputs("n9"))
                 .reasons();
         // Two conditions are deliberate, one is that of a node outside the ring, and two need strong keys.
         assertThat(reasons).hasSize(Condition.values().length - 5 + PeerProblem.values().length + 2);

@@ -2,6 +2,7 @@ package io.gramme.node.api.http.admin;
 
 import io.gramme.node.app.Node;
 import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.replication.coordinator.CoordinatorSettings;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -20,7 +21,8 @@ public final class SimHealth {
 
     private static List<String> reasons(Node node, boolean includeStrongKeys) {
         ClusterView view = node.views(0).current();
-        return HealthReasons.of(view, Objects.requireNonNull(view.ring()), List.of(), ReplicationLag.NONE).stream()
+        HealthInputs inputs = new HealthInputs(CoordinatorSettings.DEFAULT, List.of(), ReplicationLag.NONE);
+        return ClusterHealth.of(view, Objects.requireNonNull(view.ring()), inputs).reasons().stream()
                 .filter(reason -> includeStrongKeys || !reason.reason().startsWith("strong-"))
                 .map(HealthReason::textWithRemedy)
                 .toList();

@@ -264,6 +264,7 @@ final class Dashboard {
         perNodePanel(Families.HINTS_PENDING, "Pending hints", "short");
         perNodePanel(Families.HINTS_OLDEST, "Age of the oldest hint", "s");
         perNodePanel(Families.PARTITIONS_DUE, "Partitions due for repair", "short");
+        stalenessPanels();
         perNodePanel(Families.INDEXES_BUILDING, "Indexes being built", "short");
         panel(
                 Families.KEYS_REPAIRED,
@@ -276,6 +277,28 @@ final class Dashboard {
                 "Bps",
                 new PanelQuery("{{task}}", rate(Families.BACKGROUND_BYTES, "task")));
         perNodePanel(Families.EPOCH, "Ring epoch by node", "short");
+    }
+
+    /** Without evidence, these panels show a gap instead of zero. */
+    private void stalenessPanels() {
+        String superseded = comparisons("superseded");
+        String incomplete = comparisons("incomplete");
+        String all = comparisons("current|superseded|incomplete");
+        panel(
+                Families.READ_COMPARISONS,
+                "Share of reads superseded by a late reply",
+                "percentunit",
+                new PanelQuery(
+                        "superseded",
+                        superseded + " / " + all + " unless (" + superseded + " == 0 and " + incomplete + " > 0)"),
+                new PanelQuery("not compared with all owners", incomplete + " / " + all));
+        perNodePanel(Families.AGREED_AGE, "Age up to which replicas are known to agree (a gap means unknown)", "s");
+        perNodePanel(Families.UNCOMPARED_PAIRS, "Pairs of replicas not compared yet", "short");
+    }
+
+    private static String comparisons(String results) {
+        return "sum(rate(" + selector(Families.READ_COMPARISONS, "result=~\"" + results + "\"")
+                + "[$__rate_interval]))";
     }
 
     private void capacityRow() {

@@ -12,6 +12,7 @@ import io.gramme.node.base.metrics.CoordinatorMetrics;
 import io.gramme.node.base.metrics.HandoffMetrics;
 import io.gramme.node.base.metrics.HttpMetrics;
 import io.gramme.node.base.metrics.MembershipMetrics;
+import io.gramme.node.base.metrics.Staleness;
 import io.gramme.node.base.metrics.StorageMetrics;
 import io.gramme.node.base.metrics.TransportMetrics;
 import java.util.List;
@@ -159,7 +160,8 @@ class PrometheusTextTest {
                         List.of(new ClusterHealthSample.MemberProblem("n2", "dead")),
                         60,
                         new ClusterHealthSample.Backup(12, 1))
-                .with(List.of(new ClusterHealthSample.KeyFailures("b", "k", "size", 4))));
+                .with(List.of(new ClusterHealthSample.KeyFailures("b", "k", "size", 4)))
+                .with(new Staleness(Staleness.Reads.NONE, 8, 0, 30), true));
         CoordinatorMetrics coordinator = metrics.coordinator();
         coordinator.finished(CoordinatorMetrics.Operation.GET, CoordinatorMetrics.Result.OK, 1_000_000);
         coordinator.finished(CoordinatorMetrics.Operation.GET, CoordinatorMetrics.Result.OK, 3_000_000);

@@ -1,0 +1,13 @@
+package io.gramme.node.api.http.admin;
+
+import io.gramme.node.replication.coordinator.CoordinatorSettings;
+import java.util.List;
+
+/**
+ * The facts that determine health, in addition to the cluster view.
+ *
+ * @param quorums this node's default quorums
+ * @param unjoinedWithKeys the names of live nodes that hold keys but are not ring members
+ * @param lag the replication lag between the regions
+ */
+public record HealthInputs(CoordinatorSettings quorums, List<String> unjoinedWithKeys, ReplicationLag lag) {}

@@ -1,0 +1,69 @@
+package io.gramme.node.app;
+
+import io.gramme.node.api.http.admin.ClusterHealthGauges;
+import io.gramme.node.api.http.admin.HealthInputs;
+import io.gramme.node.api.http.admin.ReplicationLag;
+import io.gramme.node.api.http.admin.UnmetCondition;
+import io.gramme.node.base.metrics.ClusterHealthSample;
+import io.gramme.node.base.metrics.Staleness;
+import io.gramme.node.cluster.topology.ReplacementStatus;
+import io.gramme.node.replication.handoff.HintTarget;
+import io.gramme.node.replication.repair.Agreement;
+import java.util.List;
+
+/** Collects a node's signals from its components, for the admin routes, the metrics and the simulator. Control loop only. */
+public final class NodeHealth {
+    private NodeHealth() {}
+
+    /** Returns the reasons why the node is not ready; empty if it is ready. */
+    public static List<UnmetCondition> unmetConditions(Node node) {
+        return Readiness.unmetConditions(node);
+    }
+
+    /** Returns the current values of the health metrics. */
+    public static ClusterHealthSample sample(Node node) {
+        ReplacementStatus.Outage outage = node.rebalancer().replacement().outage();
+        return ClusterHealthGauges.sample(
+                        node.views(0).current(),
+                        inputs(node),
+                        oldestHintSeconds(node),
+                        node.metadataMaps.backup().status())
+                .with(node.shards.failingKeys().stream()
+                        .map(ClusterHealthGauges::sampleOf)
+                        .toList())
+                .with(staleness(node), outage != null && outage.overdue());
+    }
+
+    static HealthInputs inputs(Node node) {
+        return new HealthInputs(
+                ShardAdapters.coordinatorSettings(node.config, node.ports.maxRecordBytes()),
+                node.membership().unjoinedWithKeys(),
+                lag(node));
+    }
+
+    /** Thread-safe. */
+    static ReplicationLag lag(Node node) {
+        return new ReplicationLag(node.regionStatus(), node.config.regions().maxLag());
+    }
+
+    static Staleness staleness(Node node) {
+        Agreement agreement = node.shards.repair().agreement();
+        long nowNanos = node.clock().monotonicNanos();
+        // Rounded up, because it is a bound.
+        long exchangeSeconds = agreement.oldestStartNanos().stream()
+                .map(startNanos -> (nowNanos - startNanos) / 1_000_000_000L + 1)
+                .sum();
+        return new Staleness(
+                node.requests().comparedReads(),
+                agreement.pairs(),
+                agreement.uncompared(),
+                Math.max(exchangeSeconds, oldestHintSeconds(node)));
+    }
+
+    private static long oldestHintSeconds(Node node) {
+        return node.shards.hints().totalsByTarget().stream()
+                .mapToLong(HintTarget::oldestAgeSeconds)
+                .max()
+                .orElse(0);
+    }
+}
