@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.api.http.admin.SimHealth;
 import io.gramme.node.app.Node;
+import io.gramme.node.app.NodeHealth;
 import io.gramme.node.app.NodeInspector;
 import io.gramme.node.app.RingChangeFixture;
 import io.gramme.node.app.SimCluster;
@@ -242,6 +243,8 @@ class LimitsSimTest {
         assertThat(fourth.node.rebalancer().transfers().incoming())
                 .extracting(TransferStatus.Progress::state)
                 .contains("disk-full");
+        assertThat(NodeHealth.sample(first).problems())
+                .anyMatch(problem -> problem.reason().equals("move-paused"));
         assertThat(SimHealth.reasons(first).toString()).contains("cannot receive its new partitions");
         fourth.spec.files.setCapacity(DISK_BYTES);
         RingChangeFixture.awaitBalanced(cluster, nodes);

@@ -223,6 +223,7 @@ class ReplicationFactorSimTest {
         JsonNode status = operator.clusterStatus();
         assertThat(status.path("healthy").asBoolean()).isFalse();
         assertThat(status.at("/partitions/degraded").asLong()).isEqualTo(undersizedCount);
+        assertThat(status.findValuesAsText("reason")).containsExactly("under-replicated");
         assertThat(status.findValuesAsText("next")).containsExactly("gramme plan region set default --n 3 --commit");
 
         operator.commit("region/set", "{'region':'default','n':3}");

@@ -125,10 +125,17 @@ class MonitoringReferenceTest {
     void everyAlertHasARemedyAndATest() {
         String runbook = text(ROOT.resolve("docs/how-to/runbook.md"));
         String tests = text(ROOT.resolve("docker/monitoring/alerts.test.yaml"));
+        assertThat(runbook.lines().filter(line -> line.startsWith("## ")).map(line -> line.substring(3)))
+                .containsExactlyInAnyOrderElementsOf(alerts().stream()
+                        .map(rule -> String.valueOf(rule.get("alert")))
+                        .toList());
         assertThat(alerts()).allSatisfy(rule -> {
             String name = String.valueOf(rule.get("alert"));
             assertThat(runbook).contains("\n## " + name + "\n");
-            assertThat(tests).containsPattern("alertname(=\"|: )" + name + "\\b");
+            assertThat(tests)
+                    .as("a test in which %s fires", name)
+                    .containsPattern("labels: '[^']*alertname=\"" + name + "\"[^']*', value: 1|alertname: " + name
+                            + "\\s+eval_time: \\w+\\s+exp_alerts:\\s+- exp_labels");
             assertThat(String.valueOf(rule.get("labels"))).matches("\\{severity=(critical|warning)}");
             assertThat(String.valueOf(rule.get("annotations")))
                     .contains("summary=")

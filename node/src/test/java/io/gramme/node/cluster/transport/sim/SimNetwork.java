@@ -52,6 +52,7 @@ public final class SimNetwork {
     private Link wideAreaLink = Link.HEALTHY;
     private int processCount;
     private long packetCount;
+    private boolean dropsDatagrams;
     private long bytes;
 
     public SimNetwork(SimLoop loop, Randomness randomness, EventListener listener) {
@@ -294,6 +295,15 @@ public final class SimNetwork {
                 blocked.add(direction);
             }
         }
+    }
+
+    /** Drops all datagrams from now on, as a firewall that admits only TCP does. */
+    public void dropDatagrams() {
+        dropsDatagrams = true;
+    }
+
+    boolean dropsDatagrams() {
+        return dropsDatagrams;
     }
 
     /** Ends all partitions; links stay as they are. */
