@@ -75,6 +75,7 @@ final class SwarmRun {
         runIf(plan.hasRestorePhase() || plan.losesNodes(), run.indexes::checkRecovered);
         runStage(run.collectionChecks::auditAll);
         run.strong.checkHistory();
+        runIf(!plan.hasRestorePhase() && !plan.losesNodes(), new HealthCheck(run, liveness)::run);
         checkUnexpectedStops();
         checkEventLoops();
         return oracle.problems();

@@ -1,0 +1,118 @@
+package io.gramme.chaos.swarm;
+
+import io.gramme.chaos.cluster.Cluster;
+import io.gramme.chaos.cluster.RunningNode;
+import io.gramme.chaos.reach.CoverageEvent;
+import io.gramme.chaos.sim.SimNode;
+import io.gramme.node.app.NodeHealth;
+import io.gramme.node.app.RingChangeFixture;
+import io.gramme.node.base.metrics.ClusterHealthSample;
+import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.base.runtime.sim.Crash;
+import io.gramme.ring.Ring;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Ends a run with lasting faults, and compares each node's health and readiness with what its requests can do. */
+final class HealthCheck {
+    /** Long enough for every node to notice every fault. */
+    private static final Duration SETTLE_TIME = Duration.ofSeconds(30);
+
+    private static final long DISK_BYTES = 1L << 40;
+    private static final long FREE_BYTES_WHEN_FULL = 1L << 30;
+
+    private enum Fault {
+        KILLED,
+        DRAINED,
+        FULL,
+        CUT_OFF
+    }
+
+    private final RunContext run;
+    private final Cluster cluster;
+    private final LivenessCheck liveness;
+
+    HealthCheck(RunContext run, LivenessCheck liveness) {
+        this.run = run;
+        this.cluster = run.cluster;
+        this.liveness = liveness;
+    }
+
+    void run() {
+        Randomness random = run.simulation.fork("lasting faults");
+        if (random.nextInt(3) > 0) {
+            return;
+        }
+        Ring ring = Objects.requireNonNull(cluster.newestRing());
+        List<Integer> members = new ArrayList<>(LivenessCheck.servingMembers(cluster));
+        Map<String, Fault> faults = new TreeMap<>();
+        Fault fault = randomFault(random);
+        for (int count = 1 + random.nextInt(members.size()); count > 0; count--) {
+            int machine = members.remove(random.nextInt(members.size()));
+            inject(fault, machine);
+            faults.put(cluster.machine(machine).name(), fault);
+            fault = random.nextInt(3) == 0 ? randomFault(random) : fault;
+        }
+        Map<Boolean, List<String>> sides = cluster.machines().stream()
+                .map(SimNode::name)
+                .collect(Collectors.partitioningBy(name -> faults.get(name) == Fault.CUT_OFF));
+        run.simulation.network().partition(sides.getOrDefault(true, List.of()), sides.getOrDefault(false, List.of()));
+        // A drained member still holds its copies, and a cut around all members separates none.
+        Fault harmless = members.isEmpty() ? Fault.CUT_OFF : Fault.DRAINED;
+        boolean isHarmless = faults.values().stream().allMatch(harmless::equals);
+        run.enterPhase("checking health with " + faults);
+        ring.regions().all().forEach(region -> run.regionOracles.onFaultIn(region.name()));
+        run.workload.readCheck().responderTracker().onLocalFault();
+        cluster.run(SETTLE_TIME);
+        IntStream.range(0, cluster.machines().size())
+                .filter(machine -> cluster.machine(machine).isRunning())
+                .forEach(machine -> check(machine, ring, isHarmless));
+    }
+
+    private static Fault randomFault(Randomness random) {
+        return Fault.values()[random.nextInt(Fault.values().length)];
+    }
+
+    private void inject(Fault fault, int machine) {
+        switch (fault) {
+            case KILLED -> cluster.machine(machine).kill(Crash.syncedOnly());
+            case DRAINED -> RingChangeFixture.drain(cluster.node(machine).node());
+            case CUT_OFF -> {}
+            case FULL -> {
+                cluster.machine(machine).disk().setCapacity(DISK_BYTES);
+                cluster.machine(machine).disk().setOtherUsageBytes(DISK_BYTES - FREE_BYTES_WHEN_FULL);
+            }
+        }
+    }
+
+    /** @param isHarmless whether all copies exist and some member serves, despite the faults */
+    private void check(int machine, Ring ring, boolean isHarmless) {
+        RunningNode node = cluster.node(machine);
+        boolean isReady = NodeHealth.unmetConditions(node.node()).isEmpty();
+        if (isReady && ring.members().hasDeparted(node.id())) {
+            report(node, "is ready although it was removed");
+        }
+        if (node.ring() == null) {
+            return;
+        }
+        ClusterHealthSample health = NodeHealth.sample(node.node());
+        if (!isHarmless && health.problems().isEmpty() && health.degraded() + health.withoutQuorum() == 0) {
+            report(node, "reports a healthy cluster");
+        }
+        if (isReady && health.withoutQuorum() == 0) {
+            List<String> failures = liveness.probeDefaults(machine);
+            failures.stream().limit(1).forEach(failure -> report(node, "reports " + health + ", but " + failure));
+            run.coverage.count(CoverageEvent.HEALTH_CHECKED);
+        }
+    }
+
+    private void report(RunningNode node, String problem) {
+        run.oracle.reportProblem("while " + run.phase() + ", " + node.machine() + " " + problem);
+    }
+}
