@@ -49,7 +49,9 @@ class SpareSimTest {
         assertThat(fixture.outage(0).text())
                 .isEqualTo(fixture.name(2) + " has been down for 28s; n6 replaces it in 2s");
         fixture.awaitStage(1, Stage.MOVING);
+        fixture.run(Duration.ofSeconds(1));
         assertThat(fixture.outage(1).overdue()).isFalse();
+        assertThat(fixture.outage(1).downMillis()).isGreaterThanOrEqualTo(DELAY.toMillis());
         fixture.awaitReplaced(2);
         for (int p = 0; p < 16; p++) {
             assertThat(fixture.ring().isOwner(p, spare)).isEqualTo(before.isOwner(p, 2));
@@ -176,6 +178,32 @@ class SpareSimTest {
     }
 
     @Test
+    void deathOfTheSpareIsNoLossOfTheMajority() {
+        SpareFixture fixture = new SpareFixture("aaa");
+        int spare = fixture.addSpare("a");
+        fixture.kill(2);
+        fixture.await("the commit", () -> fixture.hasJoined(spare));
+
+        fixture.kill(spare);
+        fixture.run(AMPLE);
+
+        assertThat(fixture.node(0).node.views(0).current().lostMajorityMessage()).isEmpty();
+    }
+
+    @Test
+    void cancellationBeginsTheDelayAgainAndLetsAnotherSpareFollow() {
+        SpareFixture fixture = movingWithASecondSpare();
+        fixture.kill(5);
+        fixture.run(AMPLE);
+
+        fixture.call(0, (plans, onResult) -> plans.cancelMoves(onResult));
+        fixture.run(Duration.ofSeconds(2));
+
+        assertThat(fixture.outage(0).member()).isEqualTo(fixture.name(5));
+        fixture.await("the second spare's turn", () -> fixture.hasJoined(6));
+    }
+
+    @Test
     void spareWhoseMovesWereCancelledIsNotTriedAgain() {
         SpareFixture fixture = movingWithASecondSpare();
         fixture.kill(6);
@@ -222,6 +250,8 @@ class SpareSimTest {
         assertThat(fixture.hasJoined(spare)).isEqualTo(!stays);
         assertThat(Readiness.unmetConditions(fixture.node(4).node).toString().contains("removed"))
                 .isEqualTo(!stays);
+        assertThat(fixture.outage(4)).isNull();
+        assertThat(NodeHealth.sample(fixture.node(4).node).withoutQuorum()).isZero();
         fixture.assertFound(0, hinted);
         for (Key key : deleted) {
             assertThat(RingChangeFixture.get(fixture.cluster, fixture.node(0), key, 3))

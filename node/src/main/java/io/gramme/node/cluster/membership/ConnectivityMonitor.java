@@ -146,7 +146,10 @@ final class ConnectivityMonitor {
     private SortedMap<String, Liveness> peerLiveness(ClusterView view, Ring ring, Region region) {
         SortedMap<String, Liveness> peers = new TreeMap<>();
         for (Member member : ring.members().all()) {
-            boolean isCounted = member.region() == region.id() && member.state() != MemberState.LOST;
+            // Otherwise a dead member and its replacement would count as two.
+            boolean isGone = member.state() == MemberState.LOST
+                    || (!member.isActive() && view.peer(member.index()).liveness().isDeadOrLeft());
+            boolean isCounted = member.region() == region.id() && !isGone;
             if (isCounted && member.index() != view.selfIndex()) {
                 peers.put(member.name(), observedLiveness(member, view));
             }

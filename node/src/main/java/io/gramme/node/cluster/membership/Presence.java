@@ -50,9 +50,9 @@ public final class Presence {
     public record Observation(Ring ring, List<Observed> members, List<Spare> spares) {}
 
     /** A count continues while this is unchanged. A node that was up between two observations has a new incarnation. */
-    private record Phase(boolean up, @Nullable ProcessId process, long incarnation, boolean active) {}
+    private record Phase(boolean up, @Nullable ProcessId process, long incarnation) {}
 
-    private record Period(Phase phase, long sinceMillis) {}
+    private record Period(Phase phase, boolean active, long sinceMillis) {}
 
     /** @param nodes the state of gossip, including this node */
     public Observation observe(Ring ring, List<MemberView> nodes, long nowMillis) {
@@ -69,7 +69,7 @@ public final class Presence {
                     && view.state().isPresent()
                     && ring.members().byId(id).isEmpty()
                     && !ring.members().hasDeparted(id)) {
-                long upMillis = count(before, id, phaseOf(view, false));
+                long upMillis = count(before, id, phaseOf(view), false);
                 spares.add(new Spare(
                         JoinCandidates.joiningNode(view),
                         delayMillis,
@@ -80,7 +80,7 @@ public final class Presence {
         List<Observed> members = new ArrayList<>();
         for (Member member : ring.localMembers()) {
             MemberView view = views.get(member.id());
-            long forMillis = count(before, member.id(), phaseOf(view, member.isActive()));
+            long forMillis = count(before, member.id(), phaseOf(view), member.isActive());
             members.add(
                     view == null
                             ? new Observed(member, Liveness.UNKNOWN, forMillis, Set.of(), 0)
@@ -94,17 +94,19 @@ public final class Presence {
         return new Observation(ring, members, spares);
     }
 
-    private static Phase phaseOf(@Nullable MemberView view, boolean active) {
+    private static Phase phaseOf(@Nullable MemberView view) {
         if (view == null) {
-            return new Phase(false, null, 0, active);
+            return new Phase(false, null, 0);
         }
         boolean up = view.state().isPresent();
-        return new Phase(up, view.process(), up ? 0 : view.incarnation(), active);
+        return new Phase(up, view.process(), up ? 0 : view.incarnation());
     }
 
-    private long count(Map<NodeId, Period> before, NodeId node, Phase phase) {
+    /** A cancelled plan makes a member active again. That also ends the count, so that no spare follows at once. */
+    private long count(Map<NodeId, Period> before, NodeId node, Phase phase, boolean active) {
         Period previous = before.get(node);
-        Period period = previous != null && previous.phase.equals(phase) ? previous : new Period(phase, observedMillis);
+        boolean continues = previous != null && previous.phase.equals(phase) && (previous.active || !active);
+        Period period = new Period(phase, active, previous != null && continues ? previous.sinceMillis : observedMillis);
         periods.put(node, period);
         return observedMillis - period.sinceMillis;
     }

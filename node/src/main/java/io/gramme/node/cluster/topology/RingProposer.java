@@ -69,6 +69,11 @@ public final class RingProposer {
         return nodes;
     }
 
+    /** Whether this node was removed from the ring, which may be newer than the given one. */
+    boolean isRemoved(Ring ring) {
+        return publisher.current().otherClusterEvidence().isRemoved(ring, membership.self());
+    }
+
     /** Whether this node is cut off from the other regions' voters, and too few remain to decide a ring version. */
     public boolean isCutOffFromVoters(Ring ring) {
         if (!ring.regions().isMultiRegion()) {

@@ -9,6 +9,7 @@ import io.gramme.node.cluster.membership.Presence.Observed;
 import io.gramme.ring.Ring;
 import io.gramme.ring.change.ChangeResult;
 import io.gramme.ring.change.RingChanges;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -66,7 +67,10 @@ public final class SelfHealing {
 
     private Observation observe() {
         Ring ring = Invariants.checkNotNull(proposer.ring(), "started without a ring");
-        return presence.observe(ring, proposer.membership().members(), clock.monotonicMillis());
+        // The members ignore a removed node, so it would report all of them as down.
+        return proposer.isRemoved(ring)
+                ? new Observation(ring, List.of(), List.of())
+                : presence.observe(ring, proposer.membership().members(), clock.monotonicMillis());
     }
 
     /** The proposer must own partitions, because it estimates sizes from them. */

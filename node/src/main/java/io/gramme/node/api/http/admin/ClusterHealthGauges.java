@@ -29,7 +29,8 @@ public final class ClusterHealthGauges {
         return new ClusterHealthSample(
                 health.healthy(),
                 health.degraded(),
-                health.withoutQuorum(),
+                // A removed node knows nothing about the cluster, and must not raise the alert for its quorums.
+                view.otherClusterEvidence().isRemoved(ring, view.self()) ? 0 : health.withoutQuorum(),
                 problems,
                 oldestHintSeconds,
                 backupSample(backup));
