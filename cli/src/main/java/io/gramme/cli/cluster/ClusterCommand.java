@@ -224,14 +224,14 @@ public final class ClusterCommand {
         return problem.remedy();
     }
 
-    /** Suggests a plan for each waiting node but the spares. A node named NAME~suffix may replace NAME. */
+    /** Suggests a plan for each waiting node but the spares. A node named NAME~suffix may replace NAME, even as a spare. */
     private void adviseUnjoinedNodes(Membership membership, List<String> spares) {
         List<String> knownRegions = membership.regions().isEmpty()
                 ? List.of("default")
                 : membership.regions().stream().map(Region::name).toList();
         Set<String> newRegions = new HashSet<>();
         for (Member unjoined : membership.unjoined()) {
-            if (spares.contains(unjoined.name())) {
+            if (spares.contains(unjoined.name()) && !unjoined.name().contains("~")) {
                 continue;
             }
             String region = unjoined.region();
@@ -316,8 +316,8 @@ public final class ClusterCommand {
     int members() {
         JsonNode document = AdminClient.of(cli).fetch(Membership.ROUTE);
         Membership membership = Membership.of(document);
-        cli.console().document(document, () -> membersTable(membership, List.of()));
-        adviseUnjoinedNodes(membership, List.of());
+        cli.console().document(document, () -> membersTable(membership, spares(document)));
+        adviseUnjoinedNodes(membership, spares(document));
         return ExitCodes.OK;
     }
 

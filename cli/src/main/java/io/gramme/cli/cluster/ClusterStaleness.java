@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** Combines the members' measurements of staleness. A figure that a silent member could contradict is left out. */
 final class ClusterStaleness {
@@ -23,19 +24,30 @@ final class ClusterStaleness {
 
     private ClusterStaleness() {}
 
-    /** @param own the measurements of the node that reported the status, whose members have their hint counts */
+    /**
+     * Also queries the nodes that have not joined, because they coordinate reads. A member without a hint count is down,
+     * or has just failed to respond.
+     *
+     * @param own the measurements of the node that reported the status
+     */
     static ObjectNode collect(AdminClient admin, ClusterStatus cluster, JsonNode own) {
-        List<Member> others = Member.sortedByName(cluster.members()).stream()
+        List<Member> unjoined = cluster.membership().unjoined();
+        List<Member> others = Stream.concat(Member.sortedByName(cluster.members()).stream(), unjoined.stream())
                 .filter(member -> !member.name().equals(cluster.node()))
                 .toList();
         List<JsonNode> responses = ConcurrentQueries.queryAll(
-                others, TIMEOUT, member -> query(admin, member), member -> MissingNode.getInstance());
+                others,
+                TIMEOUT,
+                member -> unjoined.contains(member) || member.pendingHints() >= 0
+                        ? query(admin, member)
+                        : MissingNode.getInstance(),
+                member -> MissingNode.getInstance());
         List<JsonNode> reports = new ArrayList<>(List.of(own));
         List<String> silent = new ArrayList<>();
         for (int i = 0; i < others.size(); i++) {
             if (responses.get(i).isObject()) {
                 reports.add(responses.get(i));
-            } else {
+            } else if (!unjoined.contains(others.get(i))) {
                 silent.add(others.get(i).name());
             }
         }
@@ -43,10 +55,6 @@ final class ClusterStaleness {
     }
 
     private static JsonNode query(AdminClient admin, Member member) {
-        if (member.pendingHints() < 0) {
-            // It is down, or has just failed to respond.
-            return MissingNode.getInstance();
-        }
         try {
             CliResponse response = admin.connectTo(member).get("/v1/admin/staleness");
             return response.isSuccess() ? response.json() : MissingNode.getInstance();

@@ -58,7 +58,7 @@ final class LocalAddCommand implements Callable<Integer> {
         cli.console()
                 .reportSuccess(added.name() + " is ready at " + added.dataUri() + "; it has not joined the ring yet");
         String endpointOption = local.endpointOption(expanded);
-        if (spare.isSet()) {
+        if (!spare.delayFor(true).isEmpty()) {
             cli.console().suggestNext("gramme cluster status" + endpointOption + " shows it as a spare");
             return ExitCodes.OK;
         }

@@ -31,7 +31,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster of node processes on this machine. Its directory holds {@code cluster.properties} and one subdirectory per
@@ -119,7 +118,7 @@ public final class LocalCluster {
     }
 
     /** Adds the directory and configuration file of one more node, in a region or none, without starting it. */
-    static LocalCluster addNode(Path directory, LocalCluster existing, String region, @Nullable String replaceAfter)
+    static LocalCluster addNode(Path directory, LocalCluster existing, String region, String replaceAfter)
             throws IOException {
         Properties properties = readProperties(directory).orElseGet(Properties::new);
         int count = existing.nodes.size() + 1;

@@ -10,7 +10,6 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the {@code gramme.yaml} of a local node. The data directory is an absolute path, so that the node can be
@@ -54,8 +53,8 @@ final class LocalNodeFile {
     }
 
     /** Returns an entry for {@link #create}, or nothing for an empty value. */
-    static String entry(String name, @Nullable String value) {
-        return value == null || value.isEmpty() ? "" : name + ": \"" + value + "\", ";
+    static String entry(String name, String value) {
+        return value.isEmpty() ? "" : name + ": \"" + value + "\", ";
     }
 
     /**

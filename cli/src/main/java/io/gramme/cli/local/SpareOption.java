@@ -1,6 +1,5 @@
 package io.gramme.cli.local;
 
-import io.gramme.cli.command.AmountConverters;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.common.text.Units;
 import org.jspecify.annotations.Nullable;
@@ -14,9 +13,8 @@ public final class SpareOption {
     @Option(
             names = "--replace-after",
             paramLabel = "TIME",
-            converter = AmountConverters.Time.class,
             description = "Makes the added node a spare, which replaces a member of its zone that has been dead for"
-                    + " this long, such as 30m. Writes that only that member holds are lost.")
+                    + " this long, such as 30m, or off. Writes that only that member holds are lost.")
     @Nullable
     String delay;
 
@@ -25,14 +23,22 @@ public final class SpareOption {
         return delay != null;
     }
 
-    /** Returns the delay, or {@code null}. Refuses one with which the node would not start. */
-    public @Nullable String delayFor(boolean loopback) {
-        String minimum = loopback ? "1s" : "10m";
-        if (delay != null
-                && (Units.parseMillis(delay) < Units.parseMillis(minimum)
-                        || Units.parseMillis(delay) > Units.parseMillis("30d"))) {
-            throw CommandFailure.usage("--replace-after is " + delay + "; use a time from " + minimum + " to 30d");
+    /** Returns the delay, which is empty for none. Refuses one with which the node would not start. */
+    public String delayFor(boolean loopback) {
+        if (delay == null || delay.strip().equalsIgnoreCase("off")) {
+            return "";
         }
-        return delay;
+        String minimum = loopback ? "1s" : "10m";
+        long millis;
+        try {
+            millis = Units.parseMillis(delay);
+        } catch (IllegalArgumentException notADuration) {
+            millis = 0;
+        }
+        if (millis < Units.parseMillis(minimum) || millis > Units.parseMillis("30d")) {
+            throw CommandFailure.usage(
+                    "--replace-after is '" + delay + "'; use a time from " + minimum + " to 30d, or off");
+        }
+        return Units.formatMillis(millis);
     }
 }

@@ -201,16 +201,21 @@ final class ClusterInventory {
         return machines.size() - 1;
     }
 
-    /** @throws CommandFailure if the machine is alone in its zone, and so could replace no member */
-    void makeSpare(int number, String delay) {
+    /**
+     * Makes a machine a spare, unless the delay is empty.
+     *
+     * @throws CommandFailure if its zone has no member that it could replace
+     */
+    void setReplaceAfter(int number, String delay) {
         Machine spare = machines.get(number);
         List<String> zones = machines.stream()
                 .filter(each -> each.region().equals(spare.region()))
-                .filter(each -> !each.equals(spare) || cluster.initialMembers().contains(each.host()))
+                .filter(each -> (!each.equals(spare) && each.replaceAfter().isEmpty())
+                        || cluster.initialMembers().contains(each.host()))
                 .map(Machine::zone)
                 .distinct()
                 .toList();
-        if (!zones.contains(spare.zone())) {
+        if (!delay.isEmpty() && !zones.contains(spare.zone())) {
             throw CommandFailure.usage(
                     "a spare replaces only members of its zone, but zone " + spare.zone() + " has none",
                     "use --add " + spare.host() + "=ZONE with one of the zones " + String.join(", ", zones));

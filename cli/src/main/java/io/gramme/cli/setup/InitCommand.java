@@ -276,10 +276,8 @@ public final class InitCommand implements Callable<Integer> {
         }
         int number =
                 inventory.add(host, equalsIndex < 0 ? null : parseZone(argument.substring(equalsIndex + 1)), region);
-        String delay = spare.delayFor(ThisMachine.isLoopback(host));
-        if (delay != null) {
-            inventory.makeSpare(number, delay);
-        }
+        inventory.setReplaceAfter(
+                number, spare.isSet() ? spare.delayFor(ThisMachine.isLoopback(host)) : inventory.replaceAfter(number));
         inventory.save(install.directory);
         new JoinInvitations(cli, node, inventory).print(List.of(number));
         return ExitCodes.OK;

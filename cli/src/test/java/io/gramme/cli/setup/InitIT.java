@@ -222,8 +222,12 @@ class InitIT {
                         .code())
                 .isZero();
 
+        assertThat(runOn(1, "init", "--add", "127.0.0.4=z").err()).contains("zone z has none");
         String code = codeFor("127.0.0.4");
 
+        assertThat(runOn(1, "init", "--add", "127.0.0.4=z", "--replace-after", "Off")
+                        .code())
+                .isZero();
         assertThat(runOn(4, "join", code, "--no-start").err()).doesNotContain("copied from");
         assertThat(configuration(4).config().node().replaceAfter()).contains(Duration.ofMinutes(30));
         assertThat(runOn(4, "join", code, "--no-start").code()).isZero();

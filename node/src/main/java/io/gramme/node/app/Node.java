@@ -136,15 +136,7 @@ public final class Node {
                 config,
                 ports,
                 new RebalancerWiring.Dependencies(
-                        identity,
-                        membership,
-                        publisher,
-                        rings,
-                        transport,
-                        hooks.budget(),
-                        disk.savedRoles(),
-                        events,
-                        audit),
+                        parts, membership, rings, transport, hooks.budget(), disk.savedRoles(), audit),
                 shards.all());
         this.regions = RegionWiring.node(config, this, shared, disk.lagReports());
         connectListeners();

@@ -7,9 +7,6 @@ import io.gramme.node.base.background.Background;
 import io.gramme.node.base.background.BackgroundBudget;
 import io.gramme.node.base.config.GrammeConfig;
 import io.gramme.node.base.runtime.Files;
-import io.gramme.node.cluster.membership.ClusterEvents;
-import io.gramme.node.cluster.membership.ClusterViewPublisher;
-import io.gramme.node.cluster.membership.LocalIdentity;
 import io.gramme.node.cluster.membership.Membership;
 import io.gramme.node.cluster.topology.RingProposer;
 import io.gramme.node.cluster.topology.RingService;
@@ -33,14 +30,12 @@ final class RebalancerWiring {
 
     /** The rebalancer's dependencies. */
     record Dependencies(
-            LocalIdentity identity,
+            Membership.Parts parts,
             Membership membership,
-            ClusterViewPublisher publisher,
             RingService rings,
             NodeTransport transport,
             BackgroundBudget budget,
             SavedOwnerships savedRoles,
-            ClusterEvents events,
             AuditLog audit) {}
 
     /** Creates the rebalancer and registers its handlers. */
@@ -51,23 +46,23 @@ final class RebalancerWiring {
                 ports.control().timers(),
                 dependencies.transport().shard(0),
                 dependencies.membership(),
-                dependencies.publisher(),
+                dependencies.parts().publisher(),
                 ports.loops(),
                 onBytes -> queryFreeBytes(config, ports, onBytes));
         Rebalancer.Dependencies parts = new Rebalancer.Dependencies(
                 dependencies.rings(),
-                dependencies.identity(),
+                dependencies.parts().identity(),
                 NodeDisk.Cell.PARTITION_OWNERSHIP.writer(ports),
                 dependencies.savedRoles(),
                 dependencies.budget()::state,
                 ports.supportedLevel(),
                 config.upgrade().auto(),
                 ports.adminWorker(),
-                dependencies.events(),
+                dependencies.parts().events(),
                 (action, outcome, reason) -> new AuditTrail(dependencies.audit(), config.node()::name, ports.clock())
                         .add(new AuditEvent("self-healing", "this machine", action, outcome, reason, "")));
         Rebalancer rebalancer = new Rebalancer(nodePorts, parts);
-        dependencies.publisher().onRingOffered(dependencies.rings()::onDeltaOffered);
+        dependencies.parts().publisher().onRingOffered(dependencies.rings()::onDeltaOffered);
         for (int i = 0; i < shards.size(); i++) {
             NodeShard shard = shards.get(i);
             LoopPorts loop = shard.guardedLoop();
@@ -77,9 +72,9 @@ final class RebalancerWiring {
                     loop.loop(),
                     loop.timers(),
                     shard.transport(),
-                    dependencies.publisher().views(i),
+                    dependencies.parts().publisher().views(i),
                     Pacing.of(budget),
-                    dependencies.identity().current().bootCounter(),
+                    dependencies.parts().identity().current().bootCounter(),
                     shard::hasHints,
                     config.repair().cleanupAfter().toMillis());
             shard.assemble(rebalancer.addShard(i, shardPorts));
@@ -93,7 +88,7 @@ final class RebalancerWiring {
                 dependencies.rings().ringStore(),
                 dependencies.rings().register(),
                 dependencies.membership(),
-                dependencies.publisher());
+                dependencies.parts().publisher());
         BiConsumer<Ring, Runnable> endHandover = (polledRing, onDone) -> {
             if (polledRing.equals(proposer.ring())) {
                 proposer.propose(
@@ -107,7 +102,7 @@ final class RebalancerWiring {
                 new HandoverMonitor.Ports(
                         ports.loops(),
                         ports.control().timers(),
-                        dependencies.publisher().controlViews(),
+                        dependencies.parts().publisher().controlViews(),
                         dependencies.transport().shard(0),
                         endHandover),
                 shard -> shards.get(shard).strong());

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The situations in which a spare must replace nobody. */
+/** The situations in which a spare must replace no member. */
 @Tag("full")
 class SpareBrakesSimTest {
     private static final long DISK_BYTES = 1L << 40;

@@ -178,6 +178,29 @@ class SpareSimTest {
     }
 
     @Test
+    void secondLossOfADiskDuringItsRefillIsOverdueUntilAnOperatorReplacesIt() {
+        SpareFixture fixture = new SpareFixture("aaa");
+        fixture.node(2).spec.with("node.replaceAfter", "30s");
+        for (int loss = 1; loss <= 2; loss++) {
+            fixture.kill(2);
+            fixture.node(2).spec.files = SimFiles.empty();
+            fixture.restart(2);
+            fixture.await("the first commit", () -> fixture.joinedCount() == 1);
+        }
+        fixture.run(AMPLE);
+        assertThat(fixture.outage(0).brake()).isEqualTo(Brake.Kind.SEVERAL_DOWN);
+        assertThat(fixture.outage(0).overdue()).isTrue();
+
+        fixture.commit(
+                0,
+                new PlanEdit.Replace(
+                        fixture.name(2), fixture.node(2).node.membership().displayName()));
+
+        fixture.awaitStage(0, Stage.MOVING);
+        fixture.await("the end of the outage", () -> fixture.outage(0) == null);
+    }
+
+    @Test
     void deathOfTheSpareIsNoLossOfTheMajority() {
         SpareFixture fixture = new SpareFixture("aaa");
         int spare = fixture.addSpare("a");
@@ -187,7 +210,8 @@ class SpareSimTest {
         fixture.kill(spare);
         fixture.run(AMPLE);
 
-        assertThat(fixture.node(0).node.views(0).current().lostMajorityMessage()).isEmpty();
+        assertThat(fixture.node(0).node.views(0).current().lostMajorityMessage())
+                .isEmpty();
     }
 
     @Test

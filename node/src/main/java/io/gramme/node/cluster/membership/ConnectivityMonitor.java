@@ -148,7 +148,8 @@ final class ConnectivityMonitor {
         for (Member member : ring.members().all()) {
             // Otherwise a dead member and its replacement would count as two.
             boolean isGone = member.state() == MemberState.LOST
-                    || (!member.isActive() && view.peer(member.index()).liveness().isDeadOrLeft());
+                    || (!member.isActive()
+                            && view.peer(member.index()).liveness().isDeadOrLeft());
             boolean isCounted = member.region() == region.id() && !isGone;
             if (isCounted && member.index() != view.selfIndex()) {
                 peers.put(member.name(), observedLiveness(member, view));

@@ -106,7 +106,8 @@ public final class Presence {
     private long count(Map<NodeId, Period> before, NodeId node, Phase phase, boolean active) {
         Period previous = before.get(node);
         boolean continues = previous != null && previous.phase.equals(phase) && (previous.active || !active);
-        Period period = new Period(phase, active, previous != null && continues ? previous.sinceMillis : observedMillis);
+        Period period =
+                new Period(phase, active, previous != null && continues ? previous.sinceMillis : observedMillis);
         periods.put(node, period);
         return observedMillis - period.sinceMillis;
     }

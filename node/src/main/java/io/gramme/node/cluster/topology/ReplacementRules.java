@@ -54,6 +54,7 @@ final class ReplacementRules {
 
     private final Ring ring;
     private final List<Observed> members;
+    private final List<Spare> spares;
     private final Observed down;
     private final @Nullable Spare spare;
 
@@ -61,7 +62,8 @@ final class ReplacementRules {
         this.ring = observation.ring();
         this.members = observation.members();
         this.down = down;
-        this.spare = chooseSpare(observation.spares(), turn);
+        this.spares = observation.spares();
+        this.spare = chooseSpare(turn);
     }
 
     /**
@@ -77,7 +79,7 @@ final class ReplacementRules {
     }
 
     /** A node that has returned with an empty disk replaces only its namesake, and excludes the other spares. */
-    private @Nullable Spare chooseSpare(List<Spare> spares, int turn) {
+    private @Nullable Spare chooseSpare(int turn) {
         List<Spare> namesakes =
                 spares.stream().filter(each -> isNamesake(each, down.member())).toList();
         List<Spare> candidates = (namesakes.isEmpty() ? spares.stream().filter(this::isFree) : namesakes.stream())
@@ -114,8 +116,12 @@ final class ReplacementRules {
         return Math.max(0, candidate.delayMillis() - Math.min(down.forMillis(), candidate.upMillis()));
     }
 
+    /** The delay of the chosen spare, or else of any spare. */
     long delayMillis() {
-        return spare == null ? DEFAULT_DELAY_MILLIS : spare.delayMillis();
+        return Stream.concat(Stream.ofNullable(spare), spares.stream())
+                .mapToLong(Spare::delayMillis)
+                .findFirst()
+                .orElse(DEFAULT_DELAY_MILLIS);
     }
 
     /** Returns the replacement if it is due, or {@code null}. The spare takes the member's weight, and so its share. */
@@ -131,11 +137,14 @@ final class ReplacementRules {
     }
 
     Outage outage() {
+        if (members.stream()
+                .filter(Observed::isDown)
+                .allMatch(each -> each.member().state() == MemberState.LEAVING)) {
+            return outage(Stage.MOVING, null, 0, "a plan removes it from the ring");
+        }
         Brake brake = checkRegion();
         if (brake != null) {
             return braked(brake);
-        } else if (down.member().state() == MemberState.LEAVING) {
-            return outage(Stage.MOVING, null, 0, "a plan removes it from the ring");
         } else if (spare == null) {
             return braked(new Brake(Kind.NO_SPARE, "no spare is running; start a node with node.replaceAfter"));
         }
@@ -181,7 +190,7 @@ final class ReplacementRules {
                 && ring.regions().all().stream()
                         .allMatch(region ->
                                 region.isServing() && region.ownership().movingCount() == 0);
-        return atRest || down.member().state() == MemberState.LEAVING
+        return atRest
                 ? null
                 : new Brake(Kind.RING_CHANGING, "the ring is changing or has lost members; see gramme cluster status");
     }

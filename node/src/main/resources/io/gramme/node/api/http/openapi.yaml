@@ -1909,7 +1909,7 @@ paths:
       tags: [operations]
       operationId: members
       summary: Lists the ring members.
-      responses: {"200": {description: Members.}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {description: "The members, and `replacement` as in /v1/admin/cluster if there are spares."}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /v1/admin/members, status: 200}]
   /v1/admin/members/{id}:
     parameters: [{name: id, in: path, required: true, schema: {type: string}, description: The member's name or id.}, {$ref: "#/components/parameters/node"}]

@@ -341,6 +341,9 @@ public final class AdminApi {
         withRing(exchange, (view, ring) -> {
             ObjectNode json = Json.object();
             MemberDocuments.putAll(json, view, ring, services.unjoinedNodes().get());
+            if (!services.replacement().get().spares().isEmpty()) {
+                MemberDocuments.putReplacement(json, services.replacement().get());
+            }
             exchange.json(200, json);
         });
     }
