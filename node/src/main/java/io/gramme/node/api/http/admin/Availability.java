@@ -44,8 +44,10 @@ final class Availability {
         this.quorums = quorums;
         this.fullSize = ReplicaSetHealth.fullSize(ring, ring.region());
         OwnerLiveness liveness = new OwnerLiveness(view, ring);
+        // A node that is cut off needs long to declare its peers dead, but knows at once that it lacks a majority.
         List<Member> up = ring.localMembers().stream()
                 .filter(member -> liveness.isUp(member.index()))
+                .filter(member -> !view.unreachableMembers().contains(member.name()))
                 .toList();
         up.forEach(member -> classify(member, view.peer(member.index())));
         this.allDrained = !up.isEmpty() && drained.cardinality() == up.size();
