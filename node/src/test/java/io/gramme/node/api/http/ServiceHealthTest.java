@@ -143,6 +143,16 @@ class ServiceHealthTest {
     }
 
     @Test
+    void anIsolatedNodeHasNoQuorumBeforeItDeclaresItsPeersDead() {
+        cluster = SimHttpCluster.start(5);
+        cluster.nodes().isolate(0);
+        cluster.run(Duration.ofSeconds(6));
+
+        assertThat(reasons(0)).containsExactly("n1 no-majority");
+        assertThat(health(0).json().at("/partitions/withoutQuorum").asInt()).isEqualTo(16);
+    }
+
+    @Test
     void fullOwnersDoNotCountForAQuorumButStayReady() {
         cluster = SimHttpCluster.start(3);
         cluster.nodes().fillDisk(0);
