@@ -80,6 +80,10 @@ class FrozenCodesTest {
             request, merge, size, index, handoff, transfer, repair, purge, expiry, restore, task
             running, cancelling, done, failed, cancelled
             stored 0, known 1, disk full 2, unreadable 3, too large 4, mark refused 5, hints full 6
+            counting, braked, due, moving
+            current, superseded, incomplete
+            several-down, ring-changing, no-spare, not-dead, other-zone, few-replicas, unfinished-upgrade, \
+            unfit-node, unsteady-member, no-response, unsuitable-plan, no-space, not-committed
             text, json
             unknown-member, already-known, invalid-value, no-nodes, too-few-nodes, unsafe-row, no-index-left, \
             superseded, no-target, nothing-to-do, group-has-majority, still-needed, epochs-exhausted

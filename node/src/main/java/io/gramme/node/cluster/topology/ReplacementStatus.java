@@ -16,13 +16,24 @@ public record ReplacementStatus(
     /** The stages of a replacement. */
     public enum Stage {
         /** The delay has not elapsed. */
-        COUNTING,
+        COUNTING("counting"),
         /** A brake holds. */
-        BRAKED,
+        BRAKED("braked"),
         /** The delay has elapsed, and the plan is being checked or committed. */
-        DUE,
+        DUE("due"),
         /** A committed plan moves the member's partitions. */
-        MOVING
+        MOVING("moving");
+
+        private final String text;
+
+        Stage(String text) {
+            this.text = text;
+        }
+
+        /** The name in the API. Must never change. */
+        public String text() {
+            return text;
+        }
     }
 
     /**

@@ -76,14 +76,16 @@ class RangeLimitsTest {
     }
 
     @Test
-    void aRecordTooLargeForAMessageFailsTheRangeButNotTheNode() {
+    void carriesSiblingsThatTogetherExceedTheLargestValueTwice() {
         Content large = Content.value(ValueBytes.of("v".repeat(9 * MIB)), "text/plain", 1);
         collection.store(List.of("a"), CollectionFixture.record(2, 1, large), 1);
         collection.store(List.of("a"), CollectionFixture.record(3, 1, large), 1);
 
-        assertThat(collection.get(0, "").status()).isEqualTo(503);
+        assertThat(collection.page(0, "").findValuesAsText("text"))
+                .extracting(String::length)
+                .containsExactly(9 * MIB, 9 * MIB);
         assertThat(collection.cluster.data(0).get(CollectionFixture.PATH + "/a").status())
-                .isEqualTo(503);
+                .isEqualTo(300);
     }
 
     @Test

@@ -11,7 +11,6 @@ import io.gramme.ring.Region;
 import io.gramme.ring.Ring;
 import io.gramme.ring.plan.JoiningNode;
 import java.util.List;
-import java.util.Locale;
 
 /** Describes the nodes of the whole cluster. Regions appear only if the cluster has named one. */
 final class MemberDocuments {
@@ -42,7 +41,7 @@ final class MemberDocuments {
         ObjectNode outageJson = json.putObject("outage")
                 .put("member", outage.member())
                 .put("spare", outage.spare())
-                .put("stage", outage.stage().name().toLowerCase(Locale.ROOT))
+                .put("stage", outage.stage().text())
                 .put("downMillis", outage.downMillis())
                 .put("remainingMillis", outage.remainingMillis())
                 .put("overdue", outage.overdue())
