@@ -50,12 +50,11 @@ public final class HealingMain {
     }
 
     private void run() throws IOException, InterruptedException {
-        cut(List.of());
         cluster.nodes().forEach(node -> node.set("regions.emulation", network.toString()));
+        RealNode spare = cluster.more("n6").set("node.replaceAfter", DELAY.toSeconds() + "s");
+        setCut(spare, false);
         cluster.heal();
-        RealNode spare = cluster.more("n6")
-                .set("node.replaceAfter", DELAY.toSeconds() + "s")
-                .start();
+        spare.start();
         await(
                 "the spare is not listed",
                 status -> !status.at("/replacement/spares").isEmpty());
@@ -78,28 +77,27 @@ public final class HealingMain {
         }
         log("%d requests, %d failed, p99 %.0f ms", stats.requestCount(), stats.failures(), stats.percentileMillis(99));
         assertThat(stats.failures()).as(stats.describeErrors()).isZero();
-        assertThat(new LostWriteCheck(cluster.client(), writes).findAt(spare.data()))
+        assertThat(new LostWriteCheck(cluster.client(), writes).findWithMajorityAt(spare.data()))
                 .isEmpty();
         log("every acknowledged write is present");
     }
 
-    /** The spare is on the side of the minority. */
     private void cutInTwo(RealNode spare) throws IOException {
-        cut(List.of(cluster.node(1), cluster.node(2), spare));
+        setCut(spare, true);
         await(
                 "the minority reports no brake after twice the delay",
                 status -> isAt(status, "brake", "several-down")
                         && status.at("/replacement/outage/downMillis").asLong() > 2 * DELAY.toMillis());
         log("the minority reports: " + status().at("/replacement/outage/text").asText());
-        cut(List.of());
+        setCut(spare, false);
         await("the cluster has not healed", status -> status.path("healthy").asBoolean());
         assertThat(members()).containsExactlyInAnyOrder("n1", "n2", "n3", "n4", "n5");
     }
 
-    private void cut(List<RealNode> side) throws IOException {
-        StringBuilder text = new StringBuilder("cut=minority\n");
-        cluster.nodes().forEach(node -> text.append(entry(node, "majority")));
-        side.forEach(node -> text.append(entry(node, "minority")));
+    /** The sides are fixed, because only a connection that was opened between them can be cut. */
+    private void setCut(RealNode spare, boolean isCut) throws IOException {
+        StringBuilder text = new StringBuilder(isCut ? "cut=minority\n" : "").append(entry(spare, "minority"));
+        cluster.nodes().forEach(node -> text.append(entry(node, node.number() <= 2 ? "minority" : "majority")));
         Path next = Files.writeString(network.resolveSibling("network.new"), text);
         Files.move(next, network, StandardCopyOption.ATOMIC_MOVE);
     }

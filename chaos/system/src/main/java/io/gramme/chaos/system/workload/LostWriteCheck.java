@@ -26,6 +26,7 @@ public final class LostWriteCheck {
     private final Map<String, String> headers;
     private final Duration idleTimeout;
     private volatile long lastReadNanos;
+    private int replicas = 3;
 
     public LostWriteCheck(GrammeClient client, WriteTracker writes) {
         this(client, writes, Map.of("Accept", "*/*"));
@@ -62,13 +63,19 @@ public final class LostWriteCheck {
         return List.copyOf(violations);
     }
 
+    /** Like {@link #findAt}, for a cluster in which an owner is down. */
+    public List<String> findWithMajorityAt(URI node) {
+        replicas = 2;
+        return findAt(node);
+    }
+
     private boolean hasTimedOut() {
         return System.nanoTime() - lastReadNanos > idleTimeout.toNanos();
     }
 
     private CompletableFuture<Void> check(URI node, int key, Queue<String> violations, int attempt) {
         WriteTracker.Acknowledged lastBeforeRead = writes.lastAcknowledged(key);
-        RawRequest get = RawRequest.of("GET", writes.path(key) + "?r=3", headers);
+        RawRequest get = RawRequest.of("GET", writes.path(key) + "?r=" + replicas, headers);
         return client.exchange(node, get, TIMEOUT.compareTo(idleTimeout) < 0 ? TIMEOUT : idleTimeout)
                 .thenAccept(response -> {
                     String violation = writes.findViolation(key, lastBeforeRead, Responses.values(response));
@@ -81,7 +88,8 @@ public final class LostWriteCheck {
                     if (attempt < MAX_ATTEMPTS && !hasTimedOut()) {
                         return check(node, key, violations, attempt + 1);
                     }
-                    violations.add(WriteTracker.keyName(key) + " cannot be read with r=3: " + failure.getMessage());
+                    violations.add(WriteTracker.keyName(key) + " cannot be read with r=" + replicas + ": "
+                            + failure.getMessage());
                     return CompletableFuture.completedFuture(null);
                 });
     }
