@@ -105,10 +105,11 @@ public final class Presence {
     /** A cancelled plan makes a member active again. That also ends the count, so that no spare follows at once. */
     private long count(Map<NodeId, Period> before, NodeId node, Phase phase, boolean active) {
         Period previous = before.get(node);
-        boolean continues = previous != null && previous.phase.equals(phase) && (previous.active || !active);
-        Period period =
-                new Period(phase, active, previous != null && continues ? previous.sinceMillis : observedMillis);
-        periods.put(node, period);
-        return observedMillis - period.sinceMillis;
+        long sinceMillis = observedMillis;
+        if (previous != null && previous.phase.equals(phase) && (previous.active || !active)) {
+            sinceMillis = previous.sinceMillis;
+        }
+        periods.put(node, new Period(phase, active, sinceMillis));
+        return observedMillis - sinceMillis;
     }
 }
