@@ -37,7 +37,7 @@ class SpareSimTest {
         SpareFixture fixture = new SpareFixture("aaaaa");
         int spare = fixture.addSpare(spec -> spec.with("node.weight", "3"));
         fixture.write(0, KEYS);
-        String staged = fixture.stage(0, new PlanEdit.SetWeight(fixture.name(1), 200));
+        fixture.stage(0, new PlanEdit.SetWeight(fixture.name(1), 200));
         Ring before = fixture.ring();
         assertThat(fixture.node(1).node.rebalancer().replacement().spares()).containsExactly("n6");
 
@@ -62,7 +62,7 @@ class SpareSimTest {
                 .asString()
                 .contains("self-healing", "replace " + fixture.name(2) + " by n6", "done");
         assertThat(fixture.auditLines(1)).isEmpty();
-        assertThat(fixture.node(0).node.rebalancer().plans().edits()).as(staged).hasSize(1);
+        assertThat(fixture.node(0).node.rebalancer().plans().edits()).hasSize(1);
         fixture.kill(3);
         fixture.run(Duration.ofSeconds(15));
         fixture.assertFound(0, KEYS);
@@ -223,6 +223,7 @@ class SpareSimTest {
         fixture.call(0, (plans, onResult) -> plans.cancelMoves(onResult));
         fixture.run(Duration.ofSeconds(2));
 
+        // The spare died later, so it has been down the longest only if the member's count has begun again.
         assertThat(fixture.outage(0).member()).isEqualTo(fixture.name(5));
         fixture.await("the second spare's turn", () -> fixture.hasJoined(6));
     }
