@@ -13,6 +13,10 @@ import io.gramme.node.cluster.topology.ReplacementStatus.Stage;
 import io.gramme.node.cluster.transport.Message;
 import io.gramme.node.cluster.transport.PeerAddress;
 import io.gramme.node.replication.coordinator.ReadResult;
+import io.gramme.node.base.requests.RequestTimeline;
+import io.gramme.node.replication.coordinator.StrongCommand;
+import io.gramme.node.replication.coordinator.StrongRequest;
+import io.gramme.node.replication.coordinator.StrongResult;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.ring.Key;
 import io.gramme.ring.Member;
@@ -220,6 +224,23 @@ final class SpareFixture {
             assertThat(RingChangeFixture.put(cluster, node(number), key, "v", 2))
                     .isInstanceOf(WriteResult.Written.class);
         }
+    }
+
+    /** Adds one to a strong counter, and returns the sum. */
+    long increment(int number) {
+        List<StrongResult> results = new ArrayList<>();
+        Node node = node(number).node;
+        StrongRequest add = new StrongRequest(
+                KEYS.get(0).strong(),
+                StrongCommand.add(1, 0),
+                StrongRequest.Attempt.NO_RETRY,
+                10_000,
+                "add",
+                new RequestTimeline());
+        node.control().execute(() -> node.coordinator(0).execute(add, results::add));
+        await("a response", () -> !results.isEmpty());
+        assertThat(results.get(0)).isInstanceOf(StrongResult.Applied.class);
+        return ((StrongResult.Applied) results.get(0)).sumOrToken();
     }
 
     void assertFound(int number, List<Key> keys) {

@@ -178,6 +178,48 @@ class SpareSimTest {
     }
 
     @Test
+    void movesThatStallForLongerThanTheDelayAreOverdue() {
+        SpareFixture fixture = movingWithASecondSpare();
+        SimFiles disk = fixture.node(5).spec.files;
+        disk.setCapacity(1L << 40);
+        disk.setOtherUsageBytes(disk.space().freeBytes() - (1L << 40) / 20);
+
+        fixture.run(DELAY.dividedBy(2));
+        assertThat(fixture.outage(1).overdue()).isFalse();
+        fixture.run(AMPLE);
+
+        assertThat(fixture.outage(1).stage()).isEqualTo(Stage.MOVING);
+        assertThat(fixture.outage(1).overdue()).isTrue();
+        assertThat(fixture.node(1).alarms()).anyMatch(alarm -> alarm.contains("no move has finished for"));
+        disk.setOtherUsageBytes(0);
+        fixture.awaitReplaced(4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void strongCounterCountsEachChangeOnceWhenTheMemberReturns(boolean afterTheMoves) {
+        SpareFixture fixture = new SpareFixture("aaa");
+        fixture.call(0, (plans, onResult) -> plans.enableStrongKeys(onResult));
+        int spare = fixture.addSpare("a");
+        assertThat(fixture.increment(2)).isEqualTo(1);
+        fixture.kill(2);
+        fixture.awaitStage(0, Stage.COUNTING);
+        assertThat(fixture.increment(0)).isEqualTo(2);
+        fixture.await("the commit", () -> fixture.hasJoined(spare));
+        if (afterTheMoves) {
+            fixture.awaitReplaced(2);
+        }
+
+        fixture.restart(2);
+        assertThat(fixture.increment(1)).isEqualTo(3);
+        fixture.awaitReplaced(2);
+        fixture.run(DELAY);
+        fixture.kill(0);
+
+        assertThat(fixture.increment(spare)).isEqualTo(4);
+    }
+
+    @Test
     void secondLossOfADiskDuringItsRefillIsOverdueUntilAnOperatorReplacesIt() {
         SpareFixture fixture = new SpareFixture("aaa");
         fixture.node(2).spec.with("node.replaceAfter", "30s");

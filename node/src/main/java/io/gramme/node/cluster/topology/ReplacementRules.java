@@ -159,6 +159,19 @@ final class ReplacementRules {
                 : outage(Stage.DUE, null, 0, replacement + "once the first live member has committed the plan");
     }
 
+    /** Describes a committed plan that has restored no copy for longer than the delay. */
+    Outage stalled(long stillMillis) {
+        return new Outage(
+                down.member().name(),
+                "",
+                Stage.MOVING,
+                null,
+                down.forMillis(),
+                0,
+                true,
+                describe("a plan removes it from the ring, but no move has finished for " + format(stillMillis)));
+    }
+
     Outage braked(Brake brake) {
         return outage(Stage.BRAKED, brake.kind(), 0, "it is not replaced, because " + brake.text());
     }
@@ -172,7 +185,11 @@ final class ReplacementRules {
                 down.forMillis(),
                 remainingMillis,
                 stage != Stage.MOVING && down.forMillis() > delayMillis(),
-                down.member().name() + " has been down for " + format(down.forMillis()) + "; " + prospect);
+                describe(prospect));
+    }
+
+    private String describe(String prospect) {
+        return down.member().name() + " has been down for " + format(down.forMillis()) + "; " + prospect;
     }
 
     private static String format(long millis) {

@@ -41,7 +41,7 @@ public record ReplacementStatus(
      *
      * @param spare the spare that would replace it; empty if none is chosen
      * @param remainingMillis the rest of the delay while counting; otherwise 0
-     * @param overdue whether the member has been down for longer than the delay, and no plan restores its copies
+     * @param overdue whether the member has been down for longer than the delay, and none of its copies is being restored
      * @param text one sentence for operators
      */
     public record Outage(

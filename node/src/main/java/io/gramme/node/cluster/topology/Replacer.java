@@ -5,6 +5,7 @@ import io.gramme.node.base.runtime.Worker;
 import io.gramme.node.cluster.membership.ClusterEvents;
 import io.gramme.node.cluster.membership.Presence.Observation;
 import io.gramme.node.cluster.topology.ReplacementStatus.Outage;
+import io.gramme.node.cluster.topology.ReplacementStatus.Stage;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
 import io.gramme.ring.plan.Edit;
@@ -34,6 +35,8 @@ public final class Replacer {
     /** The brake that ended the last attempt, while the replacement stays due. */
     private @Nullable Brake attemptBrake;
 
+    private int movingCount;
+    private long movedMillis;
     private int turn;
     private boolean attempting;
     private long nextAttemptMillis = Long.MIN_VALUE;
@@ -72,9 +75,10 @@ public final class Replacer {
         ReplacementRules rules = ReplacementRules.of(observation, turn).orElse(null);
         Edit.Replace edit = rules == null ? null : rules.dueEdit();
         attemptBrake = edit == null ? null : attemptBrake;
-        Outage outage = rules == null ? null : attemptBrake == null ? rules.outage() : rules.braked(attemptBrake);
+        long stillMillis = observeMoves(observation.ring());
+        Outage outage = rules == null ? null : outageOf(rules, stillMillis);
         Outage before = status.outage();
-        if (outage != null && isOverdueBrake(outage) && (before == null || !isOverdueBrake(before))) {
+        if (outage != null && needsOperator(outage) && (before == null || !needsOperator(before))) {
             ports.events().reportAlarm(outage.text());
         }
         status = new ReplacementStatus(
@@ -90,8 +94,24 @@ public final class Replacer {
         }
     }
 
-    private static boolean isOverdueBrake(Outage outage) {
-        return outage.overdue() && outage.brake() != null;
+    /** Returns how long moves have been pending without any of them finishing. */
+    private long observeMoves(Ring ring) {
+        int moving = ring.ownership().movingCount();
+        if (moving == 0 || moving != movingCount) {
+            movingCount = moving;
+            movedMillis = clock.monotonicMillis();
+        }
+        return clock.monotonicMillis() - movedMillis;
+    }
+
+    private Outage outageOf(ReplacementRules rules, long stillMillis) {
+        Outage outage = attemptBrake == null ? rules.outage() : rules.braked(attemptBrake);
+        boolean isStalled = outage.stage() == Stage.MOVING && stillMillis > rules.delayMillis();
+        return isStalled ? rules.stalled(stillMillis) : outage;
+    }
+
+    private static boolean needsOperator(Outage outage) {
+        return outage.overdue() && (outage.brake() != null || outage.stage() == Stage.MOVING);
     }
 
     private void attempt(Ring ring, Edit.Replace edit) {
