@@ -20,11 +20,13 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -34,8 +36,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Exports a bucket as NDJSON, with one line per key or item that holds all its siblings.",
             "Includes strong keys, but never locks. Like a list, an export of strong keys is not linearizable.",
-            "To resume an export to a FILE, run the same command again. Concurrent writes may or may"
-                    + " not be included."
+            "To resume an export to a FILE, run the same command again; one with --records starts over. Concurrent"
+                    + " writes may or may not be included."
         })
 public final class ExportCommand implements Callable<Integer> {
     /**
@@ -59,7 +61,8 @@ public final class ExportCommand implements Callable<Integer> {
             index = "1",
             arity = "0..1",
             paramLabel = "FILE",
-            description = "Output file; - means stdout (default: stdout).")
+            description =
+                    "Output file (default: -, stdout). The extensions .csv and .tsv imply --records, and .gz compresses.")
     @Nullable
     Path file;
 
@@ -75,13 +78,16 @@ public final class ExportCommand implements Callable<Integer> {
     @Option(names = "--strong", description = "Exports only strong keys.")
     boolean onlyStrong;
 
+    @Mixin
+    RecordOptions records = new RecordOptions();
+
     /** Whether the list includes items. Older nodes reject that parameter, and the cursors that depend on it. */
     private boolean withItems;
 
     /** Whether the bucket is known to be a merge bucket. */
     private boolean hasDocuments;
 
-    /** Only an export to a file has a checkpoint. */
+    /** Only an export to a file has a checkpoint, unless it writes bare records. */
     private @Nullable ResumeCheckpoint checkpoint;
 
     private long keys;
@@ -99,7 +105,12 @@ public final class ExportCommand implements Callable<Integer> {
             throw CommandFailure.usage(
                     "--no-items exports only plain keys and --strong only strong keys; pass one of them");
         }
-        if (file == null || file.toString().equals("-")) {
+        String name = String.valueOf(file).toLowerCase(Locale.ROOT);
+        if (records.format == null && name.matches(".*\\.[ct]sv(\\.gz)?")) {
+            records.format = name.matches(".*csv(\\.gz)?") ? RecordOptions.Format.csv : RecordOptions.Format.tsv;
+        }
+        boolean isResumable = !records.isRequested();
+        if (file == null || name.equals("-")) {
             inspectBucket();
             export(cli.console().out(), new Properties());
             return reportResult();
@@ -108,8 +119,9 @@ public final class ExportCommand implements Callable<Integer> {
         if (dir != null && !Files.isDirectory(dir)) {
             throw new NoSuchFileException(file.toString());
         }
-        checkpoint = checkpointFor(file);
-        Properties saved = checkpoint.load();
+        boolean compress = name.endsWith(".gz");
+        checkpoint = isResumable ? checkpointFor(file, compress) : null;
+        Properties saved = checkpoint == null ? new Properties() : checkpoint.load();
         if (!Files.exists(file)
                 || !ResumeCheckpoint.tailHash(file, countIn(saved, "bytes")).equals(saved.getProperty("end"))) {
             saved.clear();
@@ -128,10 +140,14 @@ public final class ExportCommand implements Callable<Integer> {
             channel.truncate(countIn(saved, "bytes"));
         }
         try (OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
-            export(out, saved);
-            checkpoint.delete();
-            return reportResult();
+            OutputStream encoded = compress ? new GzipMembers(out) : out;
+            export(encoded, saved);
+            encoded.flush();
         }
+        if (checkpoint != null) {
+            checkpoint.delete();
+        }
+        return reportResult();
     }
 
     private void inspectBucket() {
@@ -144,11 +160,11 @@ public final class ExportCommand implements Callable<Integer> {
     }
 
     /** An export resumes only for the same file, cluster, bucket, prefix and {@code --strong}. */
-    private ResumeCheckpoint checkpointFor(Path outputFile) {
+    private ResumeCheckpoint checkpointFor(Path outputFile, boolean compress) {
         JsonNode ring = cli.fetch("/v1/ring");
         return new ResumeCheckpoint(
                 cli.console(),
-                onlyStrong ? "export-strong" : "export",
+                (onlyStrong ? "export-strong" : "export") + (compress ? "-gzip" : ""),
                 outputFile.toAbsolutePath().normalize().toString(),
                 ring.path("cluster").asText(),
                 bucket,
@@ -207,17 +223,27 @@ public final class ExportCommand implements Callable<Integer> {
         if (total() > 0) {
             cli.console().note("resuming after " + describeTotals());
         }
-        try (ProgressBar bar = new ProgressBar(cli.console(), "export " + bucket, "keys")) {
-            if (!onlyStrong && !saved.containsKey(cursorProperty(Pager.Scope.STRONG))) {
-                exportPages(withItems ? Pager.Scope.PLAIN_AND_ITEMS : Pager.Scope.PLAIN, out, saved, bar);
-            }
-            if (!noItems) {
-                exportPages(Pager.Scope.STRONG, out, saved, bar);
+        try (RecordWriter writer = records.isRequested() ? new RecordWriter(records, out, cli.console()) : null) {
+            exportScopes(out, writer, saved);
+            if (writer != null) {
+                writer.finish();
             }
         }
     }
 
-    private void exportPages(Pager.Scope scope, OutputStream out, Properties saved, ProgressBar bar)
+    private void exportScopes(OutputStream out, @Nullable RecordWriter writer, Properties saved) throws IOException {
+        try (ProgressBar bar = new ProgressBar(cli.console(), "export " + bucket, "keys")) {
+            if (!onlyStrong && !saved.containsKey(cursorProperty(Pager.Scope.STRONG))) {
+                exportPages(withItems ? Pager.Scope.PLAIN_AND_ITEMS : Pager.Scope.PLAIN, out, writer, saved, bar);
+            }
+            if (!noItems) {
+                exportPages(Pager.Scope.STRONG, out, writer, saved, bar);
+            }
+        }
+    }
+
+    private void exportPages(
+            Pager.Scope scope, OutputStream out, @Nullable RecordWriter writer, Properties saved, ProgressBar bar)
             throws IOException {
         boolean isOptional = scope == Pager.Scope.STRONG && !onlyStrong;
         Pager pager = Pager.ofKeys(cli, bucket, prefix, true, isOptional ? Pager.Scope.STRONG_IF_SUPPORTED : scope)
@@ -225,13 +251,18 @@ public final class ExportCommand implements Callable<Integer> {
         while (pager.hasNext()) {
             for (JsonNode key : pager.next()) {
                 ObjectNode line = toLine(key, scope == Pager.Scope.STRONG);
-                if (line != null) {
+                if (line == null) {
+                    continue;
+                }
+                if (writer == null) {
                     out.write((Json.compact(line) + "\n").getBytes(StandardCharsets.UTF_8));
-                    switch (line.path(TYPE).asText()) {
-                        case STRONG -> strongKeys++;
-                        case ITEM -> items++;
-                        default -> keys++;
-                    }
+                } else {
+                    writer.write(line);
+                }
+                switch (line.path(TYPE).asText()) {
+                    case STRONG -> strongKeys++;
+                    case ITEM -> items++;
+                    default -> keys++;
                 }
             }
             out.flush();

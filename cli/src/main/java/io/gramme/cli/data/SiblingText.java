@@ -79,7 +79,7 @@ record SiblingText(String contentType, String text, Charset charset, boolean has
     }
 
     /** Replaces the whitespace between JSON tokens. Unlike a parser, this keeps all digits, escapes and members. */
-    private static String reformatJson(String json, boolean indented) {
+    static String reformatJson(String json, boolean indented) {
         StringBuilder out = new StringBuilder();
         boolean inString = false;
         boolean escaped = false;

@@ -1,6 +1,7 @@
 package io.gramme.cli.importer;
 
 import io.gramme.cli.api.KeyName;
+import io.gramme.cli.command.ScratchFile;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.IOException;

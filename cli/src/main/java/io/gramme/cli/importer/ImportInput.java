@@ -1,7 +1,9 @@
 package io.gramme.cli.importer;
 
+import io.gramme.cli.command.ChannelStream;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.command.ScratchFile;
 import io.gramme.cli.output.Console;
 import io.gramme.cli.output.ProgressBar;
 import java.io.Closeable;

@@ -1,6 +1,7 @@
 package io.gramme.cli.importer;
 
 import io.gramme.backup.format.KeyId;
+import io.gramme.cli.command.Spill;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.HashMap;

@@ -1,8 +1,5 @@
-package io.gramme.cli.importer;
+package io.gramme.cli.command;
 
-import io.gramme.cli.command.CliDirectory;
-import io.gramme.cli.command.CommandFailure;
-import io.gramme.cli.command.ExitCodes;
 import io.gramme.common.text.FileErrors;
 import java.io.Closeable;
 import java.io.IOException;
@@ -14,10 +11,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /** A private temporary file. On Unix it is unlinked at once, so that a killed command leaves nothing behind. */
-final class ScratchFile implements Closeable {
+public final class ScratchFile implements Closeable {
     private final FileChannel channel;
 
-    ScratchFile() {
+    public ScratchFile() {
         try {
             channel = FileChannel.open(
                     Files.createTempFile(directory(), "gramme-scratch", null),
@@ -41,11 +38,11 @@ final class ScratchFile implements Closeable {
                 "set TMPDIR to a writable directory with enough free space");
     }
 
-    FileChannel channel() {
+    public FileChannel channel() {
         return channel;
     }
 
-    void write(ByteBuffer bytes, long position) {
+    public void write(ByteBuffer bytes, long position) {
         try {
             for (long next = position; bytes.hasRemaining(); ) {
                 next += channel.write(bytes, next);
@@ -56,7 +53,7 @@ final class ScratchFile implements Closeable {
     }
 
     /** An unbuffered stream of the present content. */
-    InputStream stream() throws IOException {
+    public InputStream stream() throws IOException {
         return new ChannelStream(channel, channel.size(), position -> {});
     }
 

@@ -1,4 +1,4 @@
-package io.gramme.cli.importer;
+package io.gramme.cli.command;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -7,14 +7,14 @@ import java.nio.channels.FileChannel;
 import java.util.function.LongConsumer;
 
 /** Reads the first bytes of a file without moving or closing its channel, so that several streams can share it. */
-final class ChannelStream extends InputStream {
+public final class ChannelStream extends InputStream {
     private final FileChannel channel;
     private final long size;
     private final LongConsumer onProgress;
     private long position;
 
     /** @param onProgress receives the position after each read */
-    ChannelStream(FileChannel channel, long size, LongConsumer onProgress) {
+    public ChannelStream(FileChannel channel, long size, LongConsumer onProgress) {
         this.channel = channel;
         this.size = size;
         this.onProgress = onProgress;

@@ -1,4 +1,4 @@
-package io.gramme.cli.importer;
+package io.gramme.cli.command;
 
 import io.gramme.backup.format.BackupKey;
 import java.io.ByteArrayOutputStream;

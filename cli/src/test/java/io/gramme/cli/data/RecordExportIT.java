@@ -1,0 +1,164 @@
+package io.gramme.cli.data;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.cli.FakeNode;
+import io.gramme.cli.InProcessCli;
+import io.gramme.cli.InProcessCli.Result;
+import io.gramme.cli.command.ExitCodes;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests exports of bare records and compressed exports. In the samples, ` stands for ". */
+class RecordExportIT {
+    private static final String LIST = "GET /v1/kv/b";
+
+    @TempDir
+    Path dir;
+
+    private FakeNode node;
+
+    @BeforeEach
+    void start() throws IOException {
+        System.setProperty("gramme.dir", dir.resolve("home").toString());
+        node = new FakeNode().on("GET /v1/ring", 200, Map.of(), "{}");
+    }
+
+    @AfterEach
+    void stop() {
+        node.close();
+        System.clearProperty("gramme.dir");
+    }
+
+    private static String expand(String sample) {
+        return sample.replace('`', '"');
+    }
+
+    private static String entry(String key, String... values) {
+        return Stream.of(values)
+                .map(value -> "{`value`:" + value + "}")
+                .collect(Collectors.joining(",", "{`key`:`" + key + "`,`siblings`:[", "]}"));
+    }
+
+    private void givenKeys(String... entries) {
+        node.on(LIST, 200, Map.of(), expand("{`keys`:[" + String.join(",", entries) + "]}"));
+    }
+
+    private Result export(String... options) {
+        List<String> args = new ArrayList<>(List.of("export", "b", "--no-items", "-e", node.address()));
+        args.addAll(List.of(options));
+        return InProcessCli.run(args);
+    }
+
+    private static String gunzip(Path file) throws IOException {
+        try (InputStream in = new GZIPInputStream(Files.newInputStream(file), 1 << 16)) {
+            return new String(in.readAllBytes(), UTF_8);
+        }
+    }
+
+    @Test
+    void writesAColumnForEveryFieldOfAnyRecord() throws IOException {
+        givenKeys(
+                entry("1", "{`id`:1, `n`:1.10,`s`:`a,\\`b\\`\\n`}"),
+                entry("b", "{`id`:`b`,`s`:``,`n`:null,`late`:{`x`: [1E400,true]}}"));
+        export(dir.resolve("out.CSV").toString());
+        assertThat(Files.readString(dir.resolve("out.CSV"))).isEqualTo(expand("""
+                `id`,`n`,`s`,`late`
+                1,1.10,`a,``b``
+                `,
+                `b`,,``,`{``x``:[1E400,true]}`
+                """));
+    }
+
+    @Test
+    void addsColumnsForNamesAndValuesThatAreNoFields() {
+        givenKeys(
+                entry("a", "{`_key`:7}"),
+                "{`key`:`t`,`sort`:`s`,`siblings`:[{`text`:`12`}]}",
+                "{`keyBase64`:`/w==`,`siblings`:[{`base64`:`/wA=`}]}");
+        Result result = export("--records=tsv");
+        assertThat(result.out()).isEqualTo(expand("""
+                `_key`\t`_sort`\t`_value`\t`/_key`
+                `a`\t\t\t7
+                `t`\t`s`\t`12`\t
+                `base64:/w==`\t\t`base64:/wA=`\t
+                """));
+        assertThat(result.err()).contains("1 values are not text");
+    }
+
+    @Test
+    void writesEverySiblingAndWarns() {
+        givenKeys(entry("a", "{`n`: 1}", "[2]"));
+        Result result = export("--records=jsonl", "--quiet");
+        assertThat(result.out()).isEqualTo(expand("{`n`:1}\n[2]\n"));
+        assertThat(result.err()).contains(expand("1 keys, such as `a`, have siblings"));
+    }
+
+    @Test
+    void selectsFieldsAndReportsOneThatNoRecordHas() {
+        givenKeys(entry("a", "{`n`:1,`at`:{`xy`:[4,5.0]}}"));
+        Result result = export("--records=jsonl", "--fields=_key,/at/xy/1,N");
+        assertThat(result.out()).isEqualTo(expand("{`_key`:`a`,`/at/xy/1`:5.0,`N`:null}\n"));
+        assertThat(result.err()).contains("no record has the field N;");
+        assertThat(export("--fields=n").code()).isEqualTo(ExitCodes.USAGE);
+        givenKeys();
+        assertThat(export("--records=csv", "--fields=n").out()).isEqualTo(expand("`n`\n"));
+    }
+
+    @Test
+    void protectsFormulasButNotNumbers() {
+        givenKeys(entry("=k", "{`@h`:` =1+1`,`a`:-5,`b`:`-5`,`c`:`-5+A1`,`d`:`\\t1`}"));
+        Result result = export("--records=csv");
+        assertThat(result.out())
+                .isEqualTo(expand("`_key`,`'@h`,`a`,`b`,`c`,`d`\n`'=k`,`' =1+1`,-5,`-5`,`'-5+A1`,`'\t1`\n"));
+        assertThat(result.err()).contains("5 cells", "--keep-formulas");
+        assertThat(export("--records=csv", "--keep-formulas").out())
+                .isEqualTo(result.out().replace("'", ""));
+    }
+
+    @Test
+    void boundsTheColumns() {
+        givenKeys(entry(
+                "a",
+                IntStream.rangeClosed(0, 16_384)
+                        .mapToObj(i -> "`f" + i + "`:0")
+                        .collect(Collectors.joining(",", "{", "}"))));
+        assertThat(export("--records=csv").err()).contains("more than 16384 different fields", "--fields");
+        assertThat(export("--records=csv", "--fields=f7").out()).isEqualTo(expand("`f7`\n0\n"));
+    }
+
+    @Test
+    void compressesRecordsAndAnEmptyExport() throws IOException {
+        givenKeys(entry("a", "{`id`:`a`}"));
+        export(dir.resolve("out.csv.gz").toString());
+        assertThat(gunzip(dir.resolve("out.csv.gz"))).isEqualTo(expand("`id`\n`a`\n"));
+        givenKeys();
+        export(dir.resolve("empty.gz").toString());
+        assertThat(gunzip(dir.resolve("empty.gz"))).isEmpty();
+    }
+
+    @Test
+    void resumesACompressedExport() throws IOException {
+        Path file = dir.resolve("out.ndjson.gz");
+        node.on(LIST, 200, Map.of(), expand("{`keys`:[" + entry("a", "1") + "],`cursor`:`C`}"))
+                .enqueue(LIST, 400, Map.of(), "{}");
+        assertThat(export(file.toString()).code()).isNotZero();
+        givenKeys(entry("b", "2"));
+        assertThat(export(file.toString()).err()).contains("resuming after 1 keys");
+        assertThat(gunzip(file).lines()).hasSize(2).last().asString().contains(expand("`key`:`b`"));
+    }
+}
