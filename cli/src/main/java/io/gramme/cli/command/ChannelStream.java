@@ -20,6 +20,12 @@ public final class ChannelStream extends InputStream {
         this.onProgress = onProgress;
     }
 
+    /** Java's gzip reader continues with a file's next member only if this is positive. */
+    @Override
+    public int available() {
+        return (int) Math.min(size - position, Integer.MAX_VALUE);
+    }
+
     @Override
     public int read() throws IOException {
         byte[] one = new byte[1];

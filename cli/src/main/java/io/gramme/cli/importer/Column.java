@@ -1,7 +1,13 @@
 package io.gramme.cli.importer;
 
-import io.gramme.cli.command.ShellQuoting;
+import io.gramme.cli.data.JsonText;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A named column of a table. Unless the user sets its type, the type follows from all its values. */
@@ -10,8 +16,8 @@ final class Column {
     private static final Pattern LEADING_ZERO = Pattern.compile("0\\d+");
 
     /** A number with separators, a sign, a currency or a unit. */
-    private static final Pattern FORMATTED_NUMBER =
-            Pattern.compile("[-+\u2212(]?\\p{Sc}?\\h?\\p{Nd}[\\p{Nd}.,'’\\h]*(?:[-)%\\p{Sc}]|\\h\\p{L}{1,3})?");
+    private static final Pattern FORMATTED_NUMBER = Pattern.compile(
+            "[-+\u2212(]?(?:[A-Z]{0,2}\\p{Sc}|USD|EUR|GBP|CHF)?\\h?-?[.,]?\\p{Nd}[\\p{Nd}.,'’\\h]*(?:[-)%\\p{Sc}]|\\h\\p{L}{1,3})?");
 
     /** How a spreadsheet shows a long number, such as a barcode, after it has dropped the last digits. */
     private static final Pattern ROUNDED = Pattern.compile("\\d([.,]\\d+)?[eE]\\+\\d+");
@@ -23,28 +29,53 @@ final class Column {
     private static final Pattern THOUSANDS_POINT = Pattern.compile("-?[1-9]\\d{0,2}\\.\\d{3}");
     private static final Pattern DECIMAL_COMMA = Pattern.compile("-?[\\d.]+,(\\d{1,2}|\\d{4,})");
 
+    /** What other tools write for a missing value. */
+    private static final Pattern MARKER =
+            Pattern.compile("(?i)#?n[/.]?a\\.?|<na>|null|nan|none|nil|missing|unknown|\\\\N|[-–—.?*]{1,3}");
+
+    private static final int MAX_WORDS = 5;
+
     /** A value and its line. */
     record Cell(long line, String text) {}
 
     final int index;
     final String name;
+
+    /** The cells that the user has declared to be null. */
+    final Set<String> nullMarkers = new HashSet<>();
+
+    /** The column's cells that look like missing values. */
+    final Set<String> markers = new HashSet<>();
+
     private final String jsonName;
+    private final boolean quotedText;
+    private final Set<String> words = new LinkedHashSet<>();
+
+    /** The types that fit all cells with digits. */
+    private final List<ColumnType> fittingTypes = new ArrayList<>(ColumnType.NUMERIC);
+
     private @Nullable ColumnType declaredType;
+    private String currency = "";
     private long values;
     private long numbers;
+    private long quotedNumbers;
     private long booleans;
     private long codes;
+    private long markerCount;
     private long formattedNumbers;
     private boolean hasDecimalPoint;
     private boolean hasDecimalComma;
     private @Nullable Cell firstText;
+    private @Nullable Cell firstFormatted;
     private @Nullable Cell firstFraction;
     private @Nullable Cell firstRounded;
 
-    Column(int index, String name) {
+    /** @param quotedText whether a cell in quotes is always text */
+    Column(int index, String name, boolean quotedText) {
         this.index = index;
         this.name = name;
-        this.jsonName = ColumnType.TEXT.toJson(name) + ":";
+        this.quotedText = quotedText;
+        this.jsonName = JsonText.quote(name) + ":";
     }
 
     void declare(ColumnType type) {
@@ -55,28 +86,63 @@ final class Column {
         return declaredType != null;
     }
 
-    void observe(long line, String cell, boolean isKey) {
-        if (cell.isEmpty() || declaredType != null) {
+    private boolean isQuotedText(TableRow row) {
+        return quotedText && row.quoted().get(index);
+    }
+
+    private boolean isNull(TableRow row) {
+        return row.cell(this).isEmpty() || (nullMarkers.contains(row.cell(this)) && !isQuotedText(row));
+    }
+
+    void observe(TableRow row, boolean isKey) {
+        if (isNull(row) || declaredType != null) {
             return;
         }
+        Cell cell = new Cell(row.line(), row.cell(this));
+        String text = cell.text;
         values++;
-        if (firstRounded == null && ROUNDED.matcher(cell).matches()) {
-            firstRounded = new Cell(line, cell);
+        if (firstRounded == null && ROUNDED.matcher(text).matches()) {
+            firstRounded = cell;
         }
-        if (LEADING_ZERO.matcher(cell).matches()
-                || (isKey && HEXADECIMAL.matcher(cell).matches())) {
+        if (isQuotedText(row)
+                || LEADING_ZERO.matcher(text).matches()
+                || (isKey && HEXADECIMAL.matcher(text).matches())) {
             codes++;
-        } else if (ColumnType.isJsonNumber(cell)) {
-            numbers++;
-            if (!hasDecimalPoint && !WHOLE_NUMBER.matcher(cell).matches()) {
-                firstFraction = firstFraction == null ? new Cell(line, cell) : firstFraction;
-                hasDecimalPoint = !THOUSANDS_POINT.matcher(cell).matches();
-            }
+        } else if (JsonText.isNumber(text)) {
+            quotedNumbers += row.quoted().get(index) ? 1 : 0;
+            observeNumber(cell);
         } else {
-            firstText = firstText == null ? new Cell(line, cell) : firstText;
-            hasDecimalComma = hasDecimalComma || DECIMAL_COMMA.matcher(cell).matches();
-            booleans += ColumnType.BOOLEAN.toJson(cell) == null ? 0 : 1;
-            formattedNumbers += FORMATTED_NUMBER.matcher(cell).matches() ? 1 : 0;
+            observeText(cell, isKey);
+        }
+    }
+
+    private void observeNumber(Cell cell) {
+        numbers++;
+        if (!hasDecimalPoint && !WHOLE_NUMBER.matcher(cell.text).matches()) {
+            firstFraction = firstFraction == null ? cell : firstFraction;
+            hasDecimalPoint = !THOUSANDS_POINT.matcher(cell.text).matches();
+        }
+        fittingTypes.removeIf(
+                type -> type.isPercentage() ? !cell.text.equals("0") : hasDecimalPoint && type.hasDecimalComma());
+    }
+
+    private void observeText(Cell cell, boolean isKey) {
+        String text = cell.text;
+        firstText = firstText == null ? cell : firstText;
+        hasDecimalComma = hasDecimalComma || DECIMAL_COMMA.matcher(text).matches();
+        booleans += ColumnType.BOOLEAN.toJson(text) == null ? 0 : 1;
+        if (!isKey && MARKER.matcher(text).matches()) {
+            markerCount++;
+            markers.add(text);
+        }
+        if (text.chars().anyMatch(Character::isDigit)) {
+            formattedNumbers += FORMATTED_NUMBER.matcher(text).matches() ? 1 : 0;
+            firstFormatted = firstFormatted == null ? cell : firstFormatted;
+            fittingTypes.removeIf(type -> type.toJson(text) == null);
+        } else if (isKey || words.size() > MAX_WORDS) {
+            fittingTypes.clear();
+        } else {
+            words.add(text);
         }
     }
 
@@ -93,13 +159,56 @@ final class Column {
     /** The value that keeps a column of mostly numbers from being numeric, if there is one. */
     @Nullable
     Cell firstTextAmongNumbers() {
-        return codes == 0 && 2 * (numbers + formattedNumbers) >= values ? firstText : null;
+        long numeric = numbers + formattedNumbers;
+        return codes == 0 && numeric > 0 && 2 * numeric >= values - markerCount ? firstText : null;
     }
 
-    /** The only value that is not a number, if there are several numbers. */
+    /**
+     * The options that make the column numeric, each followed by a semicolon; empty if there are none.
+     *
+     * @param markersInText the markers that may be ordinary text in other columns, such as NA for Namibia
+     */
+    String numericAdvice(Set<String> markersInText) {
+        String nulls = words.stream()
+                .map(word -> markers.contains(word) && !markersInText.contains(word) && !word.startsWith("--")
+                        ? word
+                        : name + "=" + word)
+                .map(marker -> InputErrors.option("--null", marker))
+                .collect(Collectors.joining());
+        if (words.size() > MAX_WORDS || fittingTypes.isEmpty()) {
+            return "";
+        }
+        return firstFormatted == null
+                ? nulls.strip() + " reads missing values as null; "
+                : conversions(fittingTypes, firstFormatted.text, nulls);
+    }
+
+    /** Describes how each type reads a cell, but omits a type whose result an earlier one has too. */
+    private String conversions(List<ColumnType> types, String cell, String otherOptions) {
+        Set<String> results = new HashSet<>();
+        StringBuilder advice = new StringBuilder();
+        for (ColumnType type : types) {
+            String json = type.toJson(cell);
+            if (json != null && results.add(json)) {
+                advice.append(option(type) + otherOptions + " reads " + InputErrors.quote(cell) + " as " + json + "; ");
+            }
+        }
+        return advice.toString();
+    }
+
+    /** Whether the column is numeric although all its numbers are in quotes. */
+    boolean hasOnlyQuotedNumbers() {
+        return values > 0 && quotedNumbers == values;
+    }
+
+    boolean hasUnquotedNumbers() {
+        return numbers > quotedNumbers;
+    }
+
+    /** The only value that is neither a number nor missing, if there are several numbers. */
     @Nullable
     Cell onlyText() {
-        return numbers + codes > 1 && numbers + codes == values - 1 ? firstText : null;
+        return numbers + codes > 1 && numbers + codes == values - 1 && markerCount == 0 ? firstText : null;
     }
 
     /** The first number with a fraction or an exponent, if all values are numbers. */
@@ -120,25 +229,57 @@ final class Column {
     }
 
     boolean hasDecimalComma() {
-        return hasDecimalComma || declaredType == ColumnType.DECIMAL_COMMA;
+        return hasDecimalComma || type().hasDecimalComma();
     }
 
     /** The option that sets this column's type. */
     String option(ColumnType type) {
-        return "--type " + ShellQuoting.quoteIfNeeded(name + "=" + type.label());
+        return InputErrors.option("--type", name + "=" + type.label).strip();
     }
 
-    /** The member of a JSON object for a cell. An empty cell is {@code null}. */
-    String toMember(long line, String cell) {
-        String json = cell.isEmpty() ? "null" : type().toJson(cell);
-        if (json == null) {
-            throw InputErrors.at(
-                    line,
-                    InputErrors.quote(cell) + " in the column " + InputErrors.quote(name) + " does not have the type "
-                            + type().label(),
-                    "correct the value, or pass another type: text, number (1,234.5), decimal-comma (1.234,5) or"
-                            + " boolean");
+    /** The cell as part of a key. A date is converted, so that sort keys are in order. */
+    String toKeyPart(TableRow row) {
+        return type().isDate() ? JsonText.unquote(toJson(row)) : row.cell(this);
+    }
+
+    String toMember(TableRow row) {
+        return jsonName + toJson(row);
+    }
+
+    private String toJson(TableRow row) {
+        if (isNull(row)) {
+            return isQuotedText(row) && type().equals(ColumnType.TEXT) ? "\"\"" : "null";
         }
-        return jsonName + json;
+        String cell = row.cell(this);
+        String json = type().toJson(cell);
+        if (json == null) {
+            List<ColumnType> others = type().isDate() ? Dates.candidateTypes(cell) : ColumnType.NUMERIC;
+            String advice = cell.chars().anyMatch(Character::isDigit)
+                    ? conversions(others, cell, "")
+                    : InputErrors.option("--null", name + "=" + cell).strip() + " reads it as null, except in a key; ";
+            throw row.failure(
+                    describe(cell) + " does not have the type " + type().label,
+                    advice + (advice.isEmpty() ? "" : "otherwise, ") + "correct the value"
+                            + (type().isDate()
+                                    ? ", or state its format as in date:d.M.yyyy"
+                                    : " or pass another type"));
+        }
+        if (type().isAmount()) {
+            requireOneCurrency(row, ColumnType.currencyOf(cell));
+        }
+        return json;
+    }
+
+    private void requireOneCurrency(TableRow row, String unit) {
+        currency = currency.isEmpty() ? unit : currency;
+        if (!unit.isEmpty() && !unit.equals(currency)) {
+            throw row.failure(
+                    describe(row.cell(this)) + " is not in " + currency + ", as earlier amounts are",
+                    "a number has no currency, so convert the amounts, or pass " + option(ColumnType.TEXT));
+        }
+    }
+
+    private String describe(String cell) {
+        return InputErrors.quote(cell) + " in the column " + InputErrors.quote(name);
     }
 }

@@ -14,10 +14,12 @@ import java.util.regex.Pattern;
 final class DryRun {
     private static final int MAX_RECORDS = 10;
     private static final int MAX_VALUE_BYTES = 1 << 10;
+    private static final int DEFAULT_MAX_VALUE_BYTES = 1 << 20;
     private static final Pattern CONTROL_CHARACTER = Pattern.compile("\\p{Cc}");
 
     private final ArrayNode first = Json.array();
     private final StringBuilder text = new StringBuilder();
+    private long firstLargeLine;
 
     private DryRun() {}
 
@@ -28,6 +30,10 @@ final class DryRun {
         ObjectNode document = Json.object().put("lines", plan.recordCount()).put("duplicates", plan.duplicateCount());
         document.set("first", run.first);
         console.document(document, run.text::toString);
+        if (run.firstLargeLine > 0) {
+            console.warn("line " + run.firstLargeLine + ": the value exceeds the default limit of 1 MiB; a bucket's"
+                    + " maxValueBytes can raise that to 8 MiB");
+        }
         console.note("dry run: " + (plan.recordCount() - plan.duplicateCount()) + " of " + plan.recordCount() + " "
                 + unit + " would be imported; nothing was written");
     }
@@ -35,10 +41,13 @@ final class DryRun {
     private void add(ImportPlan.Entry entry) {
         KeyName name = entry.content().name();
         for (ImportValue value : entry.content().values()) {
-            if (first.size() == MAX_RECORDS) {
-                return;
-            }
             byte[] bytes = value.bytes();
+            if (firstLargeLine == 0 && bytes.length > DEFAULT_MAX_VALUE_BYTES) {
+                firstLargeLine = entry.lineNumber();
+            }
+            if (first.size() == MAX_RECORDS) {
+                continue;
+            }
             String start = new String(bytes, 0, Math.min(bytes.length, MAX_VALUE_BYTES), StandardCharsets.UTF_8)
                     + (bytes.length > MAX_VALUE_BYTES ? "…" : "");
             ObjectNode row = first.addObject().put("line", entry.lineNumber());

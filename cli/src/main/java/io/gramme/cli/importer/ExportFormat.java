@@ -45,7 +45,7 @@ final class ExportFormat implements ImportFormat {
 
     @Override
     public void read(String label, Sink sink) throws IOException {
-        try (BoundedReader bounded = text.reader(label, MAX_LINE_CHARS);
+        try (BoundedReader bounded = text.reader(label, MAX_LINE_CHARS, "put each key on a line of its own");
                 BufferedReader in = new BufferedReader(bounded)) {
             long number = 0;
             boolean first = true;

@@ -5,19 +5,36 @@ import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Console;
 import java.io.IOException;
 import java.nio.charset.Charset;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The options that determine how an input is parsed. */
 final class FormatOptions {
     @Option(
             names = "--key-field",
             paramLabel = "FIELD",
-            description = "Stores each record of a CSV, TSV or JSON file under the value of this field.")
+            description = "Stores each record of a CSV, TSV or JSON file under the value of this field or JSON Pointer."
+                    + " Repeat it to join several.")
+    List<String> keyFields = new ArrayList<>();
+
+    @Option(
+            names = "--key-separator",
+            paramLabel = "CHAR",
+            description = "Joins several key fields (default: a colon).")
     @Nullable
-    String keyField;
+    Character keySeparator;
+
+    @Option(names = "--row-numbers", description = "Stores each record under its number, from 1, instead of a field.")
+    boolean rowNumbers;
 
     @Option(
             names = "--sort-field",
@@ -36,21 +53,44 @@ final class FormatOptions {
     @Mixin
     TableOptions table = new TableOptions();
 
+    @Mixin
+    JsonOptions json = new JsonOptions();
+
+    @Spec
+    CommandSpec spec = CommandSpec.create();
+
     boolean hasRecords() {
-        return keyField != null;
+        return rowNumbers || !keyFields.isEmpty();
+    }
+
+    private static Stream<OptionSpec> given(CommandSpec options) {
+        return options.options().stream()
+                .filter(option -> !option.originalStringValues().isEmpty());
+    }
+
+    private void rejectOptionsOf(String mixin, String reason) {
+        given(Objects.requireNonNull(spec.mixins().get(mixin)))
+                .forEach(option -> reject(true, option.longestName() + reason));
     }
 
     void validate(@Nullable String bucket, ImportLine.Conversion conversion) {
         table.validate();
         charset();
-        String recordOption = sortField == null ? table.anyOption() : "--sort-field";
-        reject(keyField == null && recordOption != null, recordOption + " needs --key-field");
-        reject(keyField != null && bucket == null, "--key-field needs --bucket");
+        if (!hasRecords()) {
+            String reason = " needs --key-field or --row-numbers";
+            reject(sortField != null, "--sort-field" + reason);
+            rejectOptionsOf("table", reason);
+            rejectOptionsOf("json", reason);
+        }
+        String keyOption = rowNumbers ? "--row-numbers" : "--key-field";
+        reject(rowNumbers && !keyFields.isEmpty(), "--row-numbers replaces --key-field; pass only one of them");
+        reject(keySeparator != null && keyFields.size() < 2, "--key-separator needs --key-field at least twice");
+        reject(hasRecords() && bucket == null, keyOption + " needs --bucket");
         reject("".equals(bucket), "--bucket is empty");
-        reject(keyField != null && keyField.isBlank(), "--key-field is empty");
+        reject(keyFields.stream().anyMatch(String::isBlank), "--key-field is empty");
         reject(
-                keyField != null && conversion == ImportLine.Conversion.TO_PLAIN,
-                "--plain has no effect with --key-field, which stores plain keys unless --strong is given");
+                hasRecords() && conversion == ImportLine.Conversion.TO_PLAIN,
+                "--plain has no effect with " + keyOption + ", which stores plain keys unless --strong is given");
         reject(
                 sortField != null && conversion == ImportLine.Conversion.TO_STRONG,
                 "--sort-field does not apply to strong keys");
@@ -75,7 +115,7 @@ final class FormatOptions {
     ImportFormat open(ImportInput input, @Nullable String bucket, ImportLine.Conversion conversion, Console console)
             throws IOException {
         ImportText text = ImportText.detect(input, charset());
-        if (keyField == null) {
+        if (!hasRecords()) {
             ExportFormat.requireObjects(text);
             return new ExportFormat(text.validated(false, console), bucket, conversion, console);
         }
@@ -85,15 +125,22 @@ final class FormatOptions {
         }
         boolean isJson = input.hasExtension("json", "jsonl", "ndjson")
                 || ("[{".indexOf(head.charAt(0)) >= 0 && table.separator == null && !input.hasExtension("csv", "tsv"));
-        reject(isJson && table.anyOption() != null, table.anyOption() + " applies to CSV and TSV, not to JSON");
+        rejectOptionsOf(
+                isJson ? "table" : "json", isJson ? " applies to CSV and TSV, not to JSON" : " applies only to JSON");
         RecordKeys keys = new RecordKeys(
-                Objects.requireNonNull(bucket), keyField, sortField, conversion == ImportLine.Conversion.TO_STRONG);
+                Objects.requireNonNull(bucket),
+                keyFields,
+                keySeparator == null ? ':' : keySeparator,
+                sortField,
+                conversion == ImportLine.Conversion.TO_STRONG);
         ImportText valid = text.validated(encoding == null, console);
-        return isJson ? new JsonFormat(valid, keys) : TableFormat.analyze(valid, keys, table, console);
+        return isJson ? new JsonFormat(valid, keys, json, console) : TableFormat.analyze(valid, keys, table, console);
     }
 
     /** Identifies the options in a checkpoint. */
     String fingerprint() {
-        return keyField + "\n" + sortField + "\n" + encoding + "\n" + table.fingerprint();
+        return given(spec)
+                .map(option -> option.longestName() + option.originalStringValues())
+                .collect(Collectors.joining("\n"));
     }
 }

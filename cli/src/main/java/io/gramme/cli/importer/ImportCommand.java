@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.ConfirmationPrompt;
+import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.Sdk;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
@@ -27,7 +28,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "import",
         description = {
-            "Imports an export or, with --key-field, the records of a CSV, TSV, JSON array or JSON lines file.",
+            "Imports an export or, with --key-field or --row-numbers, the records of a CSV, TSV, JSON array or JSON"
+                    + " lines file. The file may be compressed with gzip.",
             "The file is checked before the first write, and the last line of a key wins.",
             "An lww bucket overwrites existing values. Elsewhere, a record, strong key or document with a different"
                     + " value stops the import, unless --skip-existing or --replace is given; the plain keys of an"
@@ -100,7 +102,7 @@ public final class ImportCommand implements Callable<Integer> {
                 ImportPlan plan = new ImportPlan(
                         format.open(input, bucket, conversion(), cli.console()), format.hasRecords(), cli.console())) {
             if (ring == null) {
-                plan.check(name -> {});
+                plan.check(record -> {});
                 DryRun.show(plan, unit(), cli.console());
             } else {
                 runImport(plan, checkpointFor(input, ring), ring);
@@ -130,7 +132,7 @@ public final class ImportCommand implements Callable<Integer> {
         return new ResumeCheckpoint(
                 cli.console(),
                 "import" + (strong ? "-strong" : "") + (plain ? "-plain" : ""),
-                ResumeCheckpoint.contentHash(input.stream(ImportInput.CHECK)),
+                ResumeCheckpoint.contentHash(input.storedBytes(ImportInput.CHECK)),
                 ring.path("cluster").asText(),
                 String.valueOf(bucket),
                 Boolean.toString(skipExisting),
@@ -143,12 +145,20 @@ public final class ImportCommand implements Callable<Integer> {
             ImportRequests requests = new ImportRequests(client, cli, ring);
             Set<String> lwwBuckets = new TreeSet<>();
             ImportRun run = new ImportRun(checkpoint, inFlight, cli.console());
-            plan.check(name -> {
+            IndexCheck indexes = bucket != null && format.hasRecords() && !strong ? new IndexCheck(cli, bucket) : null;
+            plan.check(record -> {
+                KeyName name = record.name();
+                if (indexes != null) {
+                    indexes.observe(record);
+                }
                 run.onChecked(name);
                 if (!name.strong() && requests.siblingsSetting(name.bucket()).equals(Optional.of(ImportWrites.LWW))) {
                     lwwBuckets.add(name.bucket());
                 }
             });
+            if (indexes != null) {
+                indexes.confirm();
+            }
             confirmOverwriting(lwwBuckets);
             ConfirmationPrompt.checkLifetime(cli, plan.ambiguousTtl());
             ImportWrites writes = new ImportWrites(

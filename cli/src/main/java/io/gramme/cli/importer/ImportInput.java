@@ -15,22 +15,29 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Locale;
 
-/** The bytes of an import, which can be read repeatedly. Standard input and pipes are copied to a temporary file. */
+/**
+ * The bytes of an import, which can be read repeatedly. Standard input and pipes are copied to a temporary file, and
+ * gzip is decompressed in every pass.
+ */
 final class ImportInput implements Closeable {
     /** The label of the progress bar of every pass before the one that writes. */
     static final String CHECK = "check";
 
     private final FileChannel channel;
     private final long size;
+    private final boolean isCompressed;
     private final String fileName;
     private final Console console;
 
     private ImportInput(FileChannel channel, Path file, Console console) throws IOException {
         this.channel = channel;
         this.size = channel.size();
-        this.fileName = file.toString().toLowerCase(Locale.ROOT);
+        this.fileName = file.toString().toLowerCase(Locale.ROOT).replaceFirst("\\.gz$", "");
+        this.isCompressed = Arrays.equals(
+                new ChannelStream(channel, size, position -> {}).readNBytes(2), new byte[] {0x1f, (byte) 0x8b});
         this.console = console;
     }
 
@@ -76,13 +83,26 @@ final class ImportInput implements Closeable {
         return false;
     }
 
+    boolean isCompressed() {
+        return isCompressed;
+    }
+
     /** Reads from the start, without a progress bar. */
-    InputStream peek() {
-        return new ChannelStream(channel, size, position -> {});
+    InputStream peek() throws IOException {
+        return decompressed(new ChannelStream(channel, size, position -> {}));
     }
 
     /** Reads from the start, and shows a progress bar until the stream is closed. */
-    InputStream stream(String label) {
+    InputStream stream(String label) throws IOException {
+        return decompressed(storedBytes(label));
+    }
+
+    private InputStream decompressed(InputStream stored) throws IOException {
+        return isCompressed ? GzipInput.open(stored, channel) : stored;
+    }
+
+    /** Like {@link #stream}, but never decompresses. */
+    InputStream storedBytes(String label) {
         ProgressBar bar = new ProgressBar(console, label, "bytes");
         return new FilterInputStream(new ChannelStream(channel, size, position -> bar.show(position, size))) {
             @Override

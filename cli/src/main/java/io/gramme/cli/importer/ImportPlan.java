@@ -7,12 +7,13 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The records that an import writes: the last one of each key, from an input that is valid as a whole. */
 final class ImportPlan implements Closeable {
-    private static final Pattern DIGITS = Pattern.compile("\\d+");
+    private static final Pattern NUMBER = Pattern.compile("(-?\\d+)([.,]\\d+)?");
 
     /**
      * A record to write.
@@ -30,7 +31,8 @@ final class ImportPlan implements Closeable {
     private long position;
     private @Nullable String ambiguousTtl;
     private @Nullable String firstNumericSortKey;
-    private @Nullable String longerOrShorterSortKey;
+    private int wholeDigits;
+    private boolean warnedOfOrder;
 
     /** @param hasRecords whether the input has ordinary records, whose keys the user chose, rather than an export */
     ImportPlan(ImportFormat format, boolean hasRecords, Console console) {
@@ -40,7 +42,7 @@ final class ImportPlan implements Closeable {
     }
 
     /** Reads the whole input, and fails at the first invalid record. Must precede {@link #forEach}. */
-    void check(Consumer<KeyName> onKey) throws IOException {
+    void check(Consumer<ImportLine> onRecord) throws IOException {
         format.read(ImportInput.CHECK, (lineNumber, record) -> {
             recordCount++;
             duplicates.add(record.name());
@@ -48,26 +50,32 @@ final class ImportPlan implements Closeable {
             for (ImportValue value : record.values()) {
                 ambiguousTtl = ConfirmationPrompt.isAmbiguous(value.ttl()) ? value.ttl() : ambiguousTtl;
             }
-            onKey.accept(record.name());
+            onRecord.accept(record);
         });
-        if (longerOrShorterSortKey != null) {
-            console.warn("sort keys such as " + firstNumericSortKey + " and " + longerOrShorterSortKey
-                    + " are ordered as text, in which 10 precedes 9; for numeric order, pad them with zeros");
-        }
     }
 
     private void observeSortKey(@Nullable String sort) {
-        if (!hasRecords
-                || sort == null
-                || longerOrShorterSortKey != null
-                || !DIGITS.matcher(sort).matches()) {
+        if (!hasRecords || sort == null || warnedOfOrder) {
             return;
         }
-        if (firstNumericSortKey == null) {
+        Matcher number = NUMBER.matcher(sort);
+        if (Dates.YEAR_LAST.matcher(sort).matches()) {
+            warnOfOrder(InputErrors.quote(sort), "not by date; for a table, --type COLUMN=date stores ISO 8601");
+        } else if (number.matches() && sort.startsWith("-")) {
+            warnOfOrder(sort, "in which -1 precedes -2; for numeric order, create an index on the field");
+        } else if (number.matches() && firstNumericSortKey == null) {
             firstNumericSortKey = sort;
-        } else if (sort.length() != firstNumericSortKey.length()) {
-            longerOrShorterSortKey = sort;
+            wholeDigits = number.end(1);
+        } else if (number.matches() && number.end(1) != wholeDigits) {
+            warnOfOrder(
+                    firstNumericSortKey + " and " + sort,
+                    "in which 10 precedes 9; for numeric order, pad them with zeros");
         }
+    }
+
+    private void warnOfOrder(String examples, String consequence) {
+        warnedOfOrder = true;
+        console.warn("sort keys such as " + examples + " are ordered as text, " + consequence);
     }
 
     /** Reads the input again, and passes on the last record of each key. May be called once. */
@@ -92,7 +100,7 @@ final class ImportPlan implements Closeable {
         }
         boolean canBeItem = hasRecords && name.sort() == null && !name.strong();
         console.warn(message
-                + (canBeItem ? "; to keep all records of a key, pass --sort-field FIELD" : "")
+                + (canBeItem ? "; to keep all records of a key, add --sort-field FIELD or another --key-field" : "")
                 + (console.isVerbose() ? "" : "; -v lists all duplicates"));
     }
 

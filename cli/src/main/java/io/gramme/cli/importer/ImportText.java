@@ -6,7 +6,6 @@ import io.gramme.cli.output.Console;
 import io.gramme.common.text.TextDecoding;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.Reader;
 import java.nio.CharBuffer;
@@ -23,10 +22,15 @@ import org.jspecify.annotations.Nullable;
 /** The input as text. */
 record ImportText(ImportInput input, Charset charset) {
     static final char BYTE_ORDER_MARK = '\ufeff';
+    static final String ENCODING_ADVICE =
+            "save the file as UTF-8, or name its encoding, as in --encoding windows-1252 or --encoding Shift_JIS";
 
     private static final Charset WINDOWS_1252 = Charset.forName("windows-1252");
     private static final int HEAD_CHARS = 1 << 18;
     private static final int EXCERPT_CHARS = 40;
+
+    /** A small compressed file can expand without bound, so only its start is checked before records are parsed. */
+    private static final long MAX_CHECKED_COMPRESSED_CHARS = 16 << 20;
 
     /** Stands for undecodable bytes. Unlike U+FFFD, it does not occur in ordinary text. */
     private static final char UNDECODABLE = '\uffff';
@@ -38,7 +42,7 @@ record ImportText(ImportInput input, Charset charset) {
     private static final Map<String, String> BINARY_FORMATS = Map.of(
             "504b0304", "a spreadsheet or a ZIP archive; save it as CSV, or unpack it",
             "d0cf11e0", "a spreadsheet; save it as CSV",
-            "1f8b08", "compressed; use gunzip -c FILE | gramme import -");
+            "1f8b08", "compressed twice; unpack it once with gunzip");
 
     /** Uses the declared encoding if there is one; otherwise UTF-8, unless the first bytes show UTF-16 or UTF-32. */
     static ImportText detect(ImportInput input, @Nullable Charset declared) throws IOException {
@@ -76,10 +80,11 @@ record ImportText(ImportInput input, Charset charset) {
                     + "; if that looks wrong, pass --encoding");
             return windows;
         }
-        throw new CommandFailure(
-                ExitCodes.ERROR,
-                problem + ": " + invalid,
-                "save the file as UTF-8, or name its encoding, as in --encoding windows-1252 or --encoding Shift_JIS");
+        throw new CommandFailure(ExitCodes.ERROR, problem + ": " + invalid, ENCODING_ADVICE);
+    }
+
+    private long checkedChars() {
+        return input.isCompressed() ? MAX_CHECKED_COMPRESSED_CHARS : Long.MAX_VALUE;
     }
 
     private static char last(CharSequence line) {
@@ -98,7 +103,7 @@ record ImportText(ImportInput input, Charset charset) {
 
     private boolean isValid() throws IOException {
         try (Reader in = new InputStreamReader(input.stream(ImportInput.CHECK), charset.newDecoder())) {
-            in.skip(Long.MAX_VALUE);
+            in.skip(checkedChars());
             return true;
         } catch (CharacterCodingException invalid) {
             return false;
@@ -121,7 +126,8 @@ record ImportText(ImportInput input, Charset charset) {
         try (Reader in = new BufferedReader(new InputStreamReader(input.stream(ImportInput.CHECK), decoder))) {
             StringBuilder recent = new StringBuilder();
             long line = 1;
-            for (int previous = 0, c = in.read(); c >= 0; previous = c, c = in.read()) {
+            long remaining = checkedChars();
+            for (int previous = 0, c = in.read(); c >= 0 && remaining-- > 0; previous = c, c = in.read()) {
                 if (c == '\r' || c == '\n') {
                     line += c == '\n' && previous == '\r' ? 0 : 1;
                     recent.setLength(0);
@@ -143,7 +149,7 @@ record ImportText(ImportInput input, Charset charset) {
     }
 
     String substring(long offset, int maxChars) throws IOException {
-        try (Reader in = withoutByteOrderMark(input.peek())) {
+        try (Reader in = withoutByteOrderMark(new InputStreamReader(input.peek(), charset))) {
             in.skip(offset);
             CharBuffer text = CharBuffer.allocate(maxChars);
             while (text.hasRemaining() && in.read(text) >= 0) {
@@ -153,13 +159,18 @@ record ImportText(ImportInput input, Charset charset) {
         }
     }
 
-    /** Reads the text from the start, with a progress bar. */
-    BoundedReader reader(String label, int maxRecordChars) throws IOException {
-        return new BoundedReader(withoutByteOrderMark(input.stream(label)), maxRecordChars);
+    /**
+     * Reads the text from the start, with a progress bar.
+     *
+     * @param remedy the advice for a record that is too long
+     */
+    BoundedReader reader(String label, int maxRecordChars, String remedy) throws IOException {
+        Reader decoded = new InputStreamReader(input.stream(label), charset.newDecoder());
+        return new BoundedReader(withoutByteOrderMark(decoded), maxRecordChars, remedy);
     }
 
-    private Reader withoutByteOrderMark(InputStream bytes) throws IOException {
-        Reader in = new BufferedReader(new InputStreamReader(bytes, charset));
+    private static Reader withoutByteOrderMark(Reader text) throws IOException {
+        Reader in = new BufferedReader(text);
         in.mark(1);
         if (in.read() != BYTE_ORDER_MARK) {
             in.reset();

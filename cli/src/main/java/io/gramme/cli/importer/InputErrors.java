@@ -1,8 +1,10 @@
 package io.gramme.cli.importer;
 
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.gramme.cli.api.PrintableName;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.command.ShellQuoting;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -15,6 +17,11 @@ final class InputErrors {
 
     static CommandFailure at(long line, String problem, String remedy) {
         return new CommandFailure(ExitCodes.ERROR, "line " + line + ": " + problem, remedy);
+    }
+
+    /** An option to suggest, with a space before it. Its value comes from the file. */
+    static String option(String name, String value) {
+        return PrintableName.escapeControls(ShellQuoting.formatOption(name, value));
     }
 
     /** The start of a text in double quotes, with control characters escaped. */

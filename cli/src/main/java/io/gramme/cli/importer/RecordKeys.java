@@ -1,22 +1,38 @@
 package io.gramme.cli.importer;
 
 import io.gramme.cli.api.KeyName;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.data.JsonText;
 import java.nio.charset.StandardCharsets;
 import java.text.Normalizer;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Names the records of an ordinary file by their key field and, for items, their sort field. */
-record RecordKeys(String bucket, String keyField, @Nullable String sortField, boolean strong) {
+/**
+ * Names the records of an ordinary file by their key fields and, for items, their sort field.
+ *
+ * @param keyFields empty if the keys are row numbers
+ */
+record RecordKeys(
+        String bucket,
+        List<String> keyFields,
+        char separator,
+        @Nullable String sortField,
+        boolean strong) {
     private static final int MAX_NAME_BYTES = 1024;
+    private static final int MAX_VALUE_BYTES = 8 << 20;
     private static final Pattern OUTER_SPACE = Pattern.compile("^[\\h\\v\\ufeff]+|[\\h\\v]+$");
 
-    /** The key field, followed by the sort field if there is one. */
+    /** The key fields, followed by the sort field if there is one. */
     List<String> fields() {
-        return sortField == null ? List.of(keyField) : List.of(keyField, sortField);
+        return sortField == null
+                ? keyFields
+                : Stream.concat(keyFields.stream(), Stream.of(sortField)).toList();
     }
 
     /** Removes spaces around a name, including no-break spaces. */
@@ -30,13 +46,18 @@ record RecordKeys(String bucket, String keyField, @Nullable String sortField, bo
                 .equalsIgnoreCase(Normalizer.normalize(trim(other), Normalizer.Form.NFC));
     }
 
+    /** Whether an option's field, which may be a JSON Pointer, refers to a top-level name. */
+    static boolean refersTo(String field, String name) {
+        return isSameName(field, name) || field.equals(JsonText.pointerTo(name));
+    }
+
     /** The position of a field: that of the exact name, or else of the only similar one; -1 if there is none. */
     static int indexOf(String field, List<String> names, long line) {
         if (names.contains(field)) {
             return names.indexOf(field);
         }
         List<Integer> matches = IntStream.range(0, names.size())
-                .filter(i -> isSameName(field, names.get(i)))
+                .filter(i -> refersTo(field, names.get(i)))
                 .boxed()
                 .toList();
         if (matches.size() > 1) {
@@ -49,20 +70,38 @@ record RecordKeys(String bucket, String keyField, @Nullable String sortField, bo
         return matches.isEmpty() ? -1 : matches.get(0);
     }
 
-    /** @param names the values of the {@link #fields} */
-    ImportLine toLine(long line, List<String> names, String json) {
-        String joined = String.join("", names);
-        int bytes = joined.getBytes(StandardCharsets.UTF_8).length;
-        if (bytes > MAX_NAME_BYTES) {
-            throw InputErrors.at(
-                    line,
-                    "the key " + InputErrors.quote(joined) + " has " + bytes + " bytes; at most " + MAX_NAME_BYTES
+    /**
+     * @param number the record's position among the imported ones, from 1
+     * @param names the values of the {@link #fields}
+     * @param failure locates a problem and its remedy in the file
+     */
+    ImportLine toLine(
+            long number, List<String> names, String json, BiFunction<String, String, CommandFailure> failure) {
+        List<String> parts = keyFields.isEmpty() ? List.of(Long.toString(number)) : names.subList(0, keyFields.size());
+        for (String part : parts.subList(0, parts.size() - 1)) {
+            if (part.indexOf(separator) >= 0) {
+                throw failure.apply(
+                        "the key part " + InputErrors.quote(part) + " contains the separator " + separator
+                                + ", so two records could get the same key",
+                        "pass --key-separator with a character that the key fields lack");
+            }
+        }
+        String key = String.join(String.valueOf(separator), parts);
+        String sort = sortField == null ? null : names.get(keyFields.size());
+        int nameBytes = (sort == null ? key : key + sort).getBytes(StandardCharsets.UTF_8).length;
+        if (nameBytes > MAX_NAME_BYTES) {
+            throw failure.apply(
+                    "the key " + InputErrors.quote(key) + " has " + nameBytes + " bytes; at most " + MAX_NAME_BYTES
                             + " are allowed, including the sort key",
                     "shorten it, or pass another --key-field");
         }
-        KeyName name = new KeyName(bucket, names.get(0), sortField == null ? null : names.get(1), strong);
-        ImportValue value =
-                new ImportValue(json.getBytes(StandardCharsets.UTF_8), "application/json", Map.of(), null, null, null);
-        return new ImportLine(name, List.of(value), false, false);
+        byte[] bytes = json.getBytes(StandardCharsets.UTF_8);
+        if (bytes.length > MAX_VALUE_BYTES) {
+            throw failure.apply(
+                    "the record has " + bytes.length + " bytes, but no bucket stores a value of more than 8 MiB",
+                    "split it into several records");
+        }
+        ImportValue value = new ImportValue(bytes, "application/json", Map.of(), null, null, null);
+        return new ImportLine(new KeyName(bucket, key, sort, strong), List.of(value), false, false);
     }
 }

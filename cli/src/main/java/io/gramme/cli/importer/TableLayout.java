@@ -1,6 +1,5 @@
 package io.gramme.cli.importer;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import java.io.IOException;
@@ -10,11 +9,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The header and the separator of a CSV or TSV file. The header is the first line that has the key field as a cell
  * with some separator, so titles above it need no option. A line above it that is nearly as wide may be the real
- * header, and the match a value, so that is an error.
+ * header, and the match a value, so that is an error. Without a key field, the header is the first line with a value.
  *
  * @param offset the number of characters before the header
  * @param names the header's cells; empty for a column without a name
@@ -26,7 +26,7 @@ record TableLayout(long line, int offset, char separator, List<String> names) {
     private static final Pattern SEPARATOR_LINE = Pattern.compile("(?i)\"?sep=([^\"\r\n])\"?[,;\t]*[\r\n]");
 
     /** @param head the start of the text */
-    static TableLayout detect(String head, boolean preferTabs, String keyField, TableOptions options)
+    static TableLayout detect(String head, boolean preferTabs, @Nullable String keyField, TableOptions options)
             throws IOException {
         Matcher separatorLine = SEPARATOR_LINE.matcher(head);
         Character declared = options.separatorChar();
@@ -40,18 +40,58 @@ record TableLayout(long line, int offset, char separator, List<String> names) {
             List<TableLayout> matches = new ArrayList<>();
             for (int i = 0; i < separators.length() && (options.headerLine == null || line == lastLine); i++) {
                 char separator = separators.charAt(i);
-                List<String> names = firstRow(head.substring(offset), separator, options.noQuotes);
-                boolean hasKey = names.stream().anyMatch(name -> RecordKeys.isSameName(name, keyField));
+                List<String> names = firstRow(head.substring(offset), separator, options);
+                boolean hasKey =
+                        keyField != null && names.stream().anyMatch(name -> RecordKeys.refersTo(keyField, name));
                 (hasKey ? matches : others).add(new TableLayout(line, offset, separator, names));
             }
-            if (!matches.isEmpty()) {
+            if (keyField != null && !matches.isEmpty()) {
                 return only(matches).requireOnlyTitlesAbove(others, keyField);
             }
             if (!lineBreak.find()) {
                 break;
             }
         }
+        if (keyField == null) {
+            boolean hasHint = options.headerLine == null && separatorLine.lookingAt();
+            return firstOf(
+                    others.stream().filter(row -> !hasHint || row.line > 1).toList());
+        }
         throw noHeader(keyField, others);
+    }
+
+    /** @param rows each line, split with each separator */
+    private static TableLayout firstOf(List<TableLayout> rows) {
+        long line = rows.stream()
+                .filter(row -> row.nameCount() > 0)
+                .filter(row -> rows.stream()
+                        .noneMatch(split -> split.line == row.line && split.names.size() > 1 && split.nameCount() == 0))
+                .findFirst()
+                .orElseThrow(() -> new CommandFailure(ExitCodes.ERROR, "found no header", "check --header-line"))
+                .line;
+        TableLayout header = only(rows.stream()
+                .filter(row -> row.line == line && row.nameCount() > 0)
+                .toList());
+        for (TableLayout row : rows) {
+            if (row.width() > header.width() && (row.separator == header.separator || header.names.size() == 1)) {
+                throw InputErrors.at(
+                        line,
+                        InputErrors.quote(header.names) + " may be a title, because line " + row.line
+                                + " has more columns",
+                        "pass --header-line " + row.line + " if the header is " + InputErrors.quote(row.names)
+                                + ", or else --header-line " + line);
+            }
+        }
+        return header;
+    }
+
+    /** The number of cells up to the last one with a name. */
+    int width() {
+        int width = names.size();
+        while (width > 0 && names.get(width - 1).isEmpty()) {
+            width--;
+        }
+        return width;
     }
 
     private static TableLayout only(List<TableLayout> matches) {
@@ -97,13 +137,13 @@ record TableLayout(long line, int offset, char separator, List<String> names) {
                         + " --header-line");
     }
 
-    private static List<String> firstRow(String text, char separator, boolean noQuotes) throws IOException {
-        try (CsvRows in = new CsvRows(new StringReader(text), separator, noQuotes)) {
-            List<String> cells = in.next();
-            return cells == null
+    private static List<String> firstRow(String text, char separator, TableOptions options) throws IOException {
+        try {
+            TableRow row = new CsvRows(new StringReader(text), 1, separator, options).next();
+            return row == null
                     ? List.of()
-                    : cells.stream().map(RecordKeys::trim).toList();
-        } catch (JsonProcessingException notARow) {
+                    : row.cells().stream().map(RecordKeys::trim).toList();
+        } catch (CsvRows.InvalidRow notARow) {
             return List.of();
         }
     }

@@ -1,7 +1,9 @@
 package io.gramme.cli.importer;
 
 import io.gramme.cli.command.CommandFailure;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -13,8 +15,40 @@ final class TableOptions {
     @Option(
             names = "--type",
             paramLabel = "COLUMN=TYPE",
-            description = "Sets a column's type: text, number, decimal-comma (1.234,5) or boolean. Repeatable.")
+            description =
+                    "Sets a column's type: text, boolean, number, decimal-comma (1.234,5), amount[:comma], percent[:comma] or"
+                            + " date[:FORMAT]. Repeatable.")
     Map<String, String> types = new LinkedHashMap<>();
+
+    @Option(
+            names = "--null",
+            paramLabel = "[COLUMN=]TEXT",
+            description = "Reads cells with this text, such as NA, as null, except in keys. Repeatable.")
+    List<String> nullMarkers = new ArrayList<>();
+
+    @Option(
+            names = "--quoted-text",
+            description = "Reads every cell in quotes as text, even a number or an empty cell.")
+    boolean quotedText;
+
+    @Option(
+            names = "--rename",
+            paramLabel = "COLUMN=NAME",
+            description = "Renames the column with this name, or at this position from 1. Repeatable.")
+    Map<String, String> newNames = new LinkedHashMap<>();
+
+    @Option(
+            names = "--skip-column",
+            paramLabel = "COLUMN",
+            description = "Ignores the column with this name, or at this position from 1. Repeatable.")
+    List<String> skippedColumns = new ArrayList<>();
+
+    @Option(
+            names = "--escape",
+            paramLabel = "CHAR",
+            description = "The character before a quote, separator, n or t in a value; usually a backslash.")
+    @Nullable
+    Character escape;
 
     @Option(
             names = "--separator",
@@ -43,23 +77,16 @@ final class TableOptions {
     @Option(names = "--no-quotes", description = "Reads double quotes as ordinary characters.")
     boolean noQuotes;
 
-    /** The name of an option that is set, or {@code null} if none is. */
-    @Nullable
-    String anyOption() {
-        Map<String, Boolean> options = new LinkedHashMap<>();
-        options.put("--type", !types.isEmpty());
-        options.put("--separator", separator != null);
-        options.put("--header-line", headerLine != null);
-        options.put("--skip-line", !skippedLines.isEmpty());
-        options.put("--short-rows", shortRows);
-        options.put("--no-quotes", noQuotes);
-        options.values().removeIf(isSet -> !isSet);
-        return options.keySet().stream().findFirst().orElse(null);
-    }
-
     void validate() {
         types.values().forEach(ColumnType::named);
-        separatorChar();
+        Character separatorChar = separatorChar();
+        if (escape != null && (escape == '"' || escape.equals(separatorChar))) {
+            throw CommandFailure.usage(
+                    "--escape must differ from the quote and the separator; doubled quotes need no option");
+        }
+        if (newNames.values().stream().anyMatch(String::isBlank)) {
+            throw CommandFailure.usage("--rename needs a name after =; to ignore a column, pass --skip-column");
+        }
         if (headerLine != null && headerLine < 1) {
             throw CommandFailure.usage("--header-line is " + headerLine + ", but the first line is 1");
         }
@@ -78,10 +105,5 @@ final class TableOptions {
                     "--separator is " + InputErrors.quote(separator) + "; pass one character, such as ';', or tab");
         }
         return separator.charAt(0);
-    }
-
-    /** Identifies the options in a checkpoint. */
-    String fingerprint() {
-        return types + " " + separator + " " + headerLine + " " + new TreeSet<>(skippedLines) + " " + noQuotes;
     }
 }

@@ -100,6 +100,50 @@ class ImportOutcomesIT {
                 .toList();
     }
 
+    private void givenIndex(String fields, String term) {
+        node.on("GET /v1/indexes/b", 200, Map.of(), json("{'indexes':[{'name':'i','fields':[" + fields + "]}]}"));
+        node.on("GET /v1/find/b/i", 200, Map.of(), json("{'rows':[{'key':'x','term':[" + term + "]}]}"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            id,n¶k,21¶l,n/a | '/n'       | 5     | has text in '/n', but the index i has numbers | --null=n/a
+            id,n¶k,21       | '/id','/n' | 'a','07' | has numbers in '/n', but the index i has text | --type=n=text
+            id,N¶k,21       | '/n'       | 5     | spells it 'N', so for a table, pass --rename N=n | --rename=N=n
+            """)
+    void asksBeforeRecordsDropOutOfAnIndex(String sample, String fields, String term, String warning, String remedy)
+            throws IOException {
+        givenIndex(fields, term);
+        String text = sample.replace('¶', '\n');
+        System.setProperty("gramme.inTerminal", "true");
+        type("n\n");
+        Result declined = importText(text, "--key-field=id");
+        assertThat(declined.err()).contains(json(warning));
+        assertThat(puts()).isEmpty();
+
+        Result corrected = importText(text, "--key-field=id", "--quiet", remedy);
+        assertThat(corrected.err()).isEmpty();
+        assertThat(corrected.code()).isZero();
+    }
+
+    @Test
+    void followsTheFieldsOfAnIndexIntoArrays() throws IOException {
+        givenIndex("'/a/n','/xy/1','/tags'", "1,2,'t'");
+        String record = json("{'id':'k','a':[{'n':1},{}],'xy':['x',2],'tags':['u']}");
+        assertThat(importText(record, "--key-field=id").err()).isEmpty();
+        Result result = importText(record.replace("\"u\"", "7"), "--key-field=id");
+        assertThat(result.err()).contains(json("numbers in '/tags'"));
+        assertThat(result.code()).isZero();
+    }
+
+    @Test
+    void importsIfTheIndexesCannotBeRead() throws IOException {
+        node.on("GET /v1/indexes/b", 503, Map.of(), "{}");
+        Result result = importText(CSV, "--key-field=id");
+        assertThat(result.err()).contains("cannot compare the file with the bucket's indexes");
+        assertThat(result.code()).isZero();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"keep", "lww", "merge"})
     void writesOnlyTheLastLineOfAKey(String setting) throws IOException {

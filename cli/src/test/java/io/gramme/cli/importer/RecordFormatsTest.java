@@ -172,7 +172,7 @@ class RecordFormatsTest {
             [{'id':1},¶{'id':2}           | line 2: invalid JSON | ends too early
             {'id':1}¶{'id':2,'n':         | line 2: invalid JSON | ends too early
             [{'id':1},¶[2]]               | line 2: a record must be a JSON object | {'id':…}
-            {'data':[{'id':1}]}           | line 1: the record has no field 'id'; its fields are 'data' | jq
+            {'data':[{'id':1}]}           | line 1: the record has no field 'id'; its fields are 'data' | --array
             {'id':1}¶{'id':null}          | line 2: the field 'id' is null | whole number
             {'id':1.0}                    | line 1: the field 'id' is 1.0 | whole number
             {'id':''}                     | line 1: the field 'id' is '' | non-empty
@@ -196,7 +196,7 @@ class RecordFormatsTest {
             id;n¶a;1,5            | --type=n=number | 1 | line 2: '1,5' in the column 'n' does not have the type number
             id,n¶a,1              | --type=m=text   | 1 | the header has no column 'm'
             id,n¶a,1              | --sort-field=m  | 1 | the header has no column 'm'
-            id,n¶a,1              | --type=n=date   | 2 | 'date' is not a column type
+            id,n¶a,1              | --type=n=time   | 2 | 'time' is not a column type
             id,n¶a,1              | --skip-line=9   | 2 | --skip-line 9 is not the start of a row
             id,n¶a,1              | --separator=ab  | 2 | pass one character
             id,n¶a,1              | --encoding=ansi | 2 | not a known encoding

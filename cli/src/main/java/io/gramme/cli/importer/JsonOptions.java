@@ -1,0 +1,30 @@
+package io.gramme.cli.importer;
+
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that settle how a JSON file is read. */
+final class JsonOptions {
+    @Option(
+            names = "--array",
+            paramLabel = "FIELD",
+            description = "Reads the records from the array in this field or at this JSON Pointer, such as features.")
+    @Nullable
+    String array;
+
+    @Option(
+            names = "--unwrap",
+            paramLabel = "SOURCE",
+            description = "Removes the type wrappers of an export of mongodb or dynamodb.")
+    @Nullable
+    Wrappers wrappers;
+
+    @Option(
+            names = "--skip-record",
+            paramLabel = "N",
+            split = ",",
+            description = "Ignores the JSON records at these positions, counted from 1.")
+    Set<Long> skippedRecords = new TreeSet<>();
+}

@@ -1,0 +1,186 @@
+package io.gramme.cli.importer;
+
+import io.gramme.cli.api.PrintableName;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.output.Console;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Infers the types of a table's columns, and rejects or reports what the file leaves in doubt. */
+final class TableAnalysis {
+    private static final Pattern TOTALS = Pattern.compile("(?i)((grand |sub)?totals?|sum|summe|gesamt):?");
+
+    private final TableLayout layout;
+    private final TableColumns columns;
+    private final SwallowedRows swallowedRows;
+    private @Nullable TableRow firstRow;
+    private @Nullable TableRow lastRow;
+    private @Nullable TableRow firstTotals;
+
+    /** The first row with nothing but a phrase. It starts a footer, unless a record follows it. */
+    private @Nullable TableRow firstPhrase;
+
+    private boolean hasRecordAfterPhrase;
+    private boolean hasRowLabels;
+
+    TableAnalysis(TableLayout layout, TableColumns columns) {
+        this.layout = layout;
+        this.columns = columns;
+        this.swallowedRows = new SwallowedRows(layout, columns.all());
+    }
+
+    /** Receives each row, in order. */
+    void observe(TableRow row) {
+        swallowedRows.observe(row);
+        columns.requireRecord(row);
+        firstRow = firstRow == null ? row : firstRow;
+        lastRow = row;
+        hasRowLabels |= columns.hasUnnamedFirst() && !row.cells().get(0).isEmpty();
+        if (firstTotals == null && TOTALS.matcher(row.cell(columns.lead())).matches()) {
+            firstTotals = row;
+        }
+        if (columns.all().size() > 1 && row.isPhrase()) {
+            firstPhrase = firstPhrase == null ? row : firstPhrase;
+        } else if (firstPhrase != null) {
+            hasRecordAfterPhrase = true;
+        }
+        columns.all().forEach(column -> column.observe(row, columns.keys().contains(column)));
+    }
+
+    void finish(Console console) {
+        swallowedRows.finish(console);
+        rejectDoubtfulRows();
+        checkRoundedNumbers(console);
+        columns.keys().forEach(TableAnalysis::rejectFractions);
+        rejectAmbiguousPoints();
+        console.note("header at line " + layout.line() + ", separator " + layout.quotedSeparator() + ", columns: "
+                + columns.all().stream()
+                        .map(column -> PrintableName.escapeControls(column.name) + " (" + column.type().label + ")")
+                        .collect(Collectors.joining(", ")));
+        if (hasRowLabels) {
+            console.warn("the first column has no name, so it is skipped; --rename 1=NAME keeps it, and --skip-column 1"
+                    + " confirms this");
+        }
+        reportTextAmongNumbers(console);
+        reportQuotedNumbers(console);
+    }
+
+    /** Rejects rows that are valid, but unlikely to be meant as records: units, totals and footers. */
+    private void rejectDoubtfulRows() {
+        if (firstRow == null || lastRow == null) {
+            return;
+        }
+        Column key = columns.lead();
+        if (!key.isDeclared()) {
+            if (firstTotals != null) {
+                throw notARecord(firstTotals, firstTotals.cell(key), List.of(key));
+            }
+            if (TOTALS.matcher(lastRow.firstValue()).matches()) {
+                throw notARecord(lastRow, lastRow.firstValue(), List.of(key));
+            }
+            if (firstPhrase != null && !hasRecordAfterPhrase && !firstPhrase.equals(firstRow)) {
+                throw notARecord(firstPhrase, firstPhrase.firstValue(), List.of(key));
+            }
+        }
+        for (TableRow row : List.of(firstRow, lastRow)) {
+            List<Column> odd = columns.all().stream()
+                    .filter(column -> new Column.Cell(row.line(), row.cell(column)).equals(column.onlyText()))
+                    .toList();
+            if (odd.size() > 1 || odd.contains(key)) {
+                throw notARecord(row, row.cell(odd.get(0)), odd);
+            }
+        }
+    }
+
+    /** Rounding makes different keys equal, so it stops the import. In other columns it causes a warning. */
+    private void checkRoundedNumbers(Console console) {
+        for (Column column : columns.all()) {
+            Column.Cell cell = column.firstRounded();
+            if (cell == null) {
+                continue;
+            }
+            String problem = cell.text() + " in the column " + InputErrors.quote(column.name)
+                    + " looks like a number that a spreadsheet has rounded";
+            boolean isKey = columns.names().contains(column);
+            String remedy = "save the column as text, or pass " + column.option(isKey ? ColumnType.TEXT : column.type())
+                    + " to use the values as they are";
+            if (isKey) {
+                throw InputErrors.at(cell.line(), problem, remedy);
+            }
+            console.warn("line " + cell.line() + ": " + problem + "; " + remedy);
+        }
+    }
+
+    private static void rejectFractions(Column key) {
+        Column.Cell fraction = key.firstFraction();
+        if (fraction != null) {
+            throw InputErrors.at(
+                    fraction.line(),
+                    "the key " + fraction.text() + " is not a whole number, so a spreadsheet may have changed it",
+                    "save the column as text, or pass " + key.option(ColumnType.TEXT) + " to use the keys as they are");
+        }
+    }
+
+    /** Where numbers have a decimal comma, 1.200 is a thousand times more. Such files rarely use commas as separators. */
+    private void rejectAmbiguousPoints() {
+        if (layout.separator() == ',' && columns.all().stream().noneMatch(Column::hasDecimalComma)) {
+            return;
+        }
+        for (Column column : columns.all()) {
+            Column.Cell cell = column.firstFraction();
+            if (cell != null && column.mayHaveThousandsPoints()) {
+                throw InputErrors.at(
+                        cell.line(),
+                        "the point in " + cell.text() + " in the column " + InputErrors.quote(column.name)
+                                + " may be a decimal point or a thousands separator",
+                        "pass " + column.option(ColumnType.NUMBER) + " for a decimal point, or "
+                                + column.option(ColumnType.DECIMAL_COMMA) + " for "
+                                + ColumnType.DECIMAL_COMMA.toJson(cell.text()));
+            }
+        }
+    }
+
+    private static CommandFailure notARecord(TableRow row, String value, List<Column> odd) {
+        return InputErrors.at(
+                row.line(),
+                "the row with " + InputErrors.quote(value) + " looks like units, totals or a footer, not like a record",
+                "pass " + row.skipOption() + " to ignore it, or "
+                        + odd.stream()
+                                .map(column -> column.option(ColumnType.TEXT))
+                                .collect(Collectors.joining(" "))
+                        + " to import it; --null COLUMN=TEXT declares a missing value");
+    }
+
+    private void reportTextAmongNumbers(Console console) {
+        Set<String> markersInText = columns.all().stream()
+                .filter(column -> column.firstTextAmongNumbers() == null)
+                .flatMap(column -> column.markers.stream())
+                .collect(Collectors.toSet());
+        for (Column column : columns.all()) {
+            Column.Cell cell = column.firstTextAmongNumbers();
+            if (cell != null) {
+                console.warn("line " + cell.line() + ": " + InputErrors.quote(cell.text())
+                        + " is not a plain number, so the column " + InputErrors.quote(column.name) + " is text; "
+                        + column.numericAdvice(markersInText) + column.option(ColumnType.TEXT) + " confirms text");
+            }
+        }
+    }
+
+    /** Some tools quote every cell. Only in a file that also has numbers without quotes do they suggest text. */
+    private void reportQuotedNumbers(Console console) {
+        List<String> names = columns.all().stream()
+                .filter(Column::hasOnlyQuotedNumbers)
+                .map(column -> column.name)
+                .toList();
+        String message = "the values of " + InputErrors.quote(names) + " are in quotes, but are read as numbers;"
+                + " --quoted-text keeps them as text";
+        if (!names.isEmpty() && columns.all().stream().anyMatch(Column::hasUnquotedNumbers)) {
+            console.warn(message);
+        } else if (!names.isEmpty()) {
+            console.note(message);
+        }
+    }
+}

@@ -1,0 +1,34 @@
+package io.gramme.cli.importer;
+
+import io.gramme.cli.command.CommandFailure;
+import java.util.BitSet;
+import java.util.List;
+
+/**
+ * A row of a CSV or TSV file.
+ *
+ * @param line the line at which it starts
+ * @param quoted the positions of the cells that are in quotes
+ */
+record TableRow(long line, List<String> cells, BitSet quoted) {
+    String cell(Column column) {
+        return column.index < cells.size() ? cells.get(column.index) : "";
+    }
+
+    String firstValue() {
+        return cells.stream().filter(cell -> !cell.isEmpty()).findFirst().orElse("");
+    }
+
+    boolean isPhrase() {
+        return firstValue().contains(" ")
+                && cells.stream().filter(cell -> !cell.isEmpty()).count() == 1;
+    }
+
+    String skipOption() {
+        return "--skip-line " + line;
+    }
+
+    CommandFailure failure(String problem, String remedy) {
+        return InputErrors.at(line, problem, remedy);
+    }
+}

@@ -1,0 +1,111 @@
+package io.gramme.cli.importer;
+
+import io.gramme.cli.data.JsonText;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Objects;
+import java.util.StringJoiner;
+import java.util.UUID;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** The objects in which the exports of other databases state a value's type. Removing them never converts a number. */
+enum Wrappers {
+    mongodb("\\{\"\\$(oid|date|uuid|binary|number[A-Za-z]+)\":"),
+    dynamodb("^(\\{\"Item\":)?\\{\"[^\"]*\":\\{\"[SNB]\":\"");
+
+    private final Pattern sign;
+
+    Wrappers(String sign) {
+        this.sign = Pattern.compile(sign);
+    }
+
+    /** The wrappers that a compact record seems to have. */
+    static @Nullable Wrappers detect(String record) {
+        return record.contains("{\"$") && mongodb.sign.matcher(record).find()
+                ? mongodb
+                : dynamodb.sign.matcher(record).lookingAt() ? dynamodb : null;
+    }
+
+    /** @throws IllegalArgumentException if a wrapper is invalid */
+    String remove(String record) {
+        if (this == mongodb) {
+            return map(record, Wrappers::fromExtendedJson);
+        }
+        Map<String, String> members = JsonText.members(record);
+        String item = members.size() == 1 ? members.getOrDefault("Item", record) : record;
+        return map(item, Wrappers::fromAttribute);
+    }
+
+    /** MongoDB Extended JSON v2. Types that JSON cannot express, such as regular expressions, keep their wrappers. */
+    private static String fromExtendedJson(String json) {
+        if (json.startsWith("\"") || !json.contains("{\"$")) {
+            return json;
+        }
+        Map<String, String> members = JsonText.members(json);
+        String type = members.size() == 1 ? members.keySet().iterator().next() : "";
+        String value = members.getOrDefault(type, "");
+        return switch (type) {
+            case "$oid", "$uuid", "$symbol" -> value;
+            case "$numberInt", "$numberLong", "$numberDouble", "$numberDecimal" ->
+                JsonText.isNumber(JsonText.unquote(value)) ? JsonText.unquote(value) : value;
+            case "$date" -> toDate(fromExtendedJson(value));
+            case "$binary" -> toBinary(value);
+            default -> map(json, Wrappers::fromExtendedJson);
+        };
+    }
+
+    private static String toDate(String json) {
+        return json.matches("-?\\d{1,18}")
+                ? JsonText.quote(Instant.ofEpochMilli(Long.parseLong(json)).toString())
+                : Objects.requireNonNullElse(Dates.UNAMBIGUOUS.toJson(JsonText.unquote(json)), json);
+    }
+
+    private static String toBinary(String json) {
+        Map<String, String> parts = JsonText.members(json);
+        String base64 = parts.getOrDefault("base64", json);
+        if (parts.getOrDefault("subType", "").matches("\"0?4\"") && base64.matches("\"[A-Za-z0-9+/]{22}==\"")) {
+            ByteBuffer bytes = ByteBuffer.wrap(Base64.getDecoder().decode(JsonText.unquote(base64)));
+            return JsonText.quote(new UUID(bytes.getLong(), bytes.getLong()).toString());
+        }
+        return base64;
+    }
+
+    /** An AttributeValue of DynamoDB. */
+    private static String fromAttribute(String json) {
+        Map<String, String> members = JsonText.members(json);
+        String type = members.size() == 1 ? members.keySet().iterator().next() : "";
+        String value = members.getOrDefault(type, "");
+        return switch (type) {
+            case "S", "B", "BOOL", "SS", "BS" -> value;
+            case "NULL" -> "null";
+            case "N" -> toNumber(value);
+            case "NS" -> map(value, Wrappers::toNumber);
+            case "M", "L" -> map(value, Wrappers::fromAttribute);
+            default -> throw new IllegalArgumentException(InputErrors.quote(json) + " has no type of DynamoDB");
+        };
+    }
+
+    private static String toNumber(String json) {
+        String number = json.contains(",") ? null : ColumnType.NUMBER.toJson(JsonText.unquote(json));
+        if (number == null) {
+            throw new IllegalArgumentException(InputErrors.quote(JsonText.unquote(json)) + " is not a number");
+        }
+        return number;
+    }
+
+    /** Converts each member of an object or element of an array. */
+    private static String map(String json, UnaryOperator<String> convert) {
+        boolean isObject = json.startsWith("{");
+        if (!isObject && !json.startsWith("[")) {
+            throw new IllegalArgumentException(InputErrors.quote(json) + " is neither an object nor an array");
+        }
+        StringJoiner result = isObject ? new StringJoiner(",", "{", "}") : new StringJoiner(",", "[", "]");
+        JsonText.forEach(
+                json, (name, value) -> result.add((isObject ? JsonText.quote(name) + ":" : "") + convert.apply(value)));
+        return result.toString();
+    }
+}
