@@ -10,6 +10,7 @@ import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.base.runtime.Worker;
 import io.gramme.node.base.traces.SpanSink;
 import io.gramme.node.cluster.clocks.AgreedClock;
+import io.gramme.node.cluster.membership.MonitoredLoops;
 import io.gramme.node.store.storage.RunStore;
 import io.gramme.node.store.storage.engine.EngineSettings;
 import io.gramme.ring.FeatureLevel;
@@ -82,9 +83,9 @@ public record NodePorts(
     }
 
     /** Returns the loops whose stall makes the node unhealthy. */
-    List<SerialExecutor> monitoredLoops() {
+    MonitoredLoops monitoredLoops() {
         List<SerialExecutor> loops = new ArrayList<>(loops());
         loops.add(writer().loop());
-        return loops;
+        return new MonitoredLoops(loops, cellExecutor);
     }
 }

@@ -40,7 +40,7 @@ final class Readiness {
             conditions.add(new UnmetCondition(code, "a ring: " + status.text()));
         } else {
             checkMembership(ring, view, node.membership().profile())
-                    .or(() -> checkStall(node, view))
+                    .or(() -> checkStall(node))
                     .or(() -> checkStartup(node, view))
                     .or(() -> checkRejoin(ring, view, node.shards.rejoins().partitionsToRejoin()))
                     .ifPresent(conditions::add);
@@ -64,8 +64,8 @@ final class Readiness {
      * A stalled node gives way only once a responsive peer has noticed. If all disks stall, the last node to do so
      * therefore stays ready, and serves reads.
      */
-    private static Optional<UnmetCondition> checkStall(Node node, ClusterView view) {
-        return view.isStuck() && node.membership().isAccused()
+    private static Optional<UnmetCondition> checkStall(Node node) {
+        return node.membership().isAccusedOfStall()
                 ? unmet("shard-stuck", "its disk or an event loop, which has stalled")
                 : Optional.empty();
     }

@@ -6,7 +6,9 @@ import io.gramme.node.api.http.audit.AuditTrail;
 import io.gramme.node.base.background.Background;
 import io.gramme.node.base.background.BackgroundBudget;
 import io.gramme.node.base.config.GrammeConfig;
+import io.gramme.node.base.runtime.DurableCell;
 import io.gramme.node.base.runtime.Files;
+import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.Membership;
 import io.gramme.node.cluster.topology.RingProposer;
 import io.gramme.node.cluster.topology.RingService;
@@ -26,6 +28,8 @@ import java.util.function.LongConsumer;
 
 /** Assembles a node's rebalancer. */
 final class RebalancerWiring {
+    private static final String WRITE_CHECK_FILE = "write-check";
+
     private RebalancerWiring() {}
 
     /** The rebalancer's dependencies. */
@@ -48,7 +52,13 @@ final class RebalancerWiring {
                 dependencies.membership(),
                 dependencies.parts().publisher(),
                 ports.loops(),
-                onBytes -> queryFreeBytes(config, ports, onBytes));
+                onBytes -> {
+                    if (dependencies.parts().publisher().current().selfIndex() == ClusterView.NOT_JOINED) {
+                        proveFreeBytes(config, ports, onBytes);
+                    } else {
+                        queryFreeBytes(config, ports, onBytes);
+                    }
+                });
         Rebalancer.Dependencies parts = new Rebalancer.Dependencies(
                 dependencies.rings(),
                 dependencies.parts().identity(),
@@ -106,6 +116,25 @@ final class RebalancerWiring {
                         dependencies.transport().shard(0),
                         endHandover),
                 shard -> shards.get(shard).strong());
+    }
+
+    /** A node that waits to join writes nothing, so only a trial shows that its disk is frozen or read-only. */
+    private static void proveFreeBytes(GrammeConfig config, NodePorts ports, LongConsumer onBytes) {
+        ports.cellExecutor().execute(() -> {
+            long bytes = freeBytes(config, ports);
+            long proven = bytes <= 0 || canWrite(ports.files()) ? bytes : -1;
+            ports.control().loop().execute(() -> onBytes.accept(proven));
+        });
+    }
+
+    private static boolean canWrite(Files files) {
+        try {
+            new DurableCell(files, "", WRITE_CHECK_FILE).write(new byte[0]);
+            files.delete(WRITE_CHECK_FILE);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     private static void queryFreeBytes(GrammeConfig config, NodePorts ports, LongConsumer onBytes) {

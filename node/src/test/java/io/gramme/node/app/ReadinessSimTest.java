@@ -12,6 +12,7 @@ import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
 import io.gramme.node.cluster.membership.JoinCandidates;
 import io.gramme.node.cluster.transport.PeerAddress;
+import io.gramme.node.replication.coordinator.ServingCheck;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.ring.Key;
 import io.gramme.ring.plan.Edit;
@@ -98,6 +99,8 @@ class ReadinessSimTest {
         commit(cluster, nodes.get(0), new PlanRequest(List.of(new Edit.Leave(index(fourth))), false));
         cluster.runUntil("it is out of service", () -> !unmetCodes(fourth).isEmpty());
         assertThat(unmetCodes(fourth)).containsExactly("removed");
+        assertThat(String.valueOf(ServingCheck.refusal(fourth.node.views(0).current(), fourth.knownRing())))
+                .contains("was removed from the cluster");
     }
 
     private static List<Process> threeWithHostNames(SimCluster cluster) throws Exception {

@@ -223,6 +223,20 @@ class SpareBrakesSimTest {
     }
 
     @Test
+    void spareWithAFrozenDiskIsNotUsed() {
+        SpareFixture fixture = new SpareFixture("aaa");
+        int spare = fixture.addSpare("a");
+        fixture.freezeDisk(spare);
+
+        fixture.kill(2);
+        fixture.run(AMPLE);
+
+        assertThat(fixture.joinedCount()).isZero();
+        assertThat(fixture.outage(0).brake()).isNotNull();
+        assertThat(fixture.outage(0).overdue()).isTrue();
+    }
+
+    @Test
     void spareWithoutSpaceDoesNotBlockAnother() {
         for (int small = 3; small <= 4; small++) {
             SpareFixture fixture = new SpareFixture("aaa");

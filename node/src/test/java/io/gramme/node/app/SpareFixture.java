@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
+import io.gramme.node.base.requests.RequestTimeline;
+import io.gramme.node.base.runtime.sim.DiskLatency;
 import io.gramme.node.cluster.topology.Brake;
 import io.gramme.node.cluster.topology.PlanEdit;
 import io.gramme.node.cluster.topology.PlanResult;
@@ -13,7 +15,6 @@ import io.gramme.node.cluster.topology.ReplacementStatus.Stage;
 import io.gramme.node.cluster.transport.Message;
 import io.gramme.node.cluster.transport.PeerAddress;
 import io.gramme.node.replication.coordinator.ReadResult;
-import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.replication.coordinator.StrongCommand;
 import io.gramme.node.replication.coordinator.StrongRequest;
 import io.gramme.node.replication.coordinator.StrongResult;
@@ -134,6 +135,10 @@ final class SpareFixture {
 
     void kill(int... numbers) {
         IntStream.of(numbers).forEach(number -> node(number).kill());
+    }
+
+    void freezeDisk(int number) {
+        node(number).spec.files.setLatency(new SlowDisk(cluster.loop, DiskLatency.Access.FORCE, Duration.ofHours(1)));
     }
 
     /** Starts stopped nodes on their disks. */

@@ -243,6 +243,21 @@ class SpareSimTest {
     }
 
     @Test
+    void nodeThatCannotStoreTheRingIsNotReady() {
+        SpareFixture fixture = new SpareFixture("aaa");
+        int spare = fixture.addSpare("a");
+        String etag = fixture.stage(0, new PlanEdit.Replace(fixture.name(2), fixture.name(spare)));
+        fixture.freezeDisk(spare);
+
+        fixture.call(0, (plans, onResult) -> plans.commit(etag, false, onResult));
+        fixture.run(DELAY);
+
+        assertThat(fixture.hasJoined(spare)).isTrue();
+        assertThat(Readiness.unmetConditions(fixture.node(spare).node).toString())
+                .contains("shard-stuck");
+    }
+
+    @Test
     void deathOfTheSpareIsNoLossOfTheMajority() {
         SpareFixture fixture = new SpareFixture("aaa");
         int spare = fixture.addSpare("a");
@@ -254,6 +269,7 @@ class SpareSimTest {
 
         assertThat(fixture.node(0).node.views(0).current().lostMajorityMessage())
                 .isEmpty();
+        assertThat(fixture.outage(0).overdue()).isTrue();
     }
 
     @Test

@@ -16,7 +16,6 @@ import io.gramme.node.base.runtime.CellWriter;
 import io.gramme.node.base.runtime.FatalHandler;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.base.runtime.Randomness;
-import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.cluster.transport.Hello;
 import io.gramme.node.cluster.transport.NodeTransport;
 import io.gramme.node.cluster.transport.PeerAddress;
@@ -64,7 +63,7 @@ public final class Membership {
      */
     public record Ports(
             ClusterViewPublisher.Ports viewPorts,
-            List<SerialExecutor> watched,
+            MonitoredLoops watched,
             NodeTransport transport,
             Randomness randomness,
             LongSupplier startupLogPosition,
@@ -388,15 +387,15 @@ public final class Membership {
 
     private void onHealth(boolean healthy) {
         if (!healthy) {
-            parts.events().reportAlarm("event loop or log writer stalled for 1 s; not responding to probes");
+            parts.events().reportAlarm("an event loop or the disk has stalled; not responding to probes");
         }
         driver.onHealth(healthy);
     }
 
-    /** Whether a responsive peer has noticed this node's stall. */
-    public boolean isAccused() {
+    /** Whether a responsive peer has noticed a lasting stall of this node, which need not be a member. */
+    public boolean isAccusedOfStall() {
         Gossip gossip = driver.machine();
-        return gossip != null && gossip.isAccused();
+        return stallDetector.isStuck() && gossip != null && gossip.isAccused();
     }
 
     private void onEffect(Effect effect) {

@@ -6,6 +6,7 @@ import io.gramme.node.base.runtime.Timers;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Checks that every event loop and the log writer have run a task within the last second. The node replies to probes
@@ -18,11 +19,16 @@ final class StallDetector {
     /** A shorter stall, such as a garbage collection, is no reason to take the node out of a load balancer. */
     static final long STUCK_MILLIS = 5_000;
 
+    /** One change of metadata takes several fsyncs, and clients seldom wait for it. */
+    private static final long METADATA_STALL_MILLIS = 10_000;
+
     private static final long CHECK_INTERVAL_MILLIS = 250;
 
     private final Clock clock;
     private final Timers timers;
+    /** The first is the metadata's executor. */
     private final List<SerialExecutor> watched;
+
     private final SerialExecutor control;
     private final Consumer<Boolean> onHealth;
     private final Consumer<Boolean> onStuck;
@@ -34,18 +40,18 @@ final class StallDetector {
     private boolean stopped;
 
     /**
-     * @param watched the executors that must stay responsive
      * @param onStuck receives whether a stall has lasted for {@link #STUCK_MILLIS}
      */
     StallDetector(
             ClusterViewPublisher.Ports ports,
-            List<SerialExecutor> watched,
+            MonitoredLoops loops,
             Consumer<Boolean> onHealth,
             Consumer<Boolean> onStuck) {
         this.clock = ports.clock();
         this.timers = ports.timers();
         this.control = ports.control();
-        this.watched = watched;
+        this.watched = Stream.concat(Stream.of(loops.metadata()), loops.serving().stream())
+                .toList();
         this.onHealth = onHealth;
         this.onStuck = onStuck;
         this.lastRunMillis = new long[watched.size()];
@@ -55,6 +61,10 @@ final class StallDetector {
     void start() {
         Arrays.fill(lastRunMillis, clock.monotonicMillis());
         check();
+    }
+
+    boolean isStuck() {
+        return stuck;
     }
 
     void stop() {
@@ -68,7 +78,7 @@ final class StallDetector {
         long now = clock.monotonicMillis();
         boolean allResponsive = true;
         for (int i = 0; i < lastRunMillis.length; i++) {
-            allResponsive &= now - lastRunMillis[i] <= STALL_MILLIS;
+            allResponsive &= now - lastRunMillis[i] <= (i == 0 ? METADATA_STALL_MILLIS : STALL_MILLIS);
             probe(i);
         }
         // The stall is timed from its detection, so that a pause of the whole process does not count.

@@ -36,7 +36,7 @@ final class ReplacementRules {
     static final long STEADY_MILLIS = 300_000;
 
     /** Without a spare, missing copies are overdue after the recommended delay. */
-    private static final long DEFAULT_DELAY_MILLIS = 1_800_000;
+    static final long DEFAULT_DELAY_MILLIS = 1_800_000;
 
     /** Allows for garbage in the log, compaction and the error of the estimate. */
     private static final double SPACE_FACTOR = 2.25;
@@ -57,8 +57,10 @@ final class ReplacementRules {
     private final List<Spare> spares;
     private final Observed down;
     private final @Nullable Spare spare;
+    private final long lastDelayMillis;
 
-    private ReplacementRules(Observation observation, Observed down, int turn) {
+    private ReplacementRules(Observation observation, Observed down, int turn, long lastDelayMillis) {
+        this.lastDelayMillis = lastDelayMillis;
         this.ring = observation.ring();
         this.members = observation.members();
         this.down = down;
@@ -70,12 +72,13 @@ final class ReplacementRules {
      * Returns the rules for the member that has been down the longest, or empty if all are up.
      *
      * @param turn selects among equally suitable spares, so that one without space does not block the others
+     * @param lastDelayMillis the delay that applies once no spare is left
      */
-    static Optional<ReplacementRules> of(Observation observation, int turn) {
+    static Optional<ReplacementRules> of(Observation observation, int turn, long lastDelayMillis) {
         return observation.members().stream()
                 .filter(Observed::isDown)
                 .max(Comparator.comparingLong(Observed::forMillis))
-                .map(down -> new ReplacementRules(observation, down, turn));
+                .map(down -> new ReplacementRules(observation, down, turn, lastDelayMillis));
     }
 
     /** A node that has returned with an empty disk replaces only its namesake, and excludes the other spares. */
@@ -121,7 +124,7 @@ final class ReplacementRules {
         return Stream.concat(Stream.ofNullable(spare), spares.stream())
                 .mapToLong(Spare::delayMillis)
                 .findFirst()
-                .orElse(DEFAULT_DELAY_MILLIS);
+                .orElse(lastDelayMillis);
     }
 
     /** Returns the replacement if it is due, or {@code null}. The spare takes the member's weight, and so its share. */
@@ -268,7 +271,7 @@ final class ReplacementRules {
         long neededBytes = (long) (cost.bytes() * sizes.diskFactor() * SPACE_FACTOR);
         long freeBytes = sizes.freeBytes().getOrDefault(receiver, -1L);
         if (freeBytes < 0 || sizes.bytes().isEmpty()) {
-            return new Brake(Kind.NO_SPACE, "the size of the data or the spare's free space is unknown");
+            return new Brake(Kind.NO_SPACE, "the size of the data is unknown, or the spare cannot write to its disk");
         }
         return freeBytes > neededBytes
                 ? null

@@ -35,6 +35,9 @@ public final class Replacer {
     /** The brake that ended the last attempt, while the replacement stays due. */
     private @Nullable Brake attemptBrake;
 
+    /** The delay of the current outage, which outlasts the spare that has joined. */
+    private long delayMillis = ReplacementRules.DEFAULT_DELAY_MILLIS;
+
     private int movingCount;
     private long movedMillis;
     private int turn;
@@ -72,7 +75,9 @@ public final class Replacer {
     }
 
     void check(Observation observation) {
-        ReplacementRules rules = ReplacementRules.of(observation, turn).orElse(null);
+        ReplacementRules rules =
+                ReplacementRules.of(observation, turn, delayMillis).orElse(null);
+        delayMillis = rules == null ? ReplacementRules.DEFAULT_DELAY_MILLIS : rules.delayMillis();
         Edit.Replace edit = rules == null ? null : rules.dueEdit();
         attemptBrake = edit == null ? null : attemptBrake;
         long stillMillis = observeMoves(observation.ring());
@@ -134,7 +139,7 @@ public final class Replacer {
 
     private void onPolled(Edit.Replace edit, PlanDraft.Valid draft, SizeEstimates sizes) {
         Observation now = observer.get();
-        ReplacementRules rules = ReplacementRules.of(now, turn).orElse(null);
+        ReplacementRules rules = ReplacementRules.of(now, turn, delayMillis).orElse(null);
         if (rules == null
                 || !edit.equals(rules.dueEdit())
                 || !now.ring().equals(draft.plan().base())) {

@@ -14,15 +14,14 @@ public final class ServingCheck {
 
     private ServingCheck() {}
 
-    /** Like {@link #refusal(Ring)}, but also refuses requests once a member reports that this node was removed. */
+    /** Like {@link #refusal(Ring)}, but also refuses requests once this node knows that it was removed. */
     public static @Nullable RequestFailure refusal(ClusterView view, Ring ring) {
+        if (!view.otherClusterEvidence().isRemoved(ring, view.self())) {
+            return refusal(ring);
+        }
         String reporter = view.otherClusterEvidence().removedBy(ring);
-        return reporter == null
-                ? refusal(ring)
-                : failure(
-                        ring,
-                        "this node was removed from the cluster, as " + reporter
-                                + " reports; use another node or region");
+        String source = reporter == null ? "" : ", as " + reporter + " reports";
+        return failure(ring, "this node was removed from the cluster" + source + "; use another node or region");
     }
 
     /** Returns the failure of every data request in the ring's region, or {@code null} if the region is serving. */

@@ -49,7 +49,7 @@ class ReplacementRulesTest {
         Map<Integer, Long> free = new HashMap<>(Map.of(1, 0L, 2, 0L, 3, 0L, 4, 0L));
         free.put(ring.members().nextIndex(), freeBytes);
         PlanDraft.Valid draft = (PlanDraft.Valid) PlanDraft.of(ring, List.of(edit));
-        return ReplacementRules.of(new Observation(ring, members, List.of(spare)), 0)
+        return ReplacementRules.of(new Observation(ring, members, List.of(spare)), 0, 0)
                 .orElseThrow()
                 .checkPlan(draft.plan(), new SizeEstimates(Map.of(0, 1_000L), free, 1, 2));
     }
