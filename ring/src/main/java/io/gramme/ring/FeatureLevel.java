@@ -15,9 +15,9 @@ public record FeatureLevel(int number, String release, long strongSince) {
     /** The level of the first release, which predates feature levels. */
     public static final FeatureLevel FIRST = new FeatureLevel(1, "");
     /** The highest level that this build supports. */
-    public static final int NEWEST = 5;
+    public static final int NEWEST = 6;
     /** The highest supported level, with the first release that supported it. */
-    public static final FeatureLevel SUPPORTED = new FeatureLevel(NEWEST, "0.5.0");
+    public static final FeatureLevel SUPPORTED = new FeatureLevel(NEWEST, "0.6.0");
 
     // The level that each feature needs.
 
@@ -61,6 +61,8 @@ public record FeatureLevel(int number, String release, long strongSince) {
     public static final int INDEXES = 5;
     /** The result of a forwarded write names the cause of a conflict in a document. */
     public static final int CONFLICT_CAUSES = 5;
+    /** New indexes enter arrays, and can ignore letter case. */
+    public static final int INDEX_EXTRACTORS = 6;
 
     static final int MAX = 64;
     public static final int MAX_RELEASE_LENGTH = 64;

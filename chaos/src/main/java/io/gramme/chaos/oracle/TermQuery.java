@@ -1,5 +1,6 @@
 package io.gramme.chaos.oracle;
 
+import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -17,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -84,10 +86,10 @@ public record TermQuery(
         JsonNode json = parse(new String(value.toByteArray(), StandardCharsets.UTF_8));
         List<List<JsonNode>> terms = List.of(List.of());
         for (int i = 0; i < index.fields().size(); i++) {
-            JsonNode field = json.at(index.fields().get(i));
-            List<JsonNode> scalars = (field.isArray() ? field.valueStream() : Stream.of(field))
+            List<JsonNode> scalars = valuesAt(
+                            json, JsonPointer.compile(index.fields().get(i)))
                     .filter(JsonNode::isValueNode)
-                    .map(TermQuery::normalize)
+                    .map(scalar -> fold(normalize(scalar)))
                     .toList();
             List<JsonNode> choices = scalars.isEmpty() && i > 0 ? List.of(NullNode.getInstance()) : scalars;
             terms = terms.stream()
@@ -99,6 +101,25 @@ public record TermQuery(
         return first(terms.stream().filter(this::matches));
     }
 
+    private Stream<JsonNode> valuesAt(JsonNode value, JsonPointer pointer) {
+        if (pointer.matches()) {
+            return value.isArray() ? value.valueStream() : Stream.of(value);
+        } else if (!value.isArray()) {
+            return valuesAt(value.path(pointer.getMatchingProperty()), pointer.tail());
+        } else if (!index.entersArrays()) {
+            return Stream.empty();
+        }
+        return pointer.mayMatchElement()
+                ? valuesAt(value.path(pointer.getMatchingIndex()), pointer.tail())
+                : value.valueStream().filter(JsonNode::isObject).flatMap(element -> valuesAt(element, pointer));
+    }
+
+    private JsonNode fold(JsonNode value) {
+        return index.ignoresCase() && value.isTextual()
+                ? TextNode.valueOf(value.asText().toLowerCase(Locale.ROOT))
+                : value;
+    }
+
     /** Returns the first of some terms, ignoring empty lists, or an empty list. */
     List<JsonNode> first(Stream<List<JsonNode>> terms) {
         return terms.filter(term -> !term.isEmpty()).min(this::compare).orElse(List.of());
@@ -106,13 +127,17 @@ public record TermQuery(
 
     private boolean matches(List<JsonNode> term) {
         if (!term.subList(0, equalTo.size())
-                .equals(equalTo.stream().map(TermQuery::parse).toList())) {
+                .equals(equalTo.stream().map(json -> fold(parse(json))).toList())) {
             return false;
         }
         JsonNode next = term.get(Math.min(equalTo.size(), term.size() - 1));
-        return (prefix == null || (next.isTextual() && next.asText().startsWith(prefix)))
-                && (from == null || isWithin(next, parse(from), order -> order >= 0))
-                && (to == null || isWithin(next, parse(to), order -> order < 0));
+        return (prefix == null
+                        || (next.isTextual()
+                                && next.asText()
+                                        .startsWith(
+                                                fold(TextNode.valueOf(prefix)).asText())))
+                && (from == null || isWithin(next, fold(parse(from)), order -> order >= 0))
+                && (to == null || isWithin(next, fold(parse(to)), order -> order < 0));
     }
 
     private static boolean isWithin(JsonNode value, JsonNode bound, IntPredicate side) {

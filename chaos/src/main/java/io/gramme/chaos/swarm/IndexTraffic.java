@@ -20,6 +20,7 @@ import io.gramme.node.replication.find.IndexStatus;
 import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.document.DocumentRenderer;
 import io.gramme.node.store.terms.IndexSpec;
+import io.gramme.node.store.terms.IndexSpec.Extractor;
 import io.gramme.node.store.terms.Match;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
@@ -39,11 +40,20 @@ import org.jspecify.annotations.Nullable;
 /** The secondary indexes of a run, through all its phases. Does nothing if the plan has none. */
 final class IndexTraffic {
     private static final List<String> NAMES = List.of("first", "second");
-    private static final List<String> VALUE_FIELDS =
-            List.of("/city", "/tags", "/tags", "/n", "/city /n", "/n /tags /city");
+    private static final List<String> VALUE_FIELDS = List.of(
+            "/city",
+            "/tags",
+            "/tags",
+            "/n",
+            "/city /n",
+            "/n /tags /city",
+            "/shops/city",
+            "/tags/1",
+            "/shops/0/city /shops/n");
     private static final String COUNTER = "/n0-0";
+    private static final String POSITION = "/tags/0";
     private static final List<String> DOCUMENT_FIELDS =
-            List.of("/field", "/tags", "/a/tags", COUNTER, "/a/field /tags");
+            List.of("/field", "/tags", "/a/tags", COUNTER, POSITION, "/a/field /tags");
     private static final List<String> PREFIXES = List.of("Gh", "G", "v1", "e");
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final int MAX_INSPECTED_KEYS = 24;
@@ -92,10 +102,11 @@ final class IndexTraffic {
     private void change(RunningNode node, Randomness random) {
         String bucket = pick(buckets, random);
         String fields = pick(bucket.equals(DocumentClients.BUCKET) ? DOCUMENT_FIELDS : VALUE_FIELDS, random);
-        IndexSpec spec = new IndexSpec(PagedQuery.bytes(bucket), List.of(fields.split(" ", -1)));
+        Extractor extractor = random.nextInt(4) == 0 ? Extractor.IGNORE_CASE : Extractor.STANDARD;
+        IndexSpec spec = new IndexSpec(PagedQuery.bytes(bucket), List.of(fields.split(" ", -1)), extractor);
         String name = pick(NAMES, random);
         ShardIndexes indexes = node.node().indexes(0);
-        Runnable create = () -> indexes.create(name, spec, result -> {});
+        Runnable create = () -> indexes.create(name, spec, result -> checkLevel(node, result));
         Runnable drop = () -> indexes.drop(spec.bucket(), name, result -> {
             run.coverage.count(CoverageEvent.INDEX_DROPPED);
             if (random.nextInt(3) > 0) {
@@ -103,6 +114,18 @@ final class IndexTraffic {
             }
         });
         node.loops().get(0).execute(indexes.get(spec.bucket(), name) == null || phase != Phase.FAULTS ? create : drop);
+    }
+
+    /** An older release can read neither the definition nor the entries of an index with a newer extractor. */
+    private void checkLevel(RunningNode node, ShardIndexes.EditResult result) {
+        IndexSpec created = result instanceof ShardIndexes.Saved saved && saved.changed() ? saved.spec() : null;
+        Ring ring = node.ring();
+        if (created != null
+                && created.entersArrays()
+                && ring != null
+                && !ring.level().allows(FeatureLevel.INDEX_EXTRACTORS)) {
+            run.oracle.reportProblem(node.machine() + " created " + created + " at feature level " + ring.level());
+        }
     }
 
     private List<IndexSpec> definitions(RunningNode node) {
@@ -248,7 +271,9 @@ final class IndexTraffic {
                     : reads::checkListed;
             FindCheck.Rules rules = new FindCheck.Rules(
                     ofDocuments ? DocumentRenderer::view : (record, millis) -> record.liveAt(millis, mode),
-                    ofDocuments && (index.fields().size() > 1 || index.fields().contains(COUNTER)),
+                    ofDocuments
+                            && (index.fields().size() > 1
+                                    || List.of(COUNTER, POSITION).containsAll(index.fields())),
                     !settled && !run.plan.clocksAgree(),
                     phase == Phase.RECOVERED ? (read, quorum, view, hasTerm, source) -> {} : rowCheck);
             this.check = new FindCheck(cluster, reads, query, rules, keys);

@@ -29,7 +29,7 @@ final class KeySpace {
 
     /** The JSON of the values in indexed fields. */
     static final List<String> SCALARS =
-            List.of("\"Ghent\"", "\"Gh\"", "\"Genk\"", "1", "1.0", "2", "-2.5", "true", "null");
+            List.of("\"Ghent\"", "\"gHENT\"", "\"Gh\"", "\"Genk\"", "1", "1.0", "2", "-2.5", "true", "null");
 
     private final SwarmPlan plan;
     private final boolean usesIndexes;
@@ -83,8 +83,11 @@ final class KeySpace {
                         .toList()
                 : SCALARS.stream().filter(tag -> random.nextInt(4) == 0).toList();
         String city = random.nextInt(6) == 0 ? "{}" : pick(SCALARS, random);
+        List<String> shops = IntStream.range(0, random.nextInt(3))
+                .mapToObj(n -> "{\"city\":" + pick(SCALARS, random) + ",\"n\":" + n + "}")
+                .toList();
         return ValueBytes.of("{\"id\":\"" + text + "\",\"city\":" + city + ",\"n\":" + random.nextInt(8) + ",\"tags\":"
-                + tags + "}");
+                + tags + ",\"shops\":" + (shops.size() == 1 ? shops.get(0) : shops) + "}");
     }
 
     static String randomBucket(Randomness random) {

@@ -135,7 +135,7 @@ class FindFaultsSimTest {
         fixture.index = new IndexSpec(key("any").bucket(), List.of("/n", "/other"));
 
         assertThat(fixture.failure().reason()).isEqualTo(RequestFailure.Reason.INDEX_BUILDING);
-        assertThat(fixture.status()).isEqualTo(new IndexStatus(0, 16, List.of("n1", "n2", "n3")));
+        assertThat(fixture.status()).isEqualTo(new IndexStatus(0, 16, List.of("n1", "n2", "n3"), false));
     }
 
     @Test
@@ -143,7 +143,7 @@ class FindFaultsSimTest {
         startWithRows(ClusterShape.of(5));
         cluster.machine(4).kill(Crash.syncedOnly());
         assertThat(fixture.walk(fixture.all(false), 12)).isEqualTo(ROWS);
-        assertThat(fixture.status()).isEqualTo(new IndexStatus(16, 16, List.of("n5")));
+        assertThat(fixture.status()).isEqualTo(new IndexStatus(16, 16, List.of("n5"), false));
 
         cluster.machine(3).kill(Crash.syncedOnly());
 

@@ -211,10 +211,10 @@ final class SnapshotCommand {
             }
             IndexRegistry.definitionsIn(cells).forEach((index, spec) -> {
                 String bucket = new String(index.bucket(), StandardCharsets.UTF_8);
+                String command = "gramme index create " + (spec.ignoresCase() ? "--ignore-case " : "") + "-- ";
                 notes.add(Stream.concat(Stream.of(bucket, index.name()), spec.fields().stream())
                         .map(RestoreTarget::shellQuote)
-                        .collect(Collectors.joining(
-                                " ", "the export has no indexes; run: gramme index create -- ", "")));
+                        .collect(Collectors.joining(" ", "the export has no indexes; run: " + command, "")));
             });
         } catch (IOException | IllegalArgumentException e) {
             notes.add("the export has no indexes, and their definitions cannot be read: " + e.getMessage());

@@ -126,19 +126,21 @@ public final class IndexRegistry {
     }
 
     /**
-     * Defines an index, or drops it if {@code spec} is {@code null}. The peers' copies are merged first, so that the
+     * Defines an index, or drops it if {@code requested} is {@code null}. The peers' copies are merged first, so that the
      * checks see their definitions, and the timestamp exceeds theirs even after a clock was ahead.
      */
-    void edit(IndexName name, @Nullable IndexSpec spec, Consumer<EditResult> onEdited) {
+    void edit(IndexName name, @Nullable IndexSpec requested, Consumer<EditResult> onEdited) {
         Ring ring = membership.ring();
         FeatureLevel level = ring == null ? FeatureLevel.FIRST : ring.level();
         if (!level.allows(FeatureLevel.INDEXES)) {
-            onEdited.accept(new NeedsUpgrade("indexes need feature level " + FeatureLevel.INDEXES
-                    + ", but the cluster is at level " + level.number()
-                    + "; upgrade all nodes, then run gramme cluster upgrade"));
+            onEdited.accept(needsUpgrade("indexes", FeatureLevel.INDEXES, level));
+            return;
+        } else if (requested != null && requested.ignoresCase() && !level.allows(FeatureLevel.INDEX_EXTRACTORS)) {
+            onEdited.accept(needsUpgrade("indexes that ignore letter case", FeatureLevel.INDEX_EXTRACTORS, level));
             return;
         }
         map.edit(map.entries(), exchange -> {
+            IndexSpec spec = requested == null ? null : withUsableExtractor(name, requested, level);
             EditResult refusal = exchange.diskFull() ? new DiskFull() : refusal(name, spec, exchange.pending());
             if (refusal == null) {
                 save(name, spec, onEdited);
@@ -148,14 +150,33 @@ public final class IndexRegistry {
         });
     }
 
+    private static NeedsUpgrade needsUpgrade(String feature, int needed, FeatureLevel level) {
+        return new NeedsUpgrade(feature + " need feature level " + needed + ", but the cluster is at level "
+                + level.number() + "; upgrade all nodes, then run gramme cluster upgrade");
+    }
+
+    /**
+     * An existing index keeps its extractor, because applications repeat the creation at every start, and finds would
+     * fail during a rebuild. A new one gets an extractor that all members know.
+     */
+    private IndexSpec withUsableExtractor(IndexName name, IndexSpec requested, FeatureLevel level) {
+        IndexSpec current = specOf(name);
+        boolean objectsOnly = current == null ? !level.allows(FeatureLevel.INDEX_EXTRACTORS) : !current.entersArrays();
+        return objectsOnly && !requested.ignoresCase()
+                ? new IndexSpec(requested.bucket(), requested.fields(), IndexSpec.Extractor.OBJECTS_ONLY)
+                : requested;
+    }
+
     private @Nullable EditResult refusal(IndexName name, @Nullable IndexSpec spec, List<String> pending) {
         IndexSpec current = specOf(name);
         if (spec == null) {
             return current == null ? new NoSuchIndex() : null;
         } else if (current != null) {
+            String letterCase = current.ignoresCase() ? ", and ignores letter case" : ", and respects letter case";
             return current.equals(spec)
                     ? null
                     : new Refused(name + " already exists with the fields " + String.join(" ", current.fields())
+                            + (current.ignoresCase() == spec.ignoresCase() ? "" : letterCase)
                             + "; drop it first, or choose another name");
         }
         boolean isNewName = !map.entries().containsKey(name);
@@ -185,7 +206,7 @@ public final class IndexRegistry {
             if (replication.diskFull()) {
                 onEdited.accept(new DiskFull());
             } else if (Objects.equals(specOf(name), spec)) {
-                onEdited.accept(new Saved(changed, replication.pending()));
+                onEdited.accept(new Saved(spec, changed, replication.pending()));
             } else {
                 onEdited.accept(new Refused("a concurrent change of " + name + " replaced this one; check and retry"));
             }

@@ -4,6 +4,7 @@ import io.gramme.common.bytes.ByteReader;
 import io.gramme.common.bytes.ByteSink;
 import io.gramme.node.cluster.metadata.MetadataMap;
 import io.gramme.node.store.terms.IndexSpec;
+import io.gramme.node.store.terms.IndexSpec.Extractor;
 import io.gramme.ring.Key;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,7 +16,8 @@ import java.util.function.Consumer;
 
 /**
  * Merges and encodes the definitions. The newest definition or drop of each name wins. The format is a version, a
- * count, and for each entry its bucket, name, timestamp and fields; a drop marker has no fields.
+ * count, and for each entry its bucket, name, timestamp and fields; a drop marker has no fields. The upper half of the
+ * byte that counts the fields holds the extractor's code minus 1, which is 0 below feature level 6.
  *
  * @param onChange receives the entries once a change is durable
  */
@@ -25,6 +27,7 @@ record IndexRules(Consumer<SortedMap<IndexName, Definition>> onChange)
     static final int MAX_ENTRIES = 2_048;
 
     private static final int VERSION = 1;
+    private static final int COUNT_BITS = 4;
 
     @Override
     public String name() {
@@ -62,7 +65,8 @@ record IndexRules(Consumer<SortedMap<IndexName, Definition>> onChange)
         entries.forEach((name, entry) -> {
             IndexSpec spec = entry.spec();
             List<String> fields = spec == null ? List.of() : spec.fields();
-            out.bytes(name.bucket()).text(name.name()).varint(entry.timestamp()).fixed8(fields.size());
+            out.bytes(name.bucket()).text(name.name()).varint(entry.timestamp());
+            out.fixed8((spec == null ? 0 : spec.extractor().code() - 1) << COUNT_BITS | fields.size());
             fields.forEach(out::text);
         });
         return out.toByteArray();
@@ -80,11 +84,13 @@ record IndexRules(Consumer<SortedMap<IndexName, Definition>> onChange)
             IndexName name = new IndexName(in.array(in.boundedInt(Key.MAX_BUCKET_BYTES)), in.text(IndexName.MAX_CHARS));
             long timestamp = in.varint(Long.MAX_VALUE);
             List<String> fields = new ArrayList<>();
-            for (int count = in.fixed8(); count > 0; count--) {
+            int header = in.fixed8();
+            Extractor extractor = Extractor.ofCode((header >> COUNT_BITS) + 1);
+            for (int count = header % (1 << COUNT_BITS); count > 0; count--) {
                 fields.add(in.text(IndexSpec.MAX_POINTER_BYTES));
             }
-            entries.put(
-                    name, new Definition(timestamp, fields.isEmpty() ? null : new IndexSpec(name.bucket(), fields)));
+            IndexSpec spec = fields.isEmpty() ? null : new IndexSpec(name.bucket(), fields, extractor);
+            entries.put(name, new Definition(timestamp, spec));
         }
         in.requireEnd();
         return entries;

@@ -31,15 +31,16 @@ public final class ShardIndexes {
     /**
      * The edit is in effect on all nodes except the pending ones.
      *
+     * @param spec the definition, whose extractor may be older than the requested one; {@code null} after a drop
      * @param changed false if the index already had this definition
      * @param pending names of the nodes that have not acknowledged the edit: dead, unreachable or slow
      */
-    public record Saved(boolean changed, List<String> pending) implements EditResult {}
+    public record Saved(@Nullable IndexSpec spec, boolean changed, List<String> pending) implements EditResult {}
 
     /** The name has another definition, a limit is reached, or a concurrent edit has replaced this one. */
     public record Refused(String reason) implements EditResult {}
 
-    /** The cluster has not reached the feature level of indexes. */
+    /** The cluster has not reached the feature level that the index needs. */
     public record NeedsUpgrade(String reason) implements EditResult {}
 
     /** No node that responded has the index to drop. */

@@ -169,7 +169,7 @@ final class FindOperation implements RequestTimer.Timed, TermRound.Listener {
                 Outcome.NONE,
                 "more than " + TermPage.MAX_OVERFLOW + " keys cannot be indexed, because they have over "
                         + (Terms.MAX_VALUE_BYTES >> 20) + " MiB or " + Terms.MAX_TERMS
-                        + " terms, or are unreadable; shrink or delete them: "
+                        + " terms in all their siblings, or are unreadable; resolve, shrink or delete them: "
                         + keys.stream().map(FindOperation::describe).collect(Collectors.joining(", ")));
     }
 

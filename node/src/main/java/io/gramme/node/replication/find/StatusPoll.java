@@ -5,6 +5,7 @@ import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.store.storage.NameRange;
 import io.gramme.node.store.terms.IndexSpec;
 import io.gramme.ring.Ring;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Map;
 import java.util.Set;
@@ -13,13 +14,15 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Scans an empty range on all owners, which needs no disk and shows where a find would be declined. Used once. */
+/** Scans a range without entries on all owners, which shows where a find would be declined or overflow. Used once. */
 final class StatusPoll {
-    private static final NameRange NOTHING = new NameRange(new byte[] {1}, new byte[] {1}, false);
+    /** No term starts with this byte. An owner would not look for overflow keys if the range were empty. */
+    private static final NameRange NOTHING = new NameRange(new byte[] {0x7e}, new byte[] {0x7f}, false);
 
     private final TermRequests requests;
     private final Coverage coverage;
     private final Set<String> pendingNodes = new TreeSet<>();
+    private final Set<byte[]> overflow = new TreeSet<>(Arrays::compareUnsigned);
 
     StatusPoll(Shard shard, TermScanner scanner, Ring ring, IndexSpec index, int budgetMillis) {
         long deadlineNanos = shard.nowNanos() + budgetMillis * 1_000_000L;
@@ -34,14 +37,18 @@ final class StatusPoll {
                 (request, onEnd) -> requests.send(
                         request.getKey(),
                         request.getValue(),
-                        page -> onEnd.accept(onResponse(request, page.partitions())),
+                        page -> {
+                            overflow.addAll(page.overflow());
+                            onEnd.accept(onResponse(request, page.partitions()));
+                        },
                         failure -> onEnd.accept(onResponse(request, new BitSet()))),
                 results -> onStatus.accept(new IndexStatus(
                         (int) IntStream.range(0, count)
                                 .filter(p -> coverage.scanned(p) >= coverage.needed(p))
                                 .count(),
                         count,
-                        pendingNodes.stream().toList())));
+                        pendingNodes.stream().toList(),
+                        overflow.size() > TermPage.MAX_OVERFLOW)));
     }
 
     private boolean onResponse(Map.Entry<Integer, BitSet> request, BitSet ready) {

@@ -73,7 +73,7 @@ public record Sibling(
     }
 
     /** Whether a context covers the dot or an alias. */
-    boolean isCoveredBy(CausalContext context) {
+    public boolean isCoveredBy(CausalContext context) {
         if (context.covers(dot)) {
             return true;
         }

@@ -54,31 +54,26 @@ public final class JsonFields {
         }
     }
 
-    /** Adds a scalar, or the scalar elements of an array, from the JSON of a document's entry. */
-    static void addScalars(String json, List<Scalar> into) {
+    /** Adds the scalars of each field from the JSON of a document's entry at a path. */
+    static void addScalars(String json, List<String> path, IndexSpec index, List<List<Scalar>> fields) {
+        if (index.paths().stream().noneMatch(field -> PointerWalk.leadsTo(path, field))) {
+            return;
+        }
         try (JsonParser in = FACTORY.createParser(json)) {
-            JsonToken token = in.nextToken();
-            if (token == JsonToken.START_ARRAY) {
-                readElements(in, into);
-            } else if (token != null && token.isScalarValue()) {
-                into.add(scalarAt(in));
-            }
+            new PointerWalk(in, index, fields).readAt(path);
         } catch (IOException e) {
             // A read cannot render such an entry either.
         }
     }
 
-    /** Returns the scalars at each path of a value. All lists are empty if the value is no valid JSON object. */
-    static List<List<Scalar>> read(ValueBytes value, List<List<String>> paths) {
-        List<List<Scalar>> fields = emptyFields(paths.size());
+    /** Returns the scalars of each field of a value. All lists are empty if the value is not valid JSON. */
+    static List<List<Scalar>> read(ValueBytes value, IndexSpec index) {
+        List<List<Scalar>> fields = emptyFields(index.fields().size());
         try (JsonParser in = createParser(value)) {
-            if (in.nextToken() != JsonToken.START_OBJECT) {
-                return fields;
-            }
-            readObject(in, paths, (1 << paths.size()) - 1, 0, fields);
-            return in.nextToken() == null ? fields : emptyFields(paths.size());
+            new PointerWalk(in, index, fields).readAt(List.of());
+            return in.nextToken() == null ? fields : emptyFields(fields.size());
         } catch (IOException e) {
-            return emptyFields(paths.size());
+            return emptyFields(fields.size());
         }
     }
 
@@ -102,37 +97,6 @@ public final class JsonFields {
         return fields;
     }
 
-    /** @param active a bit for each path that leads into this object */
-    private static void readObject(
-            JsonParser in, List<List<String>> paths, int active, int depth, List<List<Scalar>> fields)
-            throws IOException {
-        for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
-            JsonToken token = in.nextToken();
-            List<Scalar> ending = null;
-            int deeper = 0;
-            for (int i = 0; i < paths.size(); i++) {
-                if ((active & (1 << i)) != 0 && paths.get(i).get(depth).equals(name)) {
-                    // Of duplicate members, the last counts.
-                    fields.get(i).clear();
-                    if (paths.get(i).size() == depth + 1) {
-                        ending = fields.get(i);
-                    } else {
-                        deeper |= 1 << i;
-                    }
-                }
-            }
-            if (token == JsonToken.START_OBJECT && deeper != 0) {
-                readObject(in, paths, deeper, depth + 1, fields);
-            } else if (token == JsonToken.START_ARRAY && ending != null) {
-                readElements(in, ending);
-            } else if (token.isScalarValue() && ending != null) {
-                ending.add(scalarAt(in));
-            } else {
-                in.skipChildren();
-            }
-        }
-    }
-
     /** Adds an array's scalar elements, and returns whether it has no others. */
     private static boolean readElements(JsonParser in, List<Scalar> into) throws IOException {
         boolean onlyScalars = true;
@@ -147,7 +111,7 @@ public final class JsonFields {
         return onlyScalars;
     }
 
-    private static Scalar scalarAt(JsonParser in) throws IOException {
+    static Scalar scalarAt(JsonParser in) throws IOException {
         Scalar.Type type = switch (in.currentToken()) {
             case VALUE_STRING -> Scalar.Type.STRING;
             case VALUE_TRUE, VALUE_FALSE -> Scalar.Type.BOOLEAN;

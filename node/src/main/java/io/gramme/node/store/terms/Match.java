@@ -73,7 +73,8 @@ public final class Match {
         this.index = index;
         this.reverse = reverse;
         byte[] prefix = {};
-        for (Scalar value : equalTo) {
+        for (Scalar given : equalTo) {
+            Scalar value = index.normalize(given);
             fieldBounds.add(Bounds.ofPrefix(value.exact()));
             prefix = Terms.concat(prefix, value.truncated());
         }
@@ -85,8 +86,8 @@ public final class Match {
     }
 
     /** @param exact whether the bounds apply to exact encodings; for truncated ones they are widened */
-    private static Bounds boundsOf(Range range, boolean exact) {
-        Scalar prefix = range.prefix == null ? null : Scalar.string(range.prefix);
+    private Bounds boundsOf(Range range, boolean exact) {
+        Scalar prefix = range.prefix == null ? null : index.normalize(Scalar.string(range.prefix));
         List<Scalar.Type> types = Stream.of(prefix, range.from, range.to)
                 .flatMap(bound -> bound == null ? Stream.empty() : Stream.of(bound.type()))
                 .distinct()
@@ -101,11 +102,12 @@ public final class Match {
             bounds = Bounds.ofPrefix(Arrays.copyOf(terminated, terminated.length - 1));
         }
         if (range.from != null) {
-            bounds = bounds.intersect(exact ? range.from.exact() : range.from.truncated(), bounds.upper);
+            Scalar from = index.normalize(range.from);
+            bounds = bounds.intersect(exact ? from.exact() : from.truncated(), bounds.upper);
         }
         if (range.to != null) {
-            byte[] upper =
-                    exact || !range.to.fillsAnEntry() ? range.to.exact() : Bounds.ofPrefix(range.to.truncated()).upper;
+            Scalar to = index.normalize(range.to);
+            byte[] upper = exact || !to.fillsAnEntry() ? to.exact() : Bounds.ofPrefix(to.truncated()).upper;
             bounds = bounds.intersect(bounds.lower, upper);
         }
         return bounds;
@@ -133,7 +135,7 @@ public final class Match {
     public @Nullable Term firstTerm(LiveView view) {
         Term first = null;
         for (Sibling sibling : view.siblings()) {
-            Term term = firstTerm(JsonFields.read(sibling.content().value(), index.paths()));
+            Term term = firstTerm(JsonFields.read(sibling.content().value(), index));
             first = term != null && (first == null || precedes(term.encoded, first.encoded)) ? term : first;
         }
         return first;

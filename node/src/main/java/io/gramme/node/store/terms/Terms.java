@@ -15,18 +15,19 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The terms under which a replica indexes a record. They depend neither on the clock nor on the bucket's settings, and
  * cover every stored version, visible or not. A merge only selects among versions, so one of the replicas of a read has
- * each term of the result. The exceptions are values that only the merge creates: the sum of a counter, and a
- * combination of fields that no single replica holds.
+ * each term of the result. The exceptions are values that only the merge creates: the sum of a counter, a position
+ * in a patched array, and a combination of fields that no single replica holds.
  *
  * @param encoded the concatenated, truncated encodings of each term's scalars; must not be modified
  * @param expiryMillis the time at which the record's last value expires, or 0 for never
  */
 public record Terms(NavigableSet<byte[]> encoded, long expiryMillis) {
-    /** The most terms that one record may have in one index. */
+    /** The most terms that one record may have in one index, not counting the elements that patches removed. */
     public static final int MAX_TERMS = 1_024;
     /** The most bytes of values that are parsed for one record. */
     public static final int MAX_VALUE_BYTES = 2 << 20;
@@ -60,7 +61,7 @@ public record Terms(NavigableSet<byte[]> encoded, long expiryMillis) {
 
     /** Whether a value on its own stays within the limits of an index. */
     public static boolean fits(IndexSpec index, ValueBytes value) {
-        return value.length() <= MAX_VALUE_BYTES && addProduct(JsonFields.read(value, index.paths()), newSet());
+        return value.length() <= MAX_VALUE_BYTES && addProduct(JsonFields.read(value, index), newSet(), MAX_TERMS);
     }
 
     public static Terms of(IndexSpec index, KeyRecord record) {
@@ -74,8 +75,20 @@ public record Terms(NavigableSet<byte[]> encoded, long expiryMillis) {
     }
 
     private record Source(KeyRecord record, Map<Long, LiveView> renderings) {
-        LiveView renderedAt(long timeMillis) {
-            return renderings.computeIfAbsent(timeMillis, time -> DocumentRenderer.view(record, time));
+        /** The values that a merge bucket shows as the siblings expire; {@code null} if there are too many times. */
+        @Nullable
+        List<ValueBytes> renderedValues() {
+            Set<Long> times = new TreeSet<>(Set.of(0L));
+            record.siblings().forEach(sibling -> times.add(sibling.content().expiryMillis()));
+            if (times.size() > 1 + MAX_EXPIRY_TIMES) {
+                return null;
+            }
+            return times.stream()
+                    .map(timeMillis ->
+                            renderings.computeIfAbsent(timeMillis, time -> DocumentRenderer.view(record, time)))
+                    .flatMap(view -> view.siblings().stream())
+                    .map(sibling -> sibling.content().value())
+                    .toList();
         }
     }
 
@@ -105,18 +118,35 @@ public record Terms(NavigableSet<byte[]> encoded, long expiryMillis) {
         List<List<Scalar>> union = JsonFields.emptyFields(index.fields().size());
         boolean anyLacksField = false;
         for (ValueBytes value : values) {
-            List<List<Scalar>> fields = JsonFields.read(value, index.paths());
-            if (!addProduct(fields, terms)) {
+            List<List<Scalar>> fields = JsonFields.read(value, index);
+            if (!addProduct(fields, terms, MAX_TERMS)) {
                 return false;
             }
             addToUnion(fields, union);
             anyLacksField |= fields.stream().anyMatch(field -> field.isEmpty() || field.contains(Scalar.NULL));
         }
         if (source.record.isDocument()) {
-            return addDocumentFields(index, source, union) && addProduct(union, terms);
+            int removed = index.entersArrays() ? Math.min(MAX_TERMS, removedElements(index, source.record)) : 0;
+            return addDocumentFields(index, source, union) && addProduct(union, terms, MAX_TERMS + removed);
+        } else if (values.size() < 2 || !anyLacksField || (union.size() == 1 && index.entersArrays())) {
+            return true;
         }
         // If the bucket is or becomes a merge bucket, a read takes the missing fields of a value from its siblings.
-        return values.size() < 2 || !anyLacksField || addProduct(union, terms);
+        List<ValueBytes> merged = index.entersArrays() ? source.renderedValues() : null;
+        return merged == null
+                ? addProduct(union, terms, MAX_TERMS)
+                : merged.stream().allMatch(value -> addProduct(JsonFields.read(value, index), terms, MAX_TERMS));
+    }
+
+    /**
+     * Counts the elements that patches have removed from the indexed arrays of a document. They keep their terms,
+     * because a merge can drop the removal and keep the array.
+     */
+    public static int removedElements(IndexSpec index, KeyRecord record) {
+        return (int) record.siblings().stream()
+                .filter(sibling -> sibling.entry() instanceof DocumentEntry.Exclusion exclusion
+                        && index.paths().contains(exclusion.path()))
+                .count();
     }
 
     private static void addToUnion(List<List<Scalar>> fields, List<List<Scalar>> union) {
@@ -130,34 +160,39 @@ public record Terms(NavigableSet<byte[]> encoded, long expiryMillis) {
         return laterField.isEmpty() ? List.of(Scalar.NULL) : laterField;
     }
 
-    /** Adds the stored scalars of each field, and those that only rendering shows: sums and absent fields. */
+    /** Adds the stored scalars of each field, and those that only rendering shows: sums, positions and absent fields. */
     private static boolean addDocumentFields(IndexSpec index, Source source, List<List<Scalar>> union) {
-        List<List<String>> paths = index.paths();
-        boolean needsRendering = paths.size() > 1;
-        Set<Long> times = new TreeSet<>(Set.of(0L));
+        boolean needsRendering = union.size() > 1;
         for (Sibling sibling : source.record.siblings()) {
             DocumentEntry entry = sibling.entry();
-            if (entry instanceof DocumentEntry.Register register && paths.contains(register.path())) {
-                JsonFields.addScalars(register.json(), union.get(paths.indexOf(register.path())));
-            } else if (entry instanceof DocumentEntry.Element element && paths.contains(element.path())) {
-                JsonFields.addScalars(element.json(), union.get(paths.indexOf(element.path())));
+            if (entry instanceof DocumentEntry.Register register) {
+                JsonFields.addScalars(register.json(), register.path(), index, union);
+            } else if (entry instanceof DocumentEntry.Element element) {
+                JsonFields.addScalars(element.json(), element.path(), index, union);
+                needsRendering |= selectsPositionIn(element.path(), index);
+            } else if (entry instanceof DocumentEntry.Exclusion exclusion) {
+                needsRendering |= selectsPositionIn(exclusion.path(), index);
             }
-            needsRendering |= entry instanceof DocumentEntry.Share share && paths.contains(share.path());
-            times.add(sibling.content().expiryMillis());
+            needsRendering |=
+                    entry instanceof DocumentEntry.Share share && index.paths().contains(share.path());
         }
-        if (!needsRendering || times.size() > 1 + MAX_EXPIRY_TIMES) {
-            return !needsRendering;
+        List<ValueBytes> rendered = needsRendering ? source.renderedValues() : List.of();
+        if (rendered != null) {
+            rendered.forEach(value -> addToUnion(JsonFields.read(value, index), union));
         }
-        for (long timeMillis : times) {
-            for (Sibling rendered : source.renderedAt(timeMillis).siblings()) {
-                addToUnion(JsonFields.read(rendered.content().value(), paths), union);
-            }
-        }
-        return true;
+        return rendered != null;
+    }
+
+    private static boolean selectsPositionIn(List<String> array, IndexSpec index) {
+        return index.entersArrays()
+                && index.paths().stream()
+                        .anyMatch(path -> path.size() > array.size()
+                                && PointerWalk.leadsTo(array, path)
+                                && PointerWalk.positionOf(path.get(array.size())) >= 0);
     }
 
     /** Adds every combination of one scalar from each field. */
-    private static boolean addProduct(List<List<Scalar>> fields, Set<byte[]> terms) {
+    private static boolean addProduct(List<List<Scalar>> fields, Set<byte[]> terms, int maxTerms) {
         List<byte[]> prefixes = List.of(new byte[0]);
         for (int i = 0; i < fields.size() && !prefixes.isEmpty(); i++) {
             if (fields.get(i).size() > MAX_ELEMENTS) {
@@ -165,7 +200,7 @@ public record Terms(NavigableSet<byte[]> encoded, long expiryMillis) {
             }
             Set<byte[]> scalars = newSet();
             for (Scalar scalar : i == 0 ? fields.get(i) : orNull(fields.get(i))) {
-                if (scalars.add(scalar.truncated()) && scalars.size() * prefixes.size() > MAX_TERMS) {
+                if (scalars.add(scalar.truncated()) && scalars.size() * prefixes.size() > maxTerms) {
                     return false;
                 }
             }
@@ -176,7 +211,7 @@ public record Terms(NavigableSet<byte[]> encoded, long expiryMillis) {
             prefixes = longer;
         }
         terms.addAll(prefixes);
-        return terms.size() <= MAX_TERMS;
+        return terms.size() <= maxTerms;
     }
 
     static byte[] concat(byte[] first, byte[] second) {

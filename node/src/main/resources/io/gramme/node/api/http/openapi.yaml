@@ -1561,9 +1561,9 @@ paths:
       operationId: createIndex
       summary: Creates an index, which the nodes then build in the background.
       description: |
-        Returns 200 if the index already has these fields, and 409 `conflict` if it has others or a limit is reached. The
-        response is sent once every node that responds has the definition. Below feature level 5, the request fails with
-        409 `older-members`.
+        Returns 200 if the index already has this definition, and 409 `conflict` if it has another or a limit is reached.
+        The response is sent once every node that responds has the definition. Below feature level 5, or 6 with
+        `ignoreCase`, the request fails with 409 `older-members`.
       requestBody:
         required: true
         content:
@@ -1572,7 +1572,8 @@ paths:
               type: object
               required: [fields]
               properties:
-                fields: {type: array, minItems: 1, maxItems: 3, items: {type: string}, description: "JSON Pointers through objects, such as `/address/city`."}
+                fields: {type: array, minItems: 1, maxItems: 3, items: {type: string}, description: "JSON Pointers, such as `/address/city`. At an array, a number selects a position, and a name applies to each object."}
+                ignoreCase: {type: boolean, description: "Folds the letter case of all strings in terms and conditions."}
       responses:
         "200": {$ref: "#/components/responses/IndexStatus"}
         "201": {$ref: "#/components/responses/IndexStatus"}
@@ -1588,6 +1589,7 @@ paths:
         - {path: /v1/indexes/users/by-city, body: '{"fields":["/city"]}', status: 201, type: application/json}
         - {path: /v1/indexes/users/by-city, body: '{"fields":["/city"]}', status: 200}
         - {path: /v1/indexes/users/by-age, body: '{"fields":["/age"]}', status: 201}
+        - {path: /v1/indexes/users/by-mail, body: '{"fields":["/contacts/mail"],"ignoreCase":true}', status: 201, contains: '"ignoreCase":true'}
         - {path: /v1/indexes/users/by-city, body: '{"fields":["/town"]}', status: 409, problem: conflict}
         - {path: /v1/indexes/users/by-name, body: '{"fields":["name"]}', status: 400, problem: invalid-parameter}
         - {path: /v1/indexes/users/by-name, repeat: 20000, status: 413, problem: value-too-large}
@@ -1677,7 +1679,8 @@ paths:
         after percent-encoding. Without them, every indexed key matches.
 
         The find continues as long as the page has `next`, which you pass as `cursor` to any node. Such a page may be short
-        or even empty, because it also ends at about 1 MiB or after half the timeout.
+        or even empty, because it also ends at about 1 MiB or after half the timeout. To count the matches, add up the
+        rows of all pages, with `values=false` and `limit=1000`.
 
         A read of R owners confirms every row. Unless R owners of every partition have built the index and respond, the
         request fails; it never returns a partial page.
@@ -2447,7 +2450,7 @@ paths:
       summary: Raises the feature level to the highest that all nodes support. Nodes on older releases can then no longer take part.
       responses: {"200": {description: "Same as GET. Returned once the new level is decided, or if it was already in effect."}, "401": {$ref: "#/components/responses/Unauthorized"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "504": {$ref: "#/components/responses/Problem"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-elsewhere: {statuses: ["409"], test: LevelSimTest}
-      x-examples: [{path: /v1/admin/upgrade, status: 200, contains: '"level":5'}]
+      x-examples: [{path: /v1/admin/upgrade, status: 200, contains: '"level":6'}]
   /v1/admin/regions:
     parameters: [{$ref: "#/components/parameters/node"}]
     get:
@@ -2940,7 +2943,10 @@ components:
         bucketBase64: {type: string}
         name: {type: string}
         fields: {type: array, items: {type: string}}
+        ignoreCase: {type: boolean}
+        entersArrays: {type: boolean, description: "False for an index that was created below feature level 6, in which a field inside an array matches nothing."}
         state: {type: string, enum: [building, ready], description: "`ready` while every partition has R owners that respond and have built the index."}
+        overflow: {type: boolean, description: "Whether more than 16 keys cannot be indexed, so that finds fail with `index-overflow`."}
         readyPartitions: {type: integer}
         partitions: {type: integer}
         pendingNodes: {type: array, items: {type: string}, description: The nodes that are still building or did not respond.}
@@ -3060,7 +3066,7 @@ components:
         homeUnreachable: {type: boolean, description: "Present if the node is cut off from the home region, so that an agent must use another node."}
         requiredLocation: {type: string, description: "The location that an admin has set. Agents of other locations stay idle, and their reports are ignored."}
         buckets: {type: array, items: {type: object, required: [settings], properties: {bucket: {type: string}, bucketBase64: {type: string}, settings: {type: object}}}}
-        indexes: {type: array, items: {type: object, required: [name, fields], properties: {bucket: {type: string}, bucketBase64: {type: string}, name: {type: string}, fields: {type: array, items: {type: string}}}}}
+        indexes: {type: array, items: {type: object, required: [name, fields], properties: {bucket: {type: string}, bucketBase64: {type: string}, name: {type: string}, fields: {type: array, items: {type: string}}, ignoreCase: {type: boolean}}}}
         tokens: {$ref: "#/components/schemas/BackupTokens"}
         regionLagMillis: {type: object, additionalProperties: {type: integer, format: int64}, description: "Each other region's lag towards the home region, if it is known."}
         backup: {$ref: "#/components/schemas/BackupStatus"}

@@ -132,7 +132,9 @@ class FindSurfaceTest {
         finds.create("v", "/v");
 
         assertThat(detail(409, "index-overflow", target("v", "eq=[7]"))).contains("large0", "large16");
+        assertThat(client.expect(200, "GET /v1/indexes/b/v").text()).contains("\"overflow\":true");
         client.expect(204, "DELETE /v1/kv/b/large0?force=true&w=3");
+        assertThat(client.expect(200, "GET /v1/indexes/b/v").text()).contains("\"overflow\":false");
         assertThat(finds.keys("v", "eq=[7]")).hasSize(16);
     }
 

@@ -38,7 +38,8 @@ class IndexRouteTest {
                 () -> cluster.data(1).get("/v1/indexes/users").json().at("/indexes/0"),
                 json -> json.path("pendingNodes").isEmpty());
         assertThat(status.toString().replace('"', '\''))
-                .isEqualTo("{'bucket':'users','name':'by-city','fields':['/city'],'state':'ready',"
+                .isEqualTo("{'bucket':'users','name':'by-city','fields':['/city'],'ignoreCase':false,"
+                        + "'entersArrays':true,'state':'ready','overflow':false,"
                         + "'readyPartitions':16,'partitions':16,'pendingNodes':[]}");
 
         cluster.nodes().kill(2);
@@ -70,7 +71,9 @@ class IndexRouteTest {
                         "b/i {\"fields\":[1]}",
                         "an array of strings",
                         "b/i {\"fields\":[\"/a\"],\"unique\":true}",
-                        "one member",
+                        "the member fields",
+                        "b/i {\"fields\":[\"/a\"],\"ignoreCase\":\"yes\"}",
+                        "true or false",
                         "b/i {\"fields\":[]}",
                         "1 to 3 fields",
                         "b/i {\"fields\":[\"city\"]}",

@@ -62,6 +62,19 @@ class TooLargeToIndexTest {
     }
 
     @Test
+    void refusesAPutWhoseSiblingsTogetherExceedTheLimits() {
+        createIndex();
+        client.expect(204, "PUT /v1/kv/b/k?w=3 " + tags(1_024));
+        client.expect(204, "PUT /v1/kv/b/k?w=3 {\"tags\":7}");
+        String oneMore = "PUT /v1/kv/b/k?w=3 {\"tags\":\"new\"}";
+        assertThat(client.expectRejected(413, PROBLEM, oneMore).text())
+                .contains("3 siblings", "the index by-tag", "write with the context");
+
+        String context = client.send("GET /v1/kv/b/k?r=3").header("Gramme-Context");
+        client.expect(204, oneMore, "Gramme-Context", String.valueOf(context));
+    }
+
+    @Test
     void refusesOnlyTheChangesThatMakeADocumentOverflow() {
         client.expect(201, "PUT /v1/buckets/b {\"siblings\":\"merge\"}");
         client.expect(204, "PUT /v1/kv/b/old?w=3 " + tags(1_100));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.gramme.node.store.terms.IndexSpec;
+import io.gramme.node.store.terms.IndexSpec.Extractor;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -18,7 +19,7 @@ class IndexRulesTest {
     private final IndexRules rules = new IndexRules(entries -> {});
 
     private static SortedMap<IndexName, Definition> map(String name, long timestamp, String... fields) {
-        IndexSpec spec = fields.length == 0 ? null : new IndexSpec(BUCKET, List.of(fields));
+        IndexSpec spec = fields.length == 0 ? null : new IndexSpec(BUCKET, List.of(fields), Extractor.OBJECTS_ONLY);
         return new TreeMap<>(Map.of(new IndexName(BUCKET, name), new Definition(timestamp, spec)));
     }
 
@@ -32,6 +33,17 @@ class IndexRulesTest {
             byte[] truncated = Arrays.copyOf(golden, length);
             assertThatIllegalArgumentException().isThrownBy(() -> rules.decode(truncated));
         }
+    }
+
+    @Test
+    void theNewerExtractorsShareAByteWithTheNumberOfFields() {
+        Map.of(Extractor.STANDARD, "11", Extractor.IGNORE_CASE, "21").forEach((extractor, header) -> {
+            Definition definition = new Definition(7, new IndexSpec(BUCKET, List.of("/a"), extractor));
+            var entries = new TreeMap<>(Map.of(new IndexName(BUCKET, "i"), definition));
+            byte[] golden = HexFormat.of().parseHex("0101" + "0162016907" + header + "022f61");
+            assertThat(rules.encode(entries)).isEqualTo(golden);
+            assertThat(rules.decode(golden)).isEqualTo(entries);
+        });
     }
 
     @Test

@@ -33,11 +33,12 @@ import org.junit.jupiter.api.Test;
 
 /** A find proposes a key only through its replicas' terms, so these must cover every value that a read returns. */
 class TermCoverageTest {
-    private static final List<IndexSpec> SINGLES = Stream.of("/a", "/b", "/n", "/s", "/t", "/a/n", "/a/s")
+    private static final List<IndexSpec> SINGLES = Stream.of("/a", "/b", "/n", "/s", "/t", "/a/n", "/a/s", "/s/b")
             .map(TermCoverageTest::index)
             .toList();
     private static final List<IndexSpec> COMPOUNDS =
             List.of(index("/t", "/n"), index("/s", "/t", "/a/n"), index("/a", "/b"), index("/n", "/a", "/a/b"));
+    private static final List<IndexSpec> POSITIONS = List.of(index("/s/0"), index("/s/1"), index("/a/0/b"));
 
     private final DocumentReplica.SharedClock clock = new DocumentReplica.SharedClock();
     private final Random random = new Random(1);
@@ -86,7 +87,17 @@ class TermCoverageTest {
     }
 
     private String randomObject() {
-        List<String> values = List.of("1", "2", "'x'", "null", "[]", "['p','q']", "{}", "{'b':3}", "{'n':4,'s':['r']}");
+        List<String> values = List.of(
+                "1",
+                "2",
+                "'x'",
+                "null",
+                "[]",
+                "['p','q']",
+                "{}",
+                "{'b':3}",
+                "{'n':4,'s':['r']}",
+                "[{'b':5,'n':6},{'b':7}]");
         return Stream.of("a", "b", "n", "s", "t")
                 .filter(name -> random.nextInt(4) > 0)
                 .map(name -> "'" + name + "':" + values.get(random.nextInt(values.size())))
@@ -155,6 +166,7 @@ class TermCoverageTest {
                 KeyRecord merged = KeyRecord.merge(first, second);
                 assertDocumentCovered(SINGLES, merged, merged);
                 assertDocumentCovered(COMPOUNDS, merged, merged);
+                assertDocumentCovered(POSITIONS, merged, merged);
             });
         }
         assertThat(coveredTerms).isGreaterThan(2_000);
@@ -171,6 +183,16 @@ class TermCoverageTest {
         assertThat(loser.get()).isEqualTo("{'a':'X'}");
         assertThat(DocumentReplica.view(merged, 0)).isEqualTo("{'a':'Y'}");
         assertDocumentCovered(SINGLES, merged, loser.record(), winner.record());
+    }
+
+    @Test
+    void aPositionHasTheTermOfTheElementThatAPatchMovedThere() {
+        DocumentReplica replica = new DocumentReplica(0, clock).mergePatch("{'s':['p','q','r']}");
+        Patch removal = DocumentReplica.parse(Patch.Format.OPERATIONS, "{'remove':{'/s':['p']}}");
+        replica.apply(new Edit(removal, null, null, 0, DocumentReplica.MAX_BYTES));
+
+        assertThat(replica.get()).isEqualTo("{'s':['q','r']}");
+        assertDocumentCovered(POSITIONS, replica.record(), replica.record());
     }
 
     @Test

@@ -1,5 +1,8 @@
 package io.gramme.node.store.terms;
 
+import static io.gramme.node.store.terms.IndexSpec.Extractor.IGNORE_CASE;
+import static io.gramme.node.store.terms.IndexSpec.Extractor.OBJECTS_ONLY;
+import static io.gramme.node.store.terms.IndexSpec.Extractor.STANDARD;
 import static io.gramme.node.store.terms.ScalarModel.index;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,6 +13,7 @@ import io.gramme.ring.Key;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class IndexSpecTest {
@@ -17,9 +21,15 @@ class IndexSpecTest {
 
     @Test
     void theEncodingAndTheIdNeverChange() throws MalformedRecordException {
-        assertThat(HexFormat.of().formatHex(INDEX.encode())).isEqualTo("01016202022f61042f622f63");
-        assertThat(Long.toHexString(INDEX.id())).isEqualTo("dc9701cbae3615f3");
-        assertThat(IndexSpec.decode(INDEX.encode())).isEqualTo(INDEX);
+        for (IndexSpec.Extractor extractor : IndexSpec.Extractor.values()) {
+            IndexSpec index = new IndexSpec(INDEX.bucket(), INDEX.fields(), extractor);
+            String version = Map.of(OBJECTS_ONLY, "01", STANDARD, "02", IGNORE_CASE, "03")
+                    .get(extractor);
+            assertThat(HexFormat.of().formatHex(index.encode())).isEqualTo(version + "016202022f61042f622f63");
+            assertThat(IndexSpec.decode(index.encode())).isEqualTo(index);
+        }
+        assertThat(Long.toHexString(new IndexSpec(INDEX.bucket(), INDEX.fields(), OBJECTS_ONLY).id()))
+                .isEqualTo("dc9701cbae3615f3");
     }
 
     @Test

@@ -7,25 +7,28 @@ import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.gramme.node.store.causality.ValueBytes;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class JsonFieldsTest {
     private static final IndexSpec NESTED = ScalarModel.index("/a", "/a/b", "/b/a/b");
+    private static final IndexSpec POSITIONS = ScalarModel.index("/a/0/b", "/a/b", "/a/1/0");
 
     /** Reads the field /a from the middle of an array, as a decoded record holds it. */
     private static List<Scalar> read(byte[] value) {
         byte[] padded = new byte[value.length + 10];
         System.arraycopy(value, 0, padded, 7, value.length);
-        return JsonFields.read(ValueBytes.of(padded, 7, value.length), List.of(List.of("a")))
+        return JsonFields.read(ValueBytes.of(padded, 7, value.length), ScalarModel.index("/a"))
                 .get(0);
     }
 
@@ -45,37 +48,50 @@ class JsonFieldsTest {
                 .collect(Collectors.joining(",", kind == 2 ? "[" : "{", kind == 2 ? "]" : "}"));
     }
 
-    private static List<String> scalarsAt(JsonNode root, String pointer) {
-        JsonNode field = root.at(pointer);
-        List<JsonNode> nodes = new ArrayList<>(List.of(field));
-        if (field.isArray()) {
-            field.forEach(nodes::add);
+    private static Stream<JsonNode> valuesAt(JsonNode node, JsonPointer pointer, boolean entersArrays) {
+        if (pointer.matches()) {
+            return node.isArray() ? node.valueStream() : Stream.of(node);
+        } else if (!node.isArray()) {
+            return valuesAt(node.path(pointer.getMatchingProperty()), pointer.tail(), entersArrays);
+        } else if (!entersArrays) {
+            return Stream.empty();
         }
-        return nodes.stream()
-                .filter(JsonNode::isValueNode)
-                .map(JsonNode::toString)
-                .toList();
+        return pointer.mayMatchElement()
+                ? valuesAt(node.path(pointer.getMatchingIndex()), pointer.tail(), true)
+                : node.valueStream().filter(JsonNode::isObject).flatMap(item -> valuesAt(item, pointer, true));
     }
 
-    @Test
-    void readsTheSameScalarsAsATree() throws IOException {
+    @ParameterizedTest
+    @EnumSource(names = {"OBJECTS_ONLY", "STANDARD"})
+    void readsTheSameScalarsAsATree(IndexSpec.Extractor extractor) throws IOException {
         Random random = new Random(1);
         ObjectMapper mapper = new ObjectMapper();
-        for (int i = 0; i < 3_000; i++) {
+        for (int i = 0; i < 6_000; i++) {
             String json = randomJson(random, 0);
-            List<List<Scalar>> fields = JsonFields.read(ValueBytes.of(json), NESTED.paths());
+            IndexSpec index = new IndexSpec(NESTED.bucket(), (i % 2 == 0 ? NESTED : POSITIONS).fields(), extractor);
+            List<List<Scalar>> fields = JsonFields.read(ValueBytes.of(json), index);
             for (int field = 0; field < fields.size(); field++) {
+                JsonPointer pointer = JsonPointer.compile(index.fields().get(field));
                 assertThat(fields.get(field).stream().map(ScalarModel::json).toList())
-                        .as(json)
-                        .isEqualTo(
-                                scalarsAt(mapper.readTree(json), NESTED.fields().get(field)));
+                        .as("%s in %s", pointer, json)
+                        .isEqualTo(valuesAt(mapper.readTree(json), pointer, index.entersArrays())
+                                .filter(JsonNode::isValueNode)
+                                .map(JsonNode::toString)
+                                .toList());
             }
         }
     }
 
     @Test
+    void aNumberIsAPositionInAnArrayAndANameInAnObject() {
+        ValueBytes json = ValueBytes.of("[{\"0\":1,\"01\":2},{\"0\":3,\"01\":4}]");
+        assertThat(JsonFields.read(json, ScalarModel.index("/1/0", "/01", "/0")))
+                .containsExactly(List.of(number("3")), List.of(number("2"), number("4")), List.of());
+    }
+
+    @Test
     void invalidJsonHasNoFields() {
-        assertThat(List.of("", " ", "1", "[{'a':1}]", "{'a':1", "{'a':[1", "{'a':1}}", "{'a':1} 2", "{'a':1,'b':01}"))
+        assertThat(List.of("", " ", "1", "[{'a':1}", "{'a':1", "{'a':[1", "{'a':1}}", "{'a':1} 2", "{'a':1,'b':01}"))
                 .allSatisfy(json -> assertThat(read(json)).isEmpty());
     }
 

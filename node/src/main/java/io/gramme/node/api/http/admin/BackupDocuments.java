@@ -163,6 +163,9 @@ public final class BackupDocuments {
             ObjectNode index = indexes.addObject();
             Json.putBytes(index, "bucket", spec.bucket());
             spec.fields().forEach(index.put("name", name).putArray("fields")::add);
+            if (spec.ignoresCase()) {
+                index.put("ignoreCase", true);
+            }
         });
         json.putObject("tokens").put("encoded", Base64.getEncoder().encodeToString(sources.tokens.export()));
         ObjectNode lags = json.putObject("regionLagMillis");

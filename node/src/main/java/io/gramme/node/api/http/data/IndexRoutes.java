@@ -18,11 +18,13 @@ import io.gramme.node.cluster.indexes.ShardIndexes.EditResult;
 import io.gramme.node.replication.find.Finds;
 import io.gramme.node.replication.find.IndexStatus;
 import io.gramme.node.store.terms.IndexSpec;
+import io.gramme.node.store.terms.IndexSpec.Extractor;
 import io.gramme.ring.Ring;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -36,8 +38,11 @@ public final class IndexRoutes {
     /** How long a status waits for an owner before it lists that owner as pending. */
     private static final int STATUS_MILLIS = 1_000;
 
-    private static final String COUNTER_WARNING = "in a merge bucket, a find by a counter can miss a row until the"
-            + " replicas have converged, because no replica may hold the sum yet";
+    private static final String COUNTER_WARNING =
+            "in a merge bucket, a find by a counter, or by a position in a patched"
+                    + " array, can miss a row until the replicas have converged, because no replica may hold that value yet";
+    private static final String OBJECTS_ONLY_WARNING = "this index was created below feature level 6, so a field inside"
+            + " an array matches nothing; to change that, drop the index and create it again at level 6";
     private static final String COMPOUND_WARNING = "in a merge bucket, a find by several fields can miss a row until"
             + " the replicas have converged, unless every patch sets all indexed fields together";
 
@@ -127,15 +132,16 @@ public final class IndexRoutes {
         }
         IndexSpec spec;
         try {
-            spec = new IndexSpec(index.bucket(), fieldsOf(json));
+            spec = parseDefinition(index.bucket(), json);
         } catch (IllegalArgumentException e) {
             exchange.problem(Problem.invalidParameter(String.valueOf(e.getMessage())));
             return;
         }
         indexes.create(index.name(), spec, exchange.withErrorResponse(result -> {
             if (result instanceof ShardIndexes.Saved saved) {
-                status(index.name(), spec, saved.pending(), exchange.withErrorResponse(status -> {
-                    addWarnings(status.putArray("warnings"), spec, saved.pending());
+                IndexSpec defined = Objects.requireNonNull(saved.spec());
+                status(index.name(), defined, saved.pending(), exchange.withErrorResponse(status -> {
+                    addWarnings(status.putArray("warnings"), defined, saved.pending());
                     exchange.json(saved.changed() ? 201 : 200, status);
                 }));
             } else {
@@ -144,20 +150,26 @@ public final class IndexRoutes {
         }));
     }
 
-    private static List<String> fieldsOf(JsonNode json) {
+    private static IndexSpec parseDefinition(byte[] bucket, JsonNode json) {
         List<String> fields = new ArrayList<>();
         json.path("fields").forEach(field -> fields.add(field.textValue()));
-        if (json.size() != 1 || !json.path("fields").isArray() || fields.contains(null)) {
-            throw new IllegalArgumentException(
-                    "the body must have one member, fields, with an array of strings, as in {\"fields\":[\"/city\"]}");
+        JsonNode ignoreCase = json.path("ignoreCase");
+        if (json.size() != (ignoreCase.isBoolean() ? 2 : 1)
+                || !json.path("fields").isArray()
+                || fields.contains(null)) {
+            throw new IllegalArgumentException("the body must have the member fields, with an array of strings, and may"
+                    + " have ignoreCase, with true or false, as in {\"fields\":[\"/city\"],\"ignoreCase\":true}");
         }
-        return fields;
+        return new IndexSpec(bucket, fields, ignoreCase.booleanValue() ? Extractor.IGNORE_CASE : Extractor.STANDARD);
     }
 
     private void addWarnings(ArrayNode warnings, IndexSpec spec, List<String> withoutDefinition) {
         if (!withoutDefinition.isEmpty()) {
             warnings.add("not yet applied on " + String.join(", ", withoutDefinition)
                     + " (unreachable); finds through such a node fail until it reconnects and has built the index");
+        }
+        if (!spec.entersArrays() && spec.fields().stream().anyMatch(field -> field.lastIndexOf('/') > 0)) {
+            warnings.add(OBJECTS_ONLY_WARNING);
         }
         if (services.buckets().settings(spec.bucket()).siblings() == BucketSettings.Siblings.MERGE) {
             warnings.add(COUNTER_WARNING);
@@ -197,7 +209,10 @@ public final class IndexRoutes {
             Json.putBytes(json, "bucket", spec.bucket());
             json.put("name", name);
             spec.fields().forEach(json.putArray("fields")::add);
-            json.put("state", status.isReady() ? "ready" : "building")
+            json.put("ignoreCase", spec.ignoresCase())
+                    .put("entersArrays", spec.entersArrays())
+                    .put("state", status.isReady() ? "ready" : "building")
+                    .put("overflow", status.hasOverflowed())
                     .put("readyPartitions", status.readyPartitions())
                     .put("partitions", status.partitions());
             Set<String> pending = new TreeSet<>(withoutDefinition);
@@ -213,6 +228,6 @@ public final class IndexRoutes {
         return status != null
                 ? status
                 : new IndexStatus(
-                        0, ring == null ? 1 : ring.shape().partitions().count(), List.of());
+                        0, ring == null ? 1 : ring.shape().partitions().count(), List.of(), false);
     }
 }

@@ -97,7 +97,7 @@ final class VersionAssigner {
             refusal = refused(Reason.CONTEXT_REQUIRED, WriteConditions.CONTEXT_TO_OVERWRITE, 0);
         }
         if (refusal == null) {
-            refusal = IndexLimits.checkValue(shard.indexesOf(request.key()), request, route);
+            refusal = IndexLimits.checkPut(shard.indexesOf(request.key()), request, local, write, route);
         }
         if (refusal != null) {
             boolean forgotten = WriteConditions.mayHaveForgottenId(local, clientContext, wallMillis);
