@@ -222,7 +222,10 @@ interface SlowDocument {
 interface IndexDocument {
   name: string;
   fields: string[];
+  ignoreCase?: boolean;
+  entersArrays?: boolean;
   state: "building" | "ready";
+  overflow?: boolean;
   readyPartitions: number;
   partitions: number;
   pendingNodes: string[];

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import {test} from "node:test";
 import {findParameters, queryString} from "./ui/address.js";
-import {parseFindPage} from "./ui/rows.js";
+import {parseFindPage, unmatchedFields} from "./ui/rows.js";
 
 /** The parameters as a node decodes them. @param {Record<string, string>} fields */
 const sent = (fields) => Object.fromEntries(new URLSearchParams(queryString(findParameters(fields))));
@@ -33,9 +33,22 @@ test("terms and values keep their digits, whatever their members are called", ()
   assert.deepEqual(
     rows.map(({key, sort, term, siblings, values}) => [key, sort, term, siblings, values[0].text]),
     [
-      ["term", "", '"\\"term\\":],",9007199254740993', 1, '{"term":1.0}'],
-      ["%FF", "a%2Fb", "null,1.50", 2, "x"],
+      ["term", "", ['"\\"term\\":],"', "9007199254740993"], 1, '{"term":1.0}'],
+      ["%FF", "a%2Fb", ["null", "1.50"], 2, "x"],
     ],
   );
   assert.equal(next, "C");
+});
+
+test("a field that is null at both ends of the index gets a warning", async () => {
+  /** @param {unknown[][]} last @param {unknown[][]} [first] */
+  const check = (last, first) =>
+    unmatchedFields(["/a", "/b"], async (reverse) => ({
+      rows: ((reverse ? last : first) ?? []).map((term) => ({term})),
+      next: first && "C",
+    }));
+  assert.equal(await check([]), "No value has the field /a.");
+  assert.equal(await check([], []), "");
+  assert.equal(await check([[1, null]], [[0, null]]), "Every sampled row has no value or null in /b.");
+  assert.equal(await check([["open", null]], [["closed", 7]]), "");
 });

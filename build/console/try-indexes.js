@@ -39,6 +39,8 @@ async function testFinding({page, waitForText, press}) {
   await press("Find");
   await rows.first().getByText("t119").waitFor();
   await waitForText("100 rows so far.");
+  await press("Count");
+  await waitForText("110 rows in total.");
   await press("More");
   await waitForText("110 rows.");
   assert.equal(await rows.last().textContent(), "t10");
@@ -63,6 +65,21 @@ async function testDropping({page, cluster, waitForText, press}) {
   assert.equal((await cluster.request("/v1/find/tickets/by-status")).status, 404);
 }
 
+/** @param {Driver} driver */
+async function testWarning({page, open, waitForText, press}) {
+  await open("indexes/tickets");
+  await page.getByLabel("Name").fill("typo");
+  await page.getByLabel("First field").fill("/status");
+  await page.getByLabel("Second field").fill("/Rank");
+  await page.getByLabel("Ignore letter case").check();
+  await press("Create");
+  await waitForText(/^Every sampled row has no value or null in \/Rank/u);
+  await page.getByRole("link", {name: "typo"}).press("Enter");
+  await page.getByLabel("/status equals").fill(MARKUP.toUpperCase());
+  await press("Find");
+  await waitForText("1 row.");
+}
+
 /**
  * @param {Driver} driver
  * @returns {[string, () => Promise<void>][]}
@@ -71,4 +88,5 @@ export const indexSteps = (driver) => [
   ["an index is created with the keyboard, with its limits and warnings", () => testCreating(driver)],
   ["a find is paged, and a row opens its key", () => testFinding(driver)],
   ["an index is dropped", () => testDropping(driver)],
+  ["an index ignores letter case, and a field that matches nothing gets a warning", () => testWarning(driver)],
 ];

@@ -22,7 +22,7 @@ import {
   selectField,
   table,
 } from "./parts.js";
-import {parseFindPage} from "./rows.js";
+import {parseFindPage, unmatchedFields} from "./rows.js";
 import {hasPermission} from "./state.js";
 import {formatCount, percentEncode, renderName} from "./text.js";
 import {previewList} from "./value.js";
@@ -35,14 +35,44 @@ const indexesByBucket = new Map();
 let currentFind = {statusKey: "", rows: [], cursor: ""};
 let findCount = 0;
 
+/** The result of sampling each definition. One without a warning is not sampled again. @type {Map<string, string>} */
+const warningsByIndex = new Map();
+
+/** @param {string} bucket @param {IndexDocument} index */
+const definitionKey = (bucket, {name, fields}) => JSON.stringify([bucket, name, fields]);
+
+/** @param {string} bucket @param {IndexDocument} index */
+async function checkFields(bucket, index) {
+  const key = definitionKey(bucket, index);
+  if (index.state === "ready" && !index.overflow && warningsByIndex.get(key) !== "") {
+    const sample = (/** @type {boolean} */ reverse) =>
+      fetchJson(`v1/find/${bucket}/${index.name}?values=false&reverse=${reverse}`);
+    warningsByIndex.set(key, await unmatchedFields(index.fields, sample));
+  }
+}
+
 /** @param {string} bucket */
 async function loadIndexes(bucket) {
-  indexesByBucket.set(bucket, (await fetchJson(`v1/indexes/${bucket}`)).indexes);
+  /** @type {{indexes: IndexDocument[]}} */
+  const {indexes} = await fetchJson(`v1/indexes/${bucket}`);
+  indexesByBucket.set(bucket, indexes);
+  await Promise.allSettled(indexes.map((index) => checkFields(bucket, index)));
+}
+
+/** @param {string} bucket @param {IndexDocument} index */
+function indexWarnings(bucket, index) {
+  const unmatched = warningsByIndex.get(definitionKey(bucket, index));
+  const skipsArrays = !index.entersArrays && index.fields.some((pointer) => pointer.lastIndexOf("/") > 0);
+  return [
+    index.overflow && "Too many keys cannot be indexed. Finds fail, and name those keys.",
+    unmatched && `${unmatched} Check the spelling and letter case.`,
+    skipsArrays && "A field inside an array matches nothing, until you create this index again at feature level 6.",
+  ].map((text) => text && h("div", null, h("b", null, "Warning: "), looseText(text)));
 }
 
 /** @param {string} bucket @param {Record<string, string>} fields @param {HTMLFormElement} element */
-async function create(bucket, {name, field1, field2, field3}, element) {
-  const body = {fields: [field1, field2, field3].filter(Boolean)};
+async function create(bucket, {name, field1, field2, field3, ignoreCase}, element) {
+  const body = {fields: [field1, field2, field3].filter(Boolean), ignoreCase: ignoreCase ? true : undefined};
   const {warnings = []} = await fetchJson(`v1/indexes/${bucket}/${percentEncode(name)}`, {method: "PUT", body});
   element.reset();
   await loadIndexes(bucket);
@@ -58,10 +88,12 @@ async function drop(bucket, name) {
 }
 
 /** @param {string} bucket @param {IndexDocument} index */
-function indexRow(bucket, {name, fields, state, readyPartitions, partitions, pendingNodes}) {
+function indexRow(bucket, index) {
+  const {name, fields, ignoreCase, readyPartitions, partitions, pendingNodes} = index;
+  const state = index.overflow ? "overflow" : index.state;
   const cells = [
     link(`#/indexes/${bucket}/${name}`, name),
-    looseText(fields.join(", ")),
+    [looseText(fields.join(", ")), ignoreCase && quiet(" (ignoring case)"), indexWarnings(bucket, index)],
     h("span", {class: `state ${state === "ready" ? "good" : "warning"}`}, state),
     [`${readyPartitions} of ${partitions}`, pendingNodes.length > 0 && quiet(`; pending: ${pendingNodes.join(", ")}`)],
     hasPermission("admin", bucket) && confirmButton("Drop", `Drop ${name}?`, "index", () => drop(bucket, name)),
@@ -84,8 +116,11 @@ const createForm = (bucket) =>
       field("Second field", {name: "field2"}, "optional"),
       field("Third field", {name: "field3"}, "optional"),
     ),
+    h("label", {class: "check"}, h("input", {type: "checkbox", name: "ignoreCase"}), "Ignore letter case"),
     note("A find needs every partition, and adding nodes barely raises its throughput."),
-    note("In a merge bucket, an index of a counter or of several fields can miss a row until the replicas converge."),
+    note(
+      "In a merge bucket, an index of a counter, a position or several fields can miss a row until replicas converge.",
+    ),
     buttonRow(h("button", {class: "main"}, "Create")),
   );
 
@@ -99,12 +134,30 @@ async function loadRows(find, path, condition) {
   return `${formatCount(find.rows.length, "row")}${next && " so far"}.`;
 }
 
+/** Stops when another find begins. @param {Find} find @param {string} path @param {Record<string, string>} condition */
+async function countRows(find, path, condition) {
+  let total = find.rows.length;
+  for (let {cursor} = find; cursor && find === currentFind;) {
+    const query = queryString({...findParameters(condition), values: "false", limit: "1000", cursor});
+    const page = await fetchJson(`v1/find/${path}${query}`, {timeoutMillis: LONG_TIMEOUT_MILLIS});
+    total += page.rows.length;
+    cursor = page.next;
+  }
+  return `${formatCount(total, "row")} in total.`;
+}
+
+/** Only strings and very long numbers wrap. @param {string} json @param {number} i */
+const termPart = (json, i) => [
+  i > 0 && ", ",
+  /^[^"]{1,40}$/u.test(json) ? h("span", {class: "scalar"}, json) : looseText(json),
+];
+
 /** @param {string} bucket @param {Find["rows"][number]} row @param {number} i */
 const foundRow = (bucket, {key, sort, term, siblings, values}, i) => ({
   key: String(i),
   cells: [
     link(hashOf({bucket, key, sort}), renderName(key), sort && [" / ", renderName(sort)]),
-    looseText(term),
+    term.map(termPart),
     [siblings > 1 && h("b", null, `${siblings} siblings`), previewList(values)],
   ],
 });
@@ -140,7 +193,11 @@ function findSection(bucket, {name, fields, state}, encoded) {
     ),
     rows.length > 0 && table("Rows", ["Key", "Term", "Value"], rows),
     actionStatus(currentFind.statusKey),
-    currentFind.cursor && buttonRow(actionButton("More", currentFind.statusKey, loadMore)),
+    currentFind.cursor &&
+      buttonRow(
+        actionButton("More", currentFind.statusKey, loadMore),
+        actionButton("Count", currentFind.statusKey, () => countRows(currentFind, path, condition)),
+      ),
   );
 }
 

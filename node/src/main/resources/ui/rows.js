@@ -19,7 +19,7 @@ const MAX_CHARACTERS = 160;
  * @property {Preview[]} values of the first siblings
  */
 
-/** A row of a find, with the JSON of its term. @typedef {Omit<Row, "id" | "at" | "reason"> & {term: string}} FoundRow */
+/** A row of a find, with its term as JSON scalars. @typedef {Omit<Row, "id" | "at" | "reason"> & {term: string[]}} FoundRow */
 
 /**
  * @typedef {object} FeedLog
@@ -79,11 +79,28 @@ export function parseFindPage(page) {
   const found = previewsOfItems(rows, page).map((values, i) => ({
     key: encodedNameOf(rows[i], "key"),
     sort: encodedNameOf(rows[i], "sort"),
-    term: truncate(terms[i].slice(1, -1)),
+    term: Array.from(terms[i].matchAll(/"[^"\\]*(?:\\.[^"\\]*)*"|[^[\],]+/gsu), ([scalar]) => truncate(scalar)),
     siblings: rows[i].siblings.length,
     values,
   }));
   return {rows: found, next};
+}
+
+/**
+ * Explains the fields of an index that match nothing, or returns an empty string.
+ * @param {string[]} fields
+ * @param {(reverse: boolean) => Promise<{rows: {term: unknown[]}[], next?: string}>} sample reads one end of the index
+ */
+export async function unmatchedFields(fields, sample) {
+  const last = await sample(true);
+  const nullIn = (/** @type {typeof last.rows} */ rows) =>
+    fields.filter((_, i) => rows.every(({term}) => term[i] === null));
+  const rows = last.next && nullIn(last.rows).length > 0 ? [...last.rows, ...(await sample(false)).rows] : last.rows;
+  if (rows.length === 0) {
+    return last.next ? "" : `No value has the field ${fields[0]}.`;
+  }
+  const unmatched = nullIn(rows);
+  return unmatched.length > 0 ? `Every sampled row has no value or null in ${unmatched.join(" and ")}.` : "";
 }
 
 /**
