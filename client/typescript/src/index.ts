@@ -38,7 +38,7 @@ export type {
 } from "./options.js";
 export type {Count, Page, Pages} from "./pages.js";
 export type {Patch, Scalar} from "./patch.js";
-export type {FindOptions, Index, IndexStatus, Row} from "./secondary-index.js";
+export type {FindOptions, Index, IndexOptions, IndexStatus, Row} from "./secondary-index.js";
 export type {AddOptions, StrongBucket, StrongEntry, StrongOperations, StrongOptions, StrongWritten} from "./strong.js";
 export type {Updater} from "./update.js";
 export type {FollowOptions} from "./watch.js";

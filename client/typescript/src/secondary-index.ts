@@ -5,8 +5,8 @@ import type {Cluster} from "./cluster.js";
 import {keyOf, sortOf, storedInJson, toEntry, type KeyedEntry, type WireEntry} from "./entries.js";
 import {stringifyJson} from "./json.js";
 import type {Scope} from "./keyspace.js";
-import {checkCall, type CallOptions, type PageOptions} from "./options.js";
-import {paged, type Pages} from "./pages.js";
+import {checkCall, type CallOptions, type Fields, type PageOptions} from "./options.js";
+import {paged, type Pages, type Selection} from "./pages.js";
 import type {Scalar} from "./patch.js";
 import {jsonOf, request} from "./request.js";
 
@@ -14,13 +14,24 @@ import {jsonOf, request} from "./request.js";
 export interface IndexStatus {
   name: string;
   fields: string[];
+  ignoreCase?: boolean;
+  /** Not true for an index from below feature level 6, in which a field inside an array matches nothing. */
+  entersArrays?: boolean;
   state: "building" | "ready";
+  /** Whether so many keys cannot be indexed that finds fail. */
+  overflow?: boolean;
   readyPartitions: number;
   partitions: number;
   /** The nodes that are still building or did not respond. */
   pendingNodes: string[];
   /** After `create`, the cases in which a find in this bucket can miss a row. */
   warnings?: string[];
+}
+
+/** The options of a new index. */
+export interface IndexOptions extends CallOptions {
+  /** Ignores the letter case of strings in values and conditions. Needs feature level 6. */
+  ignoreCase?: boolean;
 }
 
 /** Selects rows: `equal` fixes the first fields, and `prefix`, `from` and `to` restrict the next one. */
@@ -45,6 +56,8 @@ export interface Row<T> extends KeyedEntry<T> {
 
 const READY_POLL_MS = 250;
 const checkFind = only("equal prefix from to reverse r pageSize cursor", CALL);
+const checkCount = only("equal prefix from to r", CALL);
+const checkCreate = only("ignoreCase", CALL);
 
 /** Reads or changes a definition, which takes effect on all nodes before the response. */
 export async function definition(
@@ -76,11 +89,13 @@ export class Index<T> {
   }
 
   /** Creates the index on one to three JSON Pointers, unless it exists. The nodes build it in the background. */
-  async create(fields: readonly string[], options: CallOptions = {}): Promise<IndexStatus> {
+  async create(fields: readonly string[], options: IndexOptions = {}): Promise<IndexStatus> {
+    checkCreate(options);
     if (!Array.isArray(fields) || fields.some((field) => typeof field !== "string")) {
       throw new TypeError('the fields of an index must be an array of JSON Pointers, such as ["/author"]');
     }
-    return this.#send("PUT", options, {fields});
+    const {ignoreCase, ...call} = options;
+    return this.#send("PUT", call, ignoreCase ? {fields, ignoreCase} : {fields});
   }
 
   /** Returns the definition and the progress of the build. */
@@ -103,15 +118,29 @@ export class Index<T> {
   /** Iterates over the matching rows, ordered by their terms. */
   find(options: FindOptions = {}): Pages<Row<T>> {
     checkFind(options);
-    const {equal, prefix, from, to, reverse, r} = options;
+    return paged(this.#scope.cluster, this.#selection(options), options, (row) =>
+      Object.assign(keyedEntry(this.#scope, row), {term: (row as {term: Scalar[]}).term}),
+    );
+  }
+
+  /** Counts the matching rows. The nodes read each of them, and the timeout applies to each page. */
+  async count(options: Omit<FindOptions, "reverse" | "pageSize" | "cursor"> = {}): Promise<number> {
+    checkCount(options);
+    const selection = this.#selection(options, {values: "false"});
+    let total = 0;
+    for await (const page of paged(this.#scope.cluster, selection, {...options, pageSize: 1000}, () => 0).pages()) {
+      total += page.items.length;
+    }
+    return total;
+  }
+
+  #selection({equal, prefix, from, to, reverse, r}: FindOptions, further: Fields = {}): Selection & {member: string} {
     if (equal !== undefined && (!Array.isArray(equal) || equal.includes(undefined))) {
       throw new TypeError("equal must be an array with a value for each of the first fields of the index");
     }
     const json = (value: unknown) => (value === undefined ? undefined : stringifyJson(value));
-    const fields = {eq: json(equal), prefix, from: json(from), to: json(to), reverse, r};
-    return paged(this.#scope.cluster, {path: `/v1/find/${this.#path}`, fields, member: "rows"}, options, (row) =>
-      Object.assign(keyedEntry(this.#scope, row), {term: (row as {term: Scalar[]}).term}),
-    );
+    const fields = {eq: json(equal), prefix, from: json(from), to: json(to), reverse, r, ...further};
+    return {path: `/v1/find/${this.#path}`, fields, member: "rows"};
   }
 
   async #send(method: string, options: CallOptions, json?: object): Promise<IndexStatus> {

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import json
 import math
 from collections.abc import Mapping
 from dataclasses import dataclass
 from time import monotonic
 from typing import Any, Generic
 
-from ._call import administer
+from ._call import Attempts, Call, administer
 from ._codecs import V
 from ._core import Core
 from ._effects import Op, Sleep
@@ -19,7 +20,7 @@ from ._keys import BucketOptions
 from ._modes import Asyncio, Blocking, Bound, M, operation
 from ._pages import Selection, listing
 from ._patch import Element
-from ._wire import Duration, escape, name_in, query, seconds
+from ._wire import Duration, call_timeout, escape, name_in, query, seconds
 
 
 class Row(Entry[V]):
@@ -38,11 +39,18 @@ class IndexStatus:
     ready_partitions: int
     partitions: int
     warnings: list[str]
+    ignore_case: bool = False
+    enters_arrays: bool = False
+    """False for an index from below feature level 6, in which a field inside an array matches nothing."""
+    overflow: bool = False
+    """Whether so many keys cannot be indexed that finds fail."""
 
 
 def _status(body: Mapping[str, Any]) -> IndexStatus:
     ready = body["state"] == "ready"
-    return IndexStatus(body["fields"], ready, body["readyPartitions"], body["partitions"], body.get("warnings", []))
+    flags = (body.get(name, False) for name in ("ignoreCase", "entersArrays", "overflow"))
+    progress = body["readyPartitions"], body["partitions"]
+    return IndexStatus(body["fields"], ready, *progress, body.get("warnings", []), *flags)
 
 
 class _Index(Bound[M], Generic[M, V]):
@@ -52,11 +60,12 @@ class _Index(Bound[M], Generic[M, V]):
         self._path = "/v1/indexes/" + self._scope
 
     @operation
-    def create(self, *fields: str, timeout: Duration | None = None) -> Op[IndexStatus]:
+    def create(self, *fields: str, ignore_case: bool = False, timeout: Duration | None = None) -> Op[IndexStatus]:
         """Creates the index on these JSON Pointers, unless it exists. The nodes build it in the background."""
         if not fields or not all(isinstance(field, str) for field in fields):
             raise TypeError(f'pass JSON Pointers as separate arguments, as in create("/city", "/age"), not {fields!r}')
-        return _status((yield from administer(self._core, "PUT", self._path, dump_json({"fields": fields}), timeout)))
+        body = dump_json({"fields": fields, "ignoreCase": True} if ignore_case else {"fields": fields})
+        return _status((yield from administer(self._core, "PUT", self._path, body, timeout)))
 
     @operation
     def status(self, *, timeout: Duration | None = None) -> Op[IndexStatus]:
@@ -98,12 +107,34 @@ class _Index(Bound[M], Generic[M, V]):
 
         `prefix`, `start` and the exclusive `stop` restrict the next field.
         """
+        target = self._target(equal, prefix, start, stop) + query({"reverse": reverse, "encoding": "base64"})
+        return Selection(target, "rows", self._row, cursor, limit, page_size, timeout)
+
+    @operation
+    def count(
+        self,
+        *equal: Element,
+        prefix: str | None = None,
+        start: Element = None,
+        stop: Element = None,
+        timeout: Duration | None = None,
+    ) -> Op[int]:
+        """Counts the rows that `find` would yield. The nodes read each of them, and `timeout` applies to each page."""
+        target = self._target(equal, prefix, start, stop) + "values=false&limit=1000&"
+        total, cursor = 0, None
+        while True:
+            call = Call("GET", target + query({"cursor": cursor}))
+            page = json.loads((yield from call.run(Attempts(self._core, timeout=call_timeout(timeout)))).body)
+            total, cursor = total + len(page["rows"]), page.get("next")
+            if not cursor:
+                return total
+
+    def _target(self, equal: tuple[Element, ...], prefix: str | None, start: Element, stop: Element) -> str:
         terms = {"eq": equal or None, "from": start, "to": stop}
         selection = query({name: dump_json(term) for name, term in terms.items() if term is not None})
         # An empty prefix selects all strings, so it differs from none.
         selection += "prefix=&" if prefix == "" else query({"prefix": prefix})
-        selection += query({"reverse": reverse, "r": self._options.r, "encoding": "base64"})
-        return Selection(f"/v1/find/{self._scope}?{selection}", "rows", self._row, cursor, limit, page_size, timeout)
+        return f"/v1/find/{self._scope}?{selection}" + query({"r": self._options.r})
 
     def _row(self, member: Mapping[str, Any]) -> Row[V]:
         row = Row(name_in(member, "key") or "", name_in(member, "sort"), self._options.codec, self._options.resolve)

@@ -91,11 +91,44 @@ public final class AsyncIndex<K, V> {
                 });
     }
 
+    /** See {@link Index#count}. Cancel the future to stop early. */
+    public CompletableFuture<Long> count(Match match) {
+        CompletableFuture<Long> total = new CompletableFuture<>();
+        count(requireMatch(match).forCounting(), 0, total);
+        return total;
+    }
+
+    private void count(Match match, long earlierRows, CompletableFuture<Long> total) {
+        send("find", call("GET", Paths.FIND, match.queryString()), AsyncIndex::document)
+                .whenComplete((page, failure) -> {
+                    if (failure != null) {
+                        total.completeExceptionally(failure);
+                        return;
+                    }
+                    long rows = earlierRows + page.at("rows").items().size();
+                    String next = page.at("next").text("");
+                    if (next.isEmpty()) {
+                        total.complete(rows);
+                    } else if (!total.isDone()) {
+                        count(match.withCursor(next), rows, total);
+                    }
+                });
+    }
+
     /** See {@link Index#create}. */
     public CompletableFuture<IndexStatus> create(String... fields) {
+        return define(fields, "");
+    }
+
+    /** See {@link Index#createIgnoringCase}. */
+    public CompletableFuture<IndexStatus> createIgnoringCase(String... fields) {
+        return define(fields, ",\"ignoreCase\":true");
+    }
+
+    private CompletableFuture<IndexStatus> define(String[] fields, String furtherMembers) {
         String body = Arrays.stream(fields)
                 .map(JsonObject::literalOf)
-                .collect(Collectors.joining(",", "{\"fields\":[", "]}"));
+                .collect(Collectors.joining(",", "{\"fields\":[", "]" + furtherMembers + "}"));
         Call put = call("PUT", Paths.INDEXES, "");
         Map<String, String> headers = new HashMap<>(put.headers());
         headers.put("Content-Type", "application/json");

@@ -41,17 +41,34 @@ public final class Index<K, V> {
     }
 
     /**
+     * Counts all matching rows, whatever the match's limit. The nodes read each row, so this takes about as long as a
+     * {@link #stream} with {@link Match#keysOnly}.
+     */
+    public long count(Match match) {
+        return await(index -> index.count(match));
+    }
+
+    /**
      * Defines the index, unless it exists with the same fields, and returns without waiting for its build. Needs an
      * admin token if the cluster has access tokens.
      *
      * <p>In a bucket with {@code siblings=merge}, an index on a counter, or on fields that are patched separately, can
      * miss a row until the replicas converge. Adding nodes barely raises the throughput of finds.
      *
-     * @param fields one to three JSON Pointers, such as {@code /address/city}
-     * @throws ConflictException if the index exists with other fields
+     * @param fields one to three JSON Pointers, such as {@code /address/city}. At an array, a number selects a
+     *     position, and a name applies to each object
+     * @throws ConflictException if the index exists with another definition
      */
     public IndexStatus create(String... fields) {
         return await(index -> index.create(fields));
+    }
+
+    /**
+     * Like {@link #create}, for an index that ignores the letter case of strings in values and matches. The terms of its
+     * rows are case-folded. Needs feature level 6.
+     */
+    public IndexStatus createIgnoringCase(String... fields) {
+        return await(index -> index.createIgnoringCase(fields));
     }
 
     /** Returns the index's fields and the progress of its build. */

@@ -129,6 +129,10 @@ public final class Match {
                         + "; pass the string, finite number or boolean that the stored JSON contains");
     }
 
+    Match forCounting() {
+        return keysOnly().withLimit(MAX_LIMIT);
+    }
+
     boolean hasValues() {
         return !parameters.containsKey("values");
     }

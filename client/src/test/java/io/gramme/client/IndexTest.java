@@ -203,6 +203,27 @@ class IndexTest {
     }
 
     @Test
+    void createsAnIndexThatIgnoresCase() {
+        ScriptedCluster cluster = blocking(
+                ok("{\"ignoreCase\":true,\"entersArrays\":true,\"overflow\":false}"), ok("{\"overflow\":true}"));
+        Index<String, String> index = cluster.bucket.index("i");
+        assertThat(index.createIgnoringCase("/a"))
+                .matches(status -> status.ignoresCase() && status.entersArrays() && !status.hasOverflowed());
+        assertThat(cluster.request(0).body()).asString().isEqualTo("{\"fields\":[\"/a\"],\"ignoreCase\":true}");
+        assertThat(index.status())
+                .matches(status -> !status.ignoresCase() && !status.entersArrays() && status.hasOverflowed());
+    }
+
+    @Test
+    void countsTheRowsOfAllPagesOrFails() {
+        ScriptedCluster cluster = blocking(page("1", "a", "b"), page("2"), page("", "c"), page("1", "a"), UNKNOWN);
+        Index<String, String> index = cluster.bucket.index("i");
+        assertThat(index.count(Match.all().withLimit(1))).isEqualTo(3);
+        assertThat(cluster.requests()).endsWith("GET /v1/find/chat/i?cursor=2&limit=1000&values=false");
+        assertThatThrownBy(() -> index.count(Match.all())).isInstanceOf(InvalidRequestException.class);
+    }
+
+    @Test
     void aDropWhoseResponseWasLostSucceeds() {
         ScriptedCluster cluster = new ScriptedCluster(ScriptedResult.reset(1), UNKNOWN);
         assertThat(cluster.wire.run(index(cluster).drop()).join()).isTrue();
