@@ -147,8 +147,9 @@ final class FindFixture {
         write(key, mutation(json), get(key).context());
     }
 
+    /** Adds a sibling regardless of the limits of an index, as concurrent coordinators can. */
     void putSibling(Key key, String json) {
-        write(key, mutation(json), null);
+        write(key, mutation(json), null, WriteRequest.Mode.OVERSIZE);
     }
 
     private Mutation mutation(String json) {
@@ -170,7 +171,12 @@ final class FindFixture {
     }
 
     private void write(Key key, Mutation mutation, CausalContext context) {
-        WriteRequest.Options options = new WriteRequest.Options(w, null, Preconditions.NONE, false, null);
+        write(key, mutation, context, WriteRequest.Mode.ORDINARY);
+    }
+
+    private void write(Key key, Mutation mutation, CausalContext context, WriteRequest.Mode mode) {
+        WriteRequest.Options options =
+                new WriteRequest.Options(w, null, Preconditions.NONE, false, null).withMode(mode);
         WriteRequest request = new WriteRequest(
                 key,
                 mutation,
