@@ -117,6 +117,22 @@ class RestoreIndexesIT {
     }
 
     @Test
+    void restoresAnIndexThatIgnoresCase() throws IOException {
+        succeed("index create mails live /mail --ignore-case --no-wait");
+        JsonNode saved = send(1, CliRequest.get("/v1/admin/backup/source"))
+                .path("indexes")
+                .valueStream()
+                .filter(index -> index.path("bucket").asText().equals("mails"))
+                .findFirst()
+                .orElseThrow();
+        backup.indexes(saved.toString());
+        backup.commit(then, value("mails", "k", "v"));
+
+        restore("mails --latest --into mails-copy");
+        assertThat(succeed("index list mails-copy").out()).contains("/mail (ignoring case)");
+    }
+
+    @Test
     void restoresTheKeysOfABucketThatHasNoRoomForItsIndex() throws IOException {
         backup.indexes(index("crowded", "saved", "/a"));
         backup.commit(then, value("crowded", "k", "v"));

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.backup.catalog.RestorePoint;
 import io.gramme.backup.format.Repository;
 import io.gramme.cli.api.PrintableName;
+import io.gramme.cli.data.IndexDefinition;
 import io.gramme.cli.data.JsonNames;
 import io.gramme.cli.output.Console;
 import java.io.IOException;
@@ -21,20 +22,20 @@ final class IndexRestore {
     private final Console console;
     private final List<Missing> missing = new ArrayList<>();
 
-    private record Missing(String bucket, String name, JsonNode fields) {}
+    private record Missing(String bucket, String name, IndexDefinition fields) {}
 
-    /** The fields of the indexes at a restore point, by bucket and name. */
-    record Saved(Map<String, Map<String, JsonNode>> byBucket) {
+    /** The indexes at a restore point, by bucket and name. */
+    record Saved(Map<String, Map<String, IndexDefinition>> byBucket) {
         static Saved read(Repository repository, RestorePoint point) throws IOException {
-            Map<String, Map<String, JsonNode>> byBucket = new TreeMap<>();
+            Map<String, Map<String, IndexDefinition>> byBucket = new TreeMap<>();
             for (JsonNode index : point.readIndexes(repository)) {
                 byBucket.computeIfAbsent(String.valueOf(JsonNames.get(index, "bucket")), bucket -> new TreeMap<>())
-                        .put(index.path("name").asText(), index.path("fields"));
+                        .put(index.path("name").asText(), IndexDefinition.of(index));
             }
             return new Saved(byBucket);
         }
 
-        Map<String, JsonNode> of(String bucket) {
+        Map<String, IndexDefinition> of(String bucket) {
             return byBucket.getOrDefault(bucket, Map.of());
         }
     }
@@ -51,9 +52,9 @@ final class IndexRestore {
         }
         for (String bucket : buckets) {
             String target = command.targetOf(bucket);
-            Map<String, JsonNode> live = saved.of(bucket).isEmpty() ? Map.of() : cluster.indexes(target);
+            Map<String, IndexDefinition> live = saved.of(bucket).isEmpty() ? Map.of() : cluster.indexes(target);
             saved.of(bucket).forEach((name, fields) -> {
-                JsonNode liveFields = live.get(name);
+                IndexDefinition liveFields = live.get(name);
                 if (liveFields != null && !liveFields.equals(fields)) {
                     console.warn(describe(target, name) + " keeps the fields " + liveFields + ", although it had "
                             + fields + "; to restore it, drop it and create it again");

@@ -24,6 +24,7 @@ import io.gramme.cli.api.TargetCluster;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.data.GetCommand;
+import io.gramme.cli.data.IndexDefinition;
 import io.gramme.cli.data.JsonNames;
 import io.gramme.cli.data.Pager;
 import io.gramme.cli.output.Json;
@@ -188,18 +189,18 @@ final class LiveCluster {
                 .orFail();
     }
 
-    /** Returns the fields of a bucket's indexes, by name. */
-    Map<String, JsonNode> indexes(String bucket) {
+    /** Returns a bucket's indexes, by name. */
+    Map<String, IndexDefinition> indexes(String bucket) {
         return send(CliRequest.get(indexesPath(bucket)))
                 .orFail()
                 .json()
                 .path("indexes")
                 .valueStream()
-                .collect(Collectors.toMap(index -> index.path("name").asText(), index -> index.path("fields")));
+                .collect(Collectors.toMap(index -> index.path("name").asText(), IndexDefinition::of));
     }
 
-    void createIndex(String bucket, String name, JsonNode fields) {
-        JsonNode definition = Json.object().set("fields", fields);
+    void createIndex(String bucket, String name, IndexDefinition index) {
+        JsonNode definition = index.toJson();
         CliResponse response =
                 send(CliRequest.json("PUT", indexesPath(bucket) + "/" + KeyName.percentEncode(name), definition));
         if (response.status() == HttpURLConnection.HTTP_CONFLICT) {

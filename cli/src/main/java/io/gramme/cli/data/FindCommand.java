@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,8 +34,8 @@ import picocli.CommandLine.Parameters;
                     + " string: 9000 is a number, and '\"9000\"' a string. The table shows each row's first sibling."
         })
 public final class FindCommand implements Runnable {
-    private static final Pattern NON_STRING =
-            Pattern.compile("true|false|null|-?(0|[1-9][0-9]*)(\\.[0-9]+)?([eE][+-]?[0-9]+)?");
+    private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9][0-9]*)(\\.[0-9]+)?([eE][+-]?[0-9]+)?");
+    private static final Pattern NON_STRING = Pattern.compile("true|false|null|" + NUMBER.pattern());
 
     private final CliContext cli;
 
@@ -71,6 +72,9 @@ public final class FindCommand implements Runnable {
     @Nullable
     String to;
 
+    @Option(names = "--count", description = "Prints only the number of rows. It reads each of them.")
+    boolean count;
+
     @Mixin
     OrderedQuery options = new OrderedQuery();
 
@@ -84,7 +88,12 @@ public final class FindCommand implements Runnable {
     public void run() {
         ObjectNode document = Json.object();
         JsonNames.put(document, "bucket", bucket);
-        String nextCursor = options.print(cli, document.put("index", index), "rows", this::fetchPage, this::formatRows);
+        document.put("index", index);
+        if (count) {
+            printCount(document);
+            return;
+        }
+        String nextCursor = options.print(cli, document, "rows", this::fetchPage, this::formatRows);
         if (siblingsHidden) {
             cli.console()
                     .warn("some rows have siblings from concurrent writes, and the value shown may not be the one that"
@@ -93,6 +102,14 @@ public final class FindCommand implements Runnable {
         if (nextCursor != null) {
             cli.console().suggestNext(formatCommand() + ShellQuoting.formatOption("--cursor", nextCursor));
         } else if (options.foundNothing()) {
+            explainNoRows();
+        }
+    }
+
+    private void printCount(ObjectNode document) {
+        long rows = options.count("rows", this::fetchPage);
+        cli.console().document(document.put("count", rows), () -> rows + "\n");
+        if (rows == 0) {
             explainNoRows();
         }
     }
@@ -137,10 +154,14 @@ public final class FindCommand implements Runnable {
             return;
         }
         IndexProbe probe = new IndexProbe(cli, bucket, index);
-        JsonNode firstRow = probe.check();
+        JsonNode sample = probe.check();
+        boolean holdsText = sample.valueStream()
+                .anyMatch(row -> row.at("/term/" + values.size()).isTextual());
+        boolean hasNumericBound = Stream.of(from, to)
+                .anyMatch(bound -> bound != null && NUMBER.matcher(bound).matches());
         // Each step of this Gray code requotes one field, so the loop tries every combination of at most three.
         Set<String> tried = new HashSet<>(Set.of(condition().toString()));
-        for (int step = 1; firstRow.isObject() && step < 2 << values.size(); step++) {
+        for (int step = 1; !sample.isEmpty() && step < 2 << values.size(); step++) {
             requote(Integer.numberOfTrailingZeros(step));
             if (tried.add(condition().toString())
                     && probe.find(condition()).path("rows").has(0)) {
@@ -150,21 +171,33 @@ public final class FindCommand implements Runnable {
                 return;
             }
         }
-        if (prefix != null
-                && firstRow.isObject()
-                && !firstRow.at("/term/" + values.size()).isTextual()) {
+        if (prefix != null && !sample.isEmpty() && !holdsText) {
             cli.console().note("a prefix matches only strings");
+        } else if (hasNumericBound && holdsText) {
+            cli.console().warn("the field holds text, which a range of numbers does not match");
+            cli.console()
+                    .note(
+                            "quoted bounds compare text by character, so \"25\" lies between \"100\" and \"500\"; that suits"
+                                    + " only ISO dates and codes of one length");
+            cli.console()
+                    .note("to compare numbers, store numbers: import the file with --replace and --type COLUMN=number,"
+                            + " and with --null NA if NA marks a missing value");
         }
     }
 
+    /** Bounds only lose their quotes, because the order of text is not that of the numbers in it. */
     private void requote(int field) {
         if (field < values.size()) {
             values.set(field, toggleQuotes(values.get(field)));
         } else {
             prefix = prefix == null ? null : unquote(prefix);
-            from = from == null ? null : toggleQuotes(from);
-            to = to == null ? null : toggleQuotes(to);
+            from = from == null ? null : toUnquoted(from);
+            to = to == null ? null : toUnquoted(to);
         }
+    }
+
+    private static String toUnquoted(String bound) {
+        return NON_STRING.matcher(bound).matches() ? bound : toggleQuotes(bound);
     }
 
     private void explainBounds(String lower, String upper) {
@@ -192,6 +225,7 @@ public final class FindCommand implements Runnable {
                 + (prefix == null ? "" : PrintableName.escapeControls(ShellQuoting.formatOption("--prefix", prefix)))
                 + (from == null ? "" : ShellQuoting.formatOption("--from", asArgument(from)))
                 + (to == null ? "" : ShellQuoting.formatOption("--to", asArgument(to)))
+                + (count ? " --count" : "")
                 + options.toCliArguments();
     }
 

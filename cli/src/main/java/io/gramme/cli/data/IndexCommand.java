@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
 /** Creates, lists and drops secondary indexes. */
 @Command(name = "index", description = "Manages secondary indexes, which gramme find queries.")
 public final class IndexCommand {
-    private static final String ROUTE = "/v1/indexes/";
+    static final String ROUTE = "/v1/indexes/";
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
     /** Without a terminal, progress is printed after this many polls. */
     private static final int POLLS_PER_NOTE = 40;
@@ -42,7 +42,7 @@ public final class IndexCommand {
             name = "create",
             description = {
                 "Creates an index on fields of a bucket's JSON values, and waits until it is built.",
-                "Exits with 4 if the index exists with other fields, and with 6 if --timeout passes first."
+                "Exits with 4 if the index exists with another definition, and with 6 if --timeout passes first."
             })
     void create(
             @Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.") String bucket,
@@ -52,11 +52,12 @@ public final class IndexCommand {
                             index = "2..*",
                             arity = "1..*",
                             paramLabel = "FIELD",
-                            description = "One to three JSON Pointers, such as /city or /address/zip.")
+                            description = "One to three JSON Pointers, such as /city, /items/sku or /position/0.")
                     List<String> fields,
-            @Option(names = "--no-wait", description = "Returns while the nodes build the index.") boolean noWait) {
+            @Option(names = "--no-wait", description = "Returns while the nodes build the index.") boolean noWait,
+            @Option(names = "--ignore-case", description = "Ignores the letter case of strings.") boolean ignoreCase) {
         fields.forEach(IndexCommand::requirePointer);
-        ObjectNode definition = Json.object().set("fields", Json.of(fields));
+        ObjectNode definition = new IndexDefinition(fields, ignoreCase).toJson();
         String path = path(ROUTE, bucket, name);
         ObjectNode status = (ObjectNode)
                 send(CliRequest.json("PUT", path, definition), bucket).json();
@@ -67,7 +68,7 @@ public final class IndexCommand {
         }
         cli.console().document(status, () -> "");
         cli.console()
-                .note(describe(bucket, name) + " is " + status.path("state").asText());
+                .note(describe(bucket, name) + " is " + (hasOverflowed(status) ? "unusable" : formatState(status)));
         if (!noWait) {
             new IndexProbe(cli, bucket, name).check();
         }
@@ -92,7 +93,7 @@ public final class IndexCommand {
     /** Updates the status until the index is ready. A build can take hours, so only --timeout limits the wait. */
     private void awaitReady(ObjectNode status, String path, String bucket) {
         long startNanos = System.nanoTime();
-        JsonNode fields = status.path("fields");
+        IndexDefinition definition = IndexDefinition.of(status);
         try (ProgressBar bar = new ProgressBar(cli.console(), "building", "partitions")) {
             for (long polls = 1; !isReady(status); polls++) {
                 String progress = "the index is ready in " + formatPartitions(status)
@@ -111,11 +112,10 @@ public final class IndexCommand {
                 if (!response.isRetryable()) {
                     status.setAll((ObjectNode) requireSuccess(response, bucket).json());
                 }
-                if (!status.path("fields").equals(fields)) {
+                if (!IndexDefinition.of(status).equals(definition)) {
                     throw new CommandFailure(
                             ExitCodes.CONFLICT,
-                            "another client has defined this index with the fields "
-                                    + formatList(status.path("fields")),
+                            "another client has defined this index with the fields " + formatFields(status),
                             listCommand(bucket));
                 }
             }
@@ -132,6 +132,14 @@ public final class IndexCommand {
             cli.console().note("bucket " + PrintableName.text(bucket) + " has no indexes");
         } else if (!indexes.valueStream().allMatch(IndexCommand::isReady)) {
             cli.console().note("a pending node is still building or is down; check with gramme cluster status");
+        }
+        for (JsonNode status : indexes) {
+            String name = status.path("name").asText();
+            if (hasOverflowed(status)) {
+                cli.console()
+                        .warn("finds in " + describe(bucket, name) + " fail, and name the keys that cannot be indexed");
+            }
+            IndexProbe.explainArrays(cli, status);
         }
     }
 
@@ -162,12 +170,24 @@ public final class IndexCommand {
         return status.path("state").asText().equals("ready");
     }
 
+    private static boolean hasOverflowed(JsonNode status) {
+        return status.path("overflow").asBoolean();
+    }
+
+    private static String formatState(JsonNode status) {
+        return hasOverflowed(status) ? "overflow" : status.path("state").asText();
+    }
+
+    private static String formatFields(JsonNode status) {
+        return formatList(status.path("fields")) + IndexDefinition.of(status).suffix();
+    }
+
     private static String formatTable(JsonNode statuses) {
         TextTable table = new TextTable("NAME", "FIELDS", "STATE", "PARTITIONS", "PENDING NODES");
         statuses.forEach(status -> table.row(
                 status.path("name").asText(),
-                formatList(status.path("fields")),
-                status.path("state").asText(),
+                formatFields(status),
+                formatState(status),
                 formatPartitions(status),
                 formatList(status.path("pendingNodes"))));
         return table.text();

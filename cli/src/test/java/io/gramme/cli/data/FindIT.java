@@ -10,12 +10,16 @@ import java.io.IOException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The requests of {@code gramme find}. Golden files have its output. */
 class FindIT {
@@ -83,12 +87,76 @@ class FindIT {
             9000             | '"9000"'                | eq=["9000"]
             "1"              | 1                       | eq=[1]
             --prefix "an"    | --prefix an             | prefix=an
-            --from 1 --to 2  | --from '"1"' --to '"2"' | from="1"&to="2"
+            --from "1" --to "2" | --from 1 --to 2      | from=1&to=2
             """)
     void suggestsOtherQuotesIfTheyFindARow(String typed, String suggested, String query) {
         respondWith(EMPTY, ROW);
         assertThat(find(typed.split(" ")).err()).contains("next: gramme find b i " + suggested + "\n");
         assertThat(queries()).endsWith(query + "&values=false&limit=1").hasSize(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--from 100 --to 500", "--from 25 --to 100", "--to 5 --count"})
+    void neverSuggestsComparingNumbersAsText(String range) {
+        respondWith(EMPTY, terms("", "\"4500\""));
+        assertThat(find(range.split(" ")).err())
+                .contains("the field holds text", "by character", "--type COLUMN=number")
+                .doesNotContain("next:");
+    }
+
+    private static String terms(String more, String... terms) {
+        return Stream.of(terms)
+                .map(term -> "{\"key\":\"a\",\"term\":[" + term + "]}")
+                .collect(Collectors.joining(",", "{\"rows\":[", "]" + more + "}"));
+    }
+
+    @Test
+    void warnsOfAFieldThatIsNullInEveryRow() {
+        node.on("GET /v1/indexes/b/i", 200, Map.of(), "{\"name\":\"i\",\"fields\":[\"/net\",\"/at/2\",\"/mag\"]}");
+        respondWith(EMPTY, terms("", "\"ci\",null,null", "\"ak\",null,3"), EMPTY);
+        assertThat(find("ci", "--from", "0").err())
+                .contains("the field /at/2 is missing or null in every row", "a field inside an array matches nothing")
+                .doesNotContain("/mag", "/net");
+    }
+
+    @Test
+    void samplesBothEndsOfTheIndexBeforeItWarns() {
+        respondWith(EMPTY, terms(",\"next\":\"c\"", "\"open\",null"), terms("", "\"closed\",7"), EMPTY);
+        assertThat(find("none").err()).isEqualTo("no rows match\n");
+    }
+
+    @Test
+    void countsTheRowsOfAllPagesWithoutTheirValues() {
+        respondWith(terms(",\"next\":\"c1\"", "1", "2"), terms(",\"next\":\"c2\""), ROW);
+        assertThat(find("--count").out()).isEqualTo("3\n");
+        assertThat(queries()).endsWith("limit=1000&cursor=c2&values=false").hasSize(3);
+        assertThat(find("--count", "--limit", "5").err()).contains("--count counts all rows");
+    }
+
+    @Test
+    void aCountWhoseLaterPageFailsPrintsNoNumber() {
+        respondWith(terms(",\"next\":\"c1\"", "1"));
+        node.enqueue(FIND, 404, Map.of(), "{\"type\":\"x/no-such-index\"}");
+        Result result = find("--count");
+        assertThat(result.out()).isEmpty();
+        assertThat(result.code()).isNotZero();
+    }
+
+    @Test
+    void writesAllRowsAsRecordsUnlessItHasALimit() {
+        String row = "{\"key\":\"a\",\"term\":[1],\"siblings\":[{\"value\":{\"n\":1.50}}]}";
+        String page = "{\"rows\":[" + String.join(",", Collections.nCopies(100, row)) + "],\"next\":\"c\"}";
+        respondWith(page, "{\"rows\":[" + row + "]}", page);
+        assertThat(find("--records", "jsonl").out()).isEqualTo("{\"n\":1.50}\n".repeat(101));
+        assertThat(find("--records", "csv", "--fields", "n", "--limit", "100").err())
+                .contains("--limit 100 --records csv --fields n --cursor c");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--count", "--keys-only", "--output=json"})
+    void refusesRecordsWithAnotherOutput(String option) {
+        assertThat(find("--records", "csv", option).code()).isEqualTo(2);
+        assertThat(queries()).isEmpty();
     }
 
     @Test
