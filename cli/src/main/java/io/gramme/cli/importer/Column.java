@@ -201,6 +201,10 @@ final class Column {
         return values > 0 && quotedNumbers == values;
     }
 
+    boolean hasFormattedNumbers() {
+        return formattedNumbers > 0;
+    }
+
     boolean hasUnquotedNumbers() {
         return numbers > quotedNumbers;
     }

@@ -88,6 +88,8 @@ final class TableAnalysis {
         for (TableRow row : List.of(firstRow, lastRow)) {
             List<Column> odd = columns.all().stream()
                     .filter(column -> new Column.Cell(row.line(), row.cell(column)).equals(column.onlyText()))
+                    // Totals may look like 1,234.5, but units do not.
+                    .filter(column -> row.equals(lastRow) || column.equals(key) || !column.hasFormattedNumbers())
                     .toList();
             if (odd.size() > 1 || odd.contains(key)) {
                 throw notARecord(row, row.cell(odd.get(0)), odd);

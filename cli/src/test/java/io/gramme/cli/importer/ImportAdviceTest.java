@@ -99,6 +99,7 @@ class ImportAdviceTest {
             a,b¶x:y,1 | --key-field a --key-field b --key-separator / | b/x:y/1  {`a`:`x:y`,`b`:1}
             sep=;¶;¶a;b¶¶x;y¶x;y | --row-numbers | b/1  {`a`:`x`,`b`:`y`}¶b/2  {`a`:`x`,`b`:`y`}
             ,n¶Fiat,2 | --rename 1=id | b/Fiat  {`id`:`Fiat`,`n`:2}
+            a,b¶1,`x¶y,z,w` | --row-numbers | b/1  {`a`:1,`b`:`x\\ny,z,w`}
             id,n,m¶a,1,2 | --skip-column M | b/a  {`id`:`a`,`n`:1}
             `id`,`n`¶`a`,`8`¶`b`,`` | ~~ | b/a  {`id`:`a`,`n`:8}¶b/b  {`id`:`b`,`n`:null}
             id,n¶a,`NA`¶b,NA | --quoted-text --null NA | b/a  {`id`:`a`,`n`:`NA`}¶b/b  {`id`:`b`,`n`:null}
@@ -168,6 +169,7 @@ class ImportAdviceTest {
             id¶1 | --type id=date:YYYY-MM-DD | 2 | is not a date format
             id¶1 | --type 'id=date:d/M/yyyy hh:mm' | 2 | is not a date format
             id,n¶a,2.5¶a,10.5 | --sort-field n | 0 | 2.5 and 10.5 are ordered as text
+            id;n;m¶a;1,234.5;1,000¶b;1;2¶c;3;4 | ~~ | 0 | --type n=number reads `1,234.5` as 1234.5
             id,n¶a,-1 | --sort-field n | 0 | -1 are ordered as text
             """)
     void reportsInputAndOptionsThatDoNotFit(String sample, String options, int exitCode, String message)
