@@ -4,7 +4,6 @@ import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.data.JsonText;
 import java.util.Currency;
 import java.util.List;
-import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -40,9 +39,14 @@ final class ColumnType {
     /** The name in {@code --type}. */
     final String label;
 
-    private final Function<String, @Nullable String> conversion;
+    private final Conversion conversion;
 
-    private ColumnType(String label, Function<String, @Nullable String> conversion) {
+    private interface Conversion {
+        @Nullable
+        String apply(String cell);
+    }
+
+    private ColumnType(String label, Conversion conversion) {
         this.label = label;
         this.conversion = conversion;
     }

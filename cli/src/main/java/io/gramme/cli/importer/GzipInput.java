@@ -44,7 +44,7 @@ final class GzipInput extends GZIPInputStream {
     private boolean endsWithTrailerOfLastMember() throws IOException {
         ByteBuffer trailer = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
         file.read(trailer, file.size() - Long.BYTES);
-        return trailer.getLong(0) == (inf.getBytesWritten() << Integer.SIZE | crc.getValue());
+        return trailer.getLong(0) == ((inf.getBytesWritten() << Integer.SIZE) | crc.getValue());
     }
 
     private static CommandFailure damaged() {

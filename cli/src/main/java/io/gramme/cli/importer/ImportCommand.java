@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
             "To resume an import, run the same command again."
         })
 public final class ImportCommand implements Callable<Integer> {
-    /** Each write in flight has a thread. */
+    /** Each write in flight may need a thread. */
     private static final int MAX_IN_FLIGHT = 1_024;
 
     private final CliContext cli;

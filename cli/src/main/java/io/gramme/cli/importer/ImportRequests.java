@@ -15,6 +15,7 @@ import io.gramme.client.GrammeClient;
 import io.gramme.client.GrammeException;
 import io.gramme.client.Outcome;
 import io.gramme.client.RetryRules;
+import io.gramme.client.transport.RawAnswer;
 import io.gramme.client.transport.RawRequest;
 import java.net.URI;
 import java.time.Duration;
@@ -24,11 +25,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the requests of an import to the live nodes in turn. Its methods block, and several threads may send. */
+/** Sends the requests of an import to the live nodes in turn. Its reads block, and several threads may send. */
 final class ImportRequests {
     static final int HTTP_MULTIPLE_CHOICES = 300;
     static final int HTTP_PRECONDITION_FAILED = 412;
@@ -93,22 +96,34 @@ final class ImportRequests {
 
     /** Returns a success or a 404. */
     CliResponse read(KeyName name, CliRequest request) {
-        CliResponse response = new RetryPolicy().send(attempts(request));
+        CliResponse response = new RetryPolicy().send(new Attempts(request));
         return response.status() == ExitCodes.HTTP_NOT_FOUND
                 ? response
                 : name.requireSupported(response).orFail();
     }
 
-    /** Returns a success, a 412 or a 428. The caller reads the key after a 412, which settles an unknown outcome. */
-    CliResponse write(KeyName name, String requestId, CliRequest request) {
-        RetryRules rules = name.strong()
-                ? RetryRules.forStrongChange(requestId, System.currentTimeMillis())
-                : RetryRules.forPatch();
-        CliResponse response = new RetryPolicy(rules)
-                .sendChange(
-                        attempts(request.withHeaders(Map.of("Idempotency-Key", requestId))),
-                        ImportRequests::isFailedCondition,
-                        new Wording("the write", "not written", "run the same command again", name.strong()));
+    /**
+     * A write that has been started.
+     *
+     * @param storedAtOnce whether the first attempt succeeded, so that no thread has to wait for the result
+     * @param result blocks, and returns a success, a 412 or a 428; after a 412, a read settles an unknown outcome
+     */
+    record Write(CompletableFuture<Boolean> storedAtOnce, Supplier<CliResponse> result) {}
+
+    /** Does not block. The attempts for a strong key, whose headers come from its rules, wait for the result's caller. */
+    Write write(KeyName name, String requestId, CliRequest request) {
+        RetryPolicy policy = new RetryPolicy(
+                name.strong()
+                        ? RetryRules.forStrongChange(requestId, System.currentTimeMillis())
+                        : RetryRules.forPatch());
+        Attempts attempts = new Attempts(request.withHeaders(Map.of("Idempotency-Key", requestId)));
+        Wording wording = new Wording("the write", "not written", "run the same command again", name.strong());
+        return new Write(
+                name.strong() ? CompletableFuture.completedFuture(false) : attempts.sendFirst(),
+                () -> requireSettled(name, policy.sendChange(attempts, ImportRequests::isFailedCondition, wording)));
+    }
+
+    private static CliResponse requireSettled(KeyName name, CliResponse response) {
         if (response.isSuccess() || isFailedCondition(response)) {
             return response;
         }
@@ -132,20 +147,39 @@ final class ImportRequests {
     }
 
     /** Each request begins at the next node, and each of its repeats goes to the one after that. */
-    private RetryPolicy.Attempt attempts(CliRequest request) {
-        int first = nextNode.getAndIncrement();
-        CliRequest authorized =
-                token == null ? request : request.withHeaders(Map.of("Authorization", "Bearer " + token));
-        byte[] body = Objects.requireNonNullElse(request.body(), new byte[0]);
-        return (number, headers) -> {
-            URI node = nodes.get(Math.floorMod(first + number, nodes.size()));
-            RawRequest raw = new RawRequest(
-                    request.method(),
-                    request.path(),
-                    authorized.withHeaders(headers).headers(),
-                    body);
+    private final class Attempts implements RetryPolicy.Attempt {
+        private final int first = nextNode.getAndIncrement();
+        private final CliRequest request;
+        private @Nullable CompletableFuture<RawAnswer> sentEarly;
+
+        Attempts(CliRequest request) {
+            this.request = token == null ? request : request.withHeaders(Map.of("Authorization", "Bearer " + token));
+        }
+
+        /** Sends the first attempt ahead of {@link #send}, and reports whether it succeeds. */
+        CompletableFuture<Boolean> sendFirst() {
+            sentEarly = exchange(0, Map.of());
+            return sentEarly.handle(
+                    (response, failure) -> failure == null && response.status() < HTTP_MULTIPLE_CHOICES);
+        }
+
+        private URI node(int number) {
+            return nodes.get(Math.floorMod(first + number, nodes.size()));
+        }
+
+        private CompletableFuture<RawAnswer> exchange(int number, Map<String, String> headers) {
+            byte[] body = Objects.requireNonNullElse(request.body(), new byte[0]);
+            Map<String, String> allHeaders = request.withHeaders(headers).headers();
+            return client.exchange(
+                    node(number), new RawRequest(request.method(), request.path(), allHeaders, body), timeout);
+        }
+
+        @Override
+        public CliResponse send(int number, Map<String, String> headers) {
+            CompletableFuture<RawAnswer> response = sentEarly == null ? exchange(number, headers) : sentEarly;
+            sentEarly = null;
             try {
-                return CliResponse.of(node, client.exchange(node, raw, timeout).join());
+                return CliResponse.of(node(number), response.join());
             } catch (CompletionException e) {
                 boolean isUnsent = e.getCause() instanceof GrammeException failure && failure.outcome() == Outcome.NONE;
                 throw new CommandFailure(
@@ -153,6 +187,6 @@ final class ImportRequests {
                         String.valueOf(
                                 Objects.requireNonNullElse(e.getCause(), e).getMessage()));
             }
-        };
+        }
     }
 }

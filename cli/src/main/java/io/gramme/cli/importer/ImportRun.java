@@ -11,11 +11,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -166,13 +169,18 @@ final class ImportRun {
         try {
             throwFirstFailure();
             completed.onStarted(entry.number(), entry.lineNumber());
-            Runnable write = writes.prepare(entry);
-            threads.execute(() -> {
+            Supplier<CompletableFuture<Void>> write = writes.prepare(entry, threads);
+            CompletableFuture.completedFuture(write).thenCompose(Supplier::get).whenComplete((stored, failure) -> {
                 try {
-                    write.run();
-                    onStored(entry);
-                } catch (RuntimeException | Error failure) {
-                    onFailure(entry, failure);
+                    if (failure == null) {
+                        onStored(entry);
+                    } else {
+                        onFailure(
+                                entry,
+                                failure instanceof CompletionException && failure.getCause() != null
+                                        ? failure.getCause()
+                                        : failure);
+                    }
                 } finally {
                     bytePermits.release(bytes);
                     recordPermits.release();

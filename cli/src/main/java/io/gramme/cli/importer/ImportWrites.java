@@ -23,6 +23,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
@@ -39,6 +41,7 @@ final class ImportWrites {
     static final String LWW = "lww";
 
     private static final String CONTEXT = "Gramme-Context";
+    private static final Map<String, String> IF_ABSENT = Map.of("If-None-Match", "*");
     private static final int MAX_WARNED_BUCKETS = 100;
 
     /**
@@ -106,15 +109,18 @@ final class ImportWrites {
         this.console = console;
     }
 
-    /** Returns the work that imports one line, which any thread may run. It fails with a {@link CommandFailure}. */
-    Runnable prepare(ImportPlan.Entry entry) {
+    /**
+     * Returns the work that imports one line, which fails with a {@link CommandFailure}. A new key with one value needs
+     * none of the threads.
+     */
+    Supplier<CompletableFuture<Void>> prepare(ImportPlan.Entry entry, Executor threads) {
         KeyName name = entry.content().name();
         List<ValueWithId> values = unexpired(entry);
         if (values.isEmpty()) {
-            return () -> {};
+            return () -> CompletableFuture.completedFuture(null);
         }
         Target target = targetOf(entry.content());
-        return () -> store(name, target, target == Target.LAST_WRITER ? newest(values) : values);
+        return () -> store(name, target, target == Target.LAST_WRITER ? newest(values) : values, threads);
     }
 
     private List<ValueWithId> unexpired(ImportPlan.Entry entry) {
@@ -174,7 +180,7 @@ final class ImportWrites {
         return List.of(siblings.stream().reduce(newer).orElseThrow());
     }
 
-    private void store(KeyName name, Target target, List<ValueWithId> values) {
+    private CompletableFuture<Void> store(KeyName name, Target target, List<ValueWithId> values, Executor threads) {
         if (target == Target.DOCUMENT && values.size() > 1) {
             throw new RejectedRecord(
                     ExitCodes.CONFLICT,
@@ -182,7 +188,18 @@ final class ImportWrites {
                             + " holds one document",
                     "keep one of them, or " + ImportRequests.NEW_BUCKET_ADVICE);
         }
-        CliResponse first = put(name, values.get(0), Map.of("If-None-Match", "*"));
+        ImportRequests.Write write = startPut(name, values.get(0), IF_ABSENT, false);
+        return write.storedAtOnce().thenCompose(isStored -> {
+            if (isStored && values.size() == 1) {
+                written.incrementAndGet();
+                return CompletableFuture.completedFuture(null);
+            }
+            return CompletableFuture.runAsync(
+                    () -> storeRest(name, target, values, finishPut(write, name, values.get(0), IF_ABSENT)), threads);
+        });
+    }
+
+    private void storeRest(KeyName name, Target target, List<ValueWithId> values, CliResponse first) {
         if (first.status() != ImportRequests.HTTP_PRECONDITION_FAILED) {
             requireStored(first);
             completeNewKey(name, values, first.header(CONTEXT));
@@ -287,7 +304,12 @@ final class ImportWrites {
         }
     }
 
-    private CliResponse put(KeyName name, ValueWithId valueWithId, Map<String, String> conditions) {
+    private CliResponse put(KeyName name, ValueWithId value, Map<String, String> conditions) {
+        return finishPut(startPut(name, value, conditions, false), name, value, conditions);
+    }
+
+    private ImportRequests.Write startPut(
+            KeyName name, ValueWithId valueWithId, Map<String, String> conditions, boolean oversize) {
         ImportValue value = valueWithId.value();
         Map<String, String> headers = new LinkedHashMap<>(conditions);
         if (value.contentType() != null) {
@@ -299,19 +321,24 @@ final class ImportWrites {
                 : Math.max(1, Duration.between(Instant.now(), value.expires()).toMillis()) + "ms";
         QueryStringBuilder query = new QueryStringBuilder()
                 .add("w", name.strong() ? null : settings.w())
-                .add("ttl", ttl);
-        Supplier<CliResponse> send = () -> requests.write(
+                .add("ttl", ttl)
+                .add("oversize", oversize ? "true" : null);
+        return requests.write(
                 name, valueWithId.id(), new CliRequest("PUT", name.valuePath() + query, headers, value.bytes()));
+    }
+
+    private CliResponse finishPut(
+            ImportRequests.Write write, KeyName name, ValueWithId valueWithId, Map<String, String> conditions) {
         CliResponse response;
         try {
-            response = send.get();
+            response = write.result().get();
         } catch (RejectedRecord rejection) {
             if (!valueWithId.isMerged()) {
                 throw rejection;
             }
-            query.add("oversize", "true");
             try {
-                response = send.get();
+                response =
+                        startPut(name, valueWithId, conditions, true).result().get();
             } catch (CommandFailure failure) {
                 // Older clusters refuse an oversize put, so the first rejection names the cause.
                 throw failure.isTransient() ? failure : rejection;

@@ -73,7 +73,9 @@ record TableLayout(long line, int offset, char separator, List<String> names) {
                 .filter(row -> row.line == line && row.nameCount() > 0)
                 .toList());
         for (TableLayout row : rows) {
-            if (header.nameCount() == 1 && row.width() > header.width() && (row.separator == header.separator || header.names.size() == 1)) {
+            if (header.nameCount() == 1
+                    && row.width() > header.width()
+                    && (row.separator == header.separator || header.names.size() == 1)) {
                 throw InputErrors.at(
                         line,
                         InputErrors.quote(header.names) + " may be a title, because line " + row.line
