@@ -95,13 +95,18 @@ record RecordKeys(
                             + " are allowed, including the sort key",
                     "shorten it, or pass another --key-field");
         }
+        requireStorable(json.length(), failure);
         byte[] bytes = json.getBytes(StandardCharsets.UTF_8);
-        if (bytes.length > MAX_VALUE_BYTES) {
-            throw failure.apply(
-                    "the record has " + bytes.length + " bytes, but no bucket stores a value of more than 8 MiB",
-                    "split it into several records");
-        }
+        requireStorable(bytes.length, failure);
         ImportValue value = new ImportValue(bytes, "application/json", Map.of(), null, null, null);
         return new ImportLine(new KeyName(bucket, key, sort, strong), List.of(value), false, false);
+    }
+
+    /** @param minBytes a lower bound of a value's size, which is checked before each step that enlarges it in memory */
+    static void requireStorable(long minBytes, BiFunction<String, String, CommandFailure> failure) {
+        if (minBytes > MAX_VALUE_BYTES) {
+            throw failure.apply(
+                    "the record exceeds 8 MiB as JSON, so no bucket stores it", "split it into several records");
+        }
     }
 }

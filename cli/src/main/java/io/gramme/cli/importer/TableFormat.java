@@ -61,6 +61,8 @@ final class TableFormat implements ImportFormat {
     @Override
     public void read(String label, Sink sink) throws IOException {
         readRows(label, (number, row) -> {
+            RecordKeys.requireStorable(
+                    columns.all().stream().mapToLong(row::escapedLength).sum(), row::failure);
             StringJoiner json = new StringJoiner(",", "{", "}");
             columns.all().forEach(column -> json.add(column.toMember(row)));
             List<String> names = columns.names().stream()

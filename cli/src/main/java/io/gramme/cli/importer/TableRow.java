@@ -15,6 +15,17 @@ record TableRow(long line, List<String> cells, BitSet quoted) {
         return column.index < cells.size() ? cells.get(column.index) : "";
     }
 
+    /** A lower bound of a cell's length in JSON, where most control characters take six. */
+    long escapedLength(Column column) {
+        String cell = cell(column);
+        long length = 0;
+        for (int i = 0; i < cell.length(); i++) {
+            char c = cell.charAt(i);
+            length += c < ' ' && "\b\t\n\f\r".indexOf(c) < 0 ? 6 : 1;
+        }
+        return length;
+    }
+
     String firstValue() {
         return cells.stream().filter(cell -> !cell.isEmpty()).findFirst().orElse("");
     }

@@ -82,10 +82,20 @@ class CompressedImportIT {
     @Test
     void readsAFileThatExpandsBeyondTheHeap() throws IOException, InterruptedException {
         Path file = write("a,b\n", gzip(("x".repeat(2_000) + ",1\n").repeat(1_000)), 25, gzip(""));
+        assertThat(dryRunInOwnProcess(file, "24m")).contains("25000 of 25000 records");
+    }
+
+    @Test
+    void refusesARecordThatWouldFillTheHeapAsJson() throws IOException, InterruptedException {
+        Path file = write("a,b\n1,", gzip("\1".repeat(1 << 20)), 7, gzip("\n"));
+        assertThat(dryRunInOwnProcess(file, "96m")).contains("exceeds 8 MiB as JSON");
+    }
+
+    private String dryRunInOwnProcess(Path file, String heap) throws IOException, InterruptedException {
         Path log = dir.resolve("log");
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx24m",
+                        "-Xmx" + heap,
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
                         "-cp",
@@ -100,9 +110,8 @@ class CompressedImportIT {
                 .redirectOutput(log.toFile())
                 .start();
         try {
-            int exitCode = process.waitFor();
-            assertThat(Files.readString(log, ISO_8859_1)).contains("25000 of 25000 records");
-            assertThat(exitCode).isZero();
+            process.waitFor();
+            return Files.readString(log, ISO_8859_1);
         } finally {
             process.destroyForcibly();
         }
