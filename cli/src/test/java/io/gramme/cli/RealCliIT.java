@@ -122,6 +122,15 @@ class RealCliIT {
 
     @Test
     @Order(4)
+    void generatedTablesSurviveImportAndExportAndAreFound() throws IOException {
+        long firstSeed = Long.getLong("gramme.tables.seed", 1);
+        for (long seed = firstSeed; seed < firstSeed + Long.getLong("gramme.tables.count", 3); seed++) {
+            new GeneratedTable(seed, "127.0.0.1:" + nodes.basePort(), dir).check();
+        }
+    }
+
+    @Test
+    @Order(4)
     void aBundleContainsNodeReportsButNoUserData() throws IOException {
         run("put", "marked-bucket/marked-key", "marked-value", "--token", "marked-token");
         run("get", "marked-bucket/marked-key", "--token", "marked-token");
