@@ -127,7 +127,7 @@ final class PlanGenerator {
 
     /**
      * One seed in five performs a rolling upgrade under load. Half of those start on the first release, unless they are
-     * bootstrapped with regions. The others start on the previous release, and use all its features.
+     * bootstrapped with regions. The others start on one of the last two releases, and use all its features.
      */
     private ClusterShape maybeAddUpgrade(ClusterShape shape) {
         Randomness upgradeRandom = random.fork("releases");
@@ -141,7 +141,7 @@ final class PlanGenerator {
         for (int i = 0; i < LEVEL_RAISE_ATTEMPTS; i++) {
             add((long) (upgradeRandom.nextDouble() * nowNanos), Action.RAISE_LEVEL, 0);
         }
-        return shape.withLevel(fromFirstRelease ? 1 : FeatureLevel.NEWEST - 1);
+        return shape.withLevel(fromFirstRelease ? 1 : FeatureLevel.NEWEST - 1 - upgradeRandom.nextInt(2));
     }
 
     /** Half of the seeds use collections. One in ten is also crowded, and so is every other upgrade from level 1. */

@@ -109,7 +109,8 @@ final class Workload {
     }
 
     /** One client operation with its client and key. */
-    private record ClientOperation(Step step, ClientContexts client, Key key, Randomness random) {
+    /** @param namesQuorums whether it overrides the bucket's quorums, which may need an owner that is dead */
+    private record ClientOperation(Step step, ClientContexts client, Key key, Randomness random, boolean namesQuorums) {
         int machine() {
             return step.machine();
         }
@@ -118,7 +119,7 @@ final class Workload {
     void apply(Step step) {
         Randomness random = step.randomness();
         ClientContexts client = clients.get(random.nextInt(CLIENTS));
-        ClientOperation op = new ClientOperation(step, client, keys.randomKey(random), random);
+        ClientOperation op = new ClientOperation(step, client, keys.randomKey(random), random, false);
         if (!cluster.machine(op.machine()).isRunning()) {
             counts.skipped++;
             return;
@@ -236,7 +237,8 @@ final class Workload {
 
     /** Reads a key, and then deletes or overwrites all that was read. The step's machine must be running. */
     void replace(Step step, Key key) {
-        ClientOperation op = new ClientOperation(step, clients.get(0), key, step.randomness());
+        ClientOperation op = new ClientOperation(
+                step, clients.get(0), key, step.randomness(), step.randomness().nextInt(3) > 0);
         if (step.action() == Action.DELETE) {
             afterRead(op, context -> write(op, context, Content.deletion(wallMillis(op))));
         } else {
@@ -281,8 +283,8 @@ final class Workload {
         int pr = op.random.nextInt(5) == 0 ? Math.min(2, Math.max(r, 1)) : 0;
         ReadRequest request = new ReadRequest(
                         op.key,
-                        r == 0 ? null : r,
-                        pr == 0 ? null : pr,
+                        op.namesQuorums ? (Integer) Math.max(2, r) : r == 0 ? null : (Integer) r,
+                        op.namesQuorums || pr > 0 ? (Integer) pr : null,
                         randomTimeoutMillis(op.random),
                         consistent,
                         session,
@@ -459,6 +461,9 @@ final class Workload {
 
     private WriteRequest.Options randomOptions(ClientOperation op) {
         Randomness random = op.random;
+        if (op.namesQuorums) {
+            return new WriteRequest.Options(2, 0, Preconditions.NONE, false, RegionQuorums.choose(cluster, random));
+        }
         int w = randomQuorum(random);
         boolean setsPw = random.nextInt(6) == 0;
         return new WriteRequest.Options(
