@@ -64,7 +64,7 @@ class FrozenCodesTest {
             draining, disk-full, precondition-failed, context-required, conflict, too-many-siblings, stale, \
             invalid-context, invalid-parameter, value-too-large, older-members, strong-disabled, no-majority, \
             invalid-patch, wrong-type, counter-overflow, document-too-large, too-late, cursor-too-old, \
-            index-building, index-overflow, too-large-to-index, region-not-serving
+            index-building, index-overflow, too-large-to-index, region-not-serving, attempt-expired
             not_enough_replicas, quorum_failed, timeout, primaries_unavailable, stale
             ok, not_found, conflict, quorum_failed, timed_out, overloaded, refused
             outbid 0, no majority 1, not ready 2, disk full 3, overloaded 4, timed out 5

@@ -64,6 +64,9 @@ public record FeatureLevel(int number, String release, long strongSince) {
     /** New indexes enter arrays, and can ignore letter case. */
     public static final int INDEX_EXTRACTORS = 6;
 
+    /** A write can have a time by which it must start, which makes it safe to hedge. */
+    public static final int START_TIMES = 6;
+
     static final int MAX = 64;
     public static final int MAX_RELEASE_LENGTH = 64;
 

@@ -118,6 +118,8 @@ public final class NamedScenarios {
         add("lww-stamps-grow", FIVE_NODES, TimeScenarios::timestampsFollowCausality);
         add("lww-stamps-grow-along-contexts", FIVE_NODES, TimeScenarios::timestampsFollowContextAlone);
         add("lww-late-first-try", FIVE_NODES, TimeScenarios::delayedFirstAttempt);
+        add("lww-replaced-attempt", FIVE_NODES, StallScenarios::replacedAttempt);
+        add("forward-to-a-stalled-owner", FIVE_NODES, StallScenarios::forwardToStalledOwner);
         add("clock-jump-on-lww", FIVE_NODES, TimeScenarios::clockJumpsByAnHour);
         add("expiry-removes-nothing", FIVE_NODES, TimeScenarios::fastClockRemovesNoValue);
         add("ten-minutes-late", FIVE_NODES, TimeScenarios::messagesTenMinutesLate);

@@ -27,6 +27,7 @@ final class Put {
     private @Nullable Integer pw;
     private boolean returnBody;
     private long ttlMillis;
+    private long startByMillis;
     private int budgetMillis = Cluster.BUDGET_MILLIS;
 
     Put(ScenarioFixture fixture, int machine, @Nullable String value) {
@@ -71,6 +72,12 @@ final class Put {
         return this;
     }
 
+    /** Makes this an attempt that a hedge replaces after the given time. */
+    Put startWithin(long millis) {
+        startByMillis = fixture.machine(machine).clock().wallMillis() + millis;
+        return this;
+    }
+
     Put budgetMillis(int millis) {
         budgetMillis = millis;
         return this;
@@ -82,7 +89,8 @@ final class Put {
                 ? Content.deletion(nowMillis)
                 : Content.value(ValueBytes.of(value), "text/plain", nowMillis);
         Content withExpiry = ttlMillis == 0 ? content : content.expiringAt(nowMillis + ttlMillis);
-        WriteRequest.Options options = new WriteRequest.Options(w, pw, Preconditions.NONE, returnBody);
+        WriteRequest.Options options =
+                new WriteRequest.Options(w, pw, Preconditions.NONE, returnBody).startingBy(startByMillis);
         return fixture.cluster()
                 .node(machine)
                 .write(

@@ -17,7 +17,7 @@ final class TimeScenarios {
 
     private TimeScenarios() {}
 
-    private static void enableLastWriterWins(ScenarioFixture fixture) {
+    static void enableLastWriterWins(ScenarioFixture fixture) {
         BucketSettings lww =
                 new BucketSettings(null, null, null, null, null, BucketSettings.Siblings.LWW, null, null, null);
         fixture.cluster()

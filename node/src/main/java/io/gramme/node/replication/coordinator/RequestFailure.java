@@ -155,7 +155,8 @@ public record RequestFailure(
         INDEX_BUILDING("index-building"),
         INDEX_OVERFLOW("index-overflow"),
         TOO_LARGE_TO_INDEX("too-large-to-index"),
-        REGION_NOT_SERVING("region-not-serving");
+        REGION_NOT_SERVING("region-not-serving"),
+        ATTEMPT_EXPIRED("attempt-expired");
 
         private final String text;
 

@@ -95,6 +95,7 @@ public record WriteRequest(
      * @param regions how many regions must reach W, or {@code null} for the bucket's default
      * @param retryStatus whether an earlier attempt may have been applied
      * @param mode the limits and bucket settings from which the write is exempt
+     * @param startByMillis the cluster time from which this attempt must not create a version, or 0 for none
      */
     public record Options(
             @Nullable Integer w,
@@ -103,7 +104,8 @@ public record WriteRequest(
             boolean returnBody,
             @Nullable RegionQuorum regions,
             RetryStatus retryStatus,
-            Mode mode) {
+            Mode mode,
+            long startByMillis) {
         /** Leaves room for the writes of eight coordinators that could not reach each other. */
         public static final int OVERSIZE_FACTOR = 8;
 
@@ -132,7 +134,7 @@ public record WriteRequest(
                 boolean returnBody,
                 @Nullable RegionQuorum regions,
                 RetryStatus retryStatus) {
-            this(w, pw, preconditions, returnBody, regions, retryStatus, Mode.ORDINARY);
+            this(w, pw, preconditions, returnBody, regions, retryStatus, Mode.ORDINARY, 0);
         }
 
         /** Returns a limit on siblings, fields or a document's size as it applies to this write. */
@@ -141,20 +143,24 @@ public record WriteRequest(
         }
 
         public Options withRetryStatus(RetryStatus newStatus) {
-            return new Options(w, pw, preconditions, returnBody, regions, newStatus, mode);
+            return new Options(w, pw, preconditions, returnBody, regions, newStatus, mode, startByMillis);
         }
 
         public Options withRegions(@Nullable RegionQuorum quorum) {
-            return new Options(w, pw, preconditions, returnBody, quorum, retryStatus, mode);
+            return new Options(w, pw, preconditions, returnBody, quorum, retryStatus, mode, startByMillis);
         }
 
         public Options withMode(Mode newMode) {
-            return new Options(w, pw, preconditions, returnBody, regions, retryStatus, newMode);
+            return new Options(w, pw, preconditions, returnBody, regions, retryStatus, newMode, startByMillis);
+        }
+
+        public Options startingBy(long millis) {
+            return new Options(w, pw, preconditions, returnBody, regions, retryStatus, mode, millis);
         }
 
         /** Returns these options with a request for the merged record. */
         public Options returningBody() {
-            return new Options(w, pw, preconditions, true, regions, retryStatus, mode);
+            return new Options(w, pw, preconditions, true, regions, retryStatus, mode, startByMillis);
         }
     }
 

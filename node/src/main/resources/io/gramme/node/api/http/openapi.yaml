@@ -109,6 +109,7 @@ paths:
         - $ref: "#/components/parameters/ifAbsent"
         - $ref: "#/components/parameters/idempotencyKey"
         - $ref: "#/components/parameters/writeRepeat"
+        - $ref: "#/components/parameters/startBy"
         - $ref: "#/components/parameters/meta"
         - $ref: "#/components/parameters/encoding"
       requestBody: {$ref: "#/components/requestBodies/Value"}
@@ -119,6 +120,7 @@ paths:
         "401": {$ref: "#/components/responses/Unauthorized"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "403": {$ref: "#/components/responses/Problem"}
+        "408": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
         "412": {$ref: "#/components/responses/Problem"}
         "413": {$ref: "#/components/responses/Problem"}
@@ -192,6 +194,7 @@ paths:
         - $ref: "#/components/parameters/ifAbsent"
         - $ref: "#/components/parameters/patchId"
         - $ref: "#/components/parameters/writeRepeat"
+        - $ref: "#/components/parameters/startBy"
         - $ref: "#/components/parameters/sequence"
         - $ref: "#/components/parameters/patchPrefer"
         - $ref: "#/components/parameters/encoding"
@@ -203,6 +206,7 @@ paths:
         "401": {$ref: "#/components/responses/Unauthorized"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "403": {$ref: "#/components/responses/Problem"}
+        "408": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
         "412": {$ref: "#/components/responses/Problem"}
         "413": {$ref: "#/components/responses/Problem"}
@@ -357,6 +361,7 @@ paths:
         - $ref: "#/components/parameters/ifAbsent"
         - $ref: "#/components/parameters/idempotencyKey"
         - $ref: "#/components/parameters/writeRepeat"
+        - $ref: "#/components/parameters/startBy"
         - $ref: "#/components/parameters/meta"
         - $ref: "#/components/parameters/encoding"
       requestBody: {$ref: "#/components/requestBodies/Value"}
@@ -367,6 +372,7 @@ paths:
         "401": {$ref: "#/components/responses/Unauthorized"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "403": {$ref: "#/components/responses/Problem"}
+        "408": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
         "412": {$ref: "#/components/responses/Problem"}
         "413": {$ref: "#/components/responses/Problem"}
@@ -411,6 +417,7 @@ paths:
         - $ref: "#/components/parameters/ifAbsent"
         - $ref: "#/components/parameters/patchId"
         - $ref: "#/components/parameters/writeRepeat"
+        - $ref: "#/components/parameters/startBy"
         - $ref: "#/components/parameters/sequence"
         - $ref: "#/components/parameters/patchPrefer"
         - $ref: "#/components/parameters/encoding"
@@ -422,6 +429,7 @@ paths:
         "401": {$ref: "#/components/responses/Unauthorized"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "403": {$ref: "#/components/responses/Problem"}
+        "408": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
         "412": {$ref: "#/components/responses/Problem"}
         "413": {$ref: "#/components/responses/Problem"}
@@ -2599,6 +2607,7 @@ components:
     ifAbsent: {name: If-None-Match, in: header, schema: {type: string, const: "*"}, description: The key must not exist.}
     idempotencyKey: {name: Idempotency-Key, in: header, schema: {type: string}, description: "Identifies the write across retries. A retry creates no second sibling, even if it goes to another node."}
     writeRepeat: {name: Gramme-Repeat, in: header, schema: {type: string}, description: "`true` after an attempt with an unknown outcome, or `late` from 50 seconds after the first attempt. A document that may have dropped the write's receipt then responds with 409 `too-late`."}
+    startBy: {name: Gramme-Start-By, in: header, schema: {type: integer, format: int64}, description: "A time in the form of `Gramme-Time`. If the write has not started by then, it fails with 408 `attempt-expired`, so that a hedge can safely replace it."}
     patchId: {name: Idempotency-Key, in: header, schema: {type: string}, description: "Identifies the patch across retries, so that it counts once."}
     sequence: {name: Gramme-Sequence, in: header, schema: {type: string}, description: "`SENDER:NUMBER`, in place of `Idempotency-Key`. The sender has 1 to 64 ASCII letters, digits, `_` or `-`, and the number is from 1 to 2^63-1. A number below the sender's latest on this key fails with 409 `conflict`."}
     patchTtl: {name: ttl, in: query, schema: {type: string}, description: "Time to live with its unit, such as `30m`. It applies only if the patch creates the document or has `renew`; other patches keep the expiry time."}
@@ -2639,6 +2648,7 @@ components:
     Replies: {schema: {type: string}, description: "The number of replicas that responded and the number contacted, such as `2/3`."}
     Durable: {schema: {type: string}, description: "Fsynced acknowledgements, such as `3; owners=2; hinted=1`."}
     Regions: {schema: {type: string}, description: "The number of regions that had reached their quorum, the number of all regions, and the region that responded, such as `1/2; local=eu`. Absent if the cluster has one region."}
+    Time: {schema: {type: integer, format: int64}, description: "The node's time in milliseconds since 1970. Present from feature level 6 on, if writes of this kind may be hedged."}
     Siblings: {schema: {type: integer}}
     Expires: {schema: {type: string, format: date-time}, description: "The value's expiry time, if it has a TTL."}
     Ttl: {schema: {type: string}, description: "The `ttl` with which a write keeps the key's expiry time, such as `1799500ms`; with siblings, that of the last to expire, or of the one that `sibling` selects. Absent if that value never expires or has its bucket's default TTL, which restarts with every write."}
@@ -2660,7 +2670,7 @@ components:
       content: {application/vnd.gramme.siblings+json: {schema: {$ref: "#/components/schemas/Siblings"}}}
     Written:
       description: The write reached W replicas.
-      headers: {ETag: {$ref: "#/components/headers/ETag"}, Gramme-Context: {$ref: "#/components/headers/Context"}, Gramme-Durable: {$ref: "#/components/headers/Durable"}, Gramme-Replies: {$ref: "#/components/headers/Replies"}, Gramme-Regions: {$ref: "#/components/headers/Regions"}}
+      headers: {Gramme-Time: {$ref: "#/components/headers/Time"}, ETag: {$ref: "#/components/headers/ETag"}, Gramme-Context: {$ref: "#/components/headers/Context"}, Gramme-Durable: {$ref: "#/components/headers/Durable"}, Gramme-Replies: {$ref: "#/components/headers/Replies"}, Gramme-Regions: {$ref: "#/components/headers/Regions"}}
     Document:
       description: The document after the patch. It may include other clients' patches, so a counter is not a source of unique numbers.
       headers: {ETag: {$ref: "#/components/headers/ETag"}, Gramme-Context: {$ref: "#/components/headers/Context"}, Gramme-Durable: {$ref: "#/components/headers/Durable"}, Gramme-Replies: {$ref: "#/components/headers/Replies"}, Gramme-Regions: {$ref: "#/components/headers/Regions"}, Gramme-Expires: {$ref: "#/components/headers/Expires"}}

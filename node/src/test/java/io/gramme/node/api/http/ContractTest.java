@@ -39,7 +39,7 @@ class ContractTest {
 
     /** Statuses that need a fault, a token or a real connection; see {@link StatusTableTest}. */
     private static final Set<String> TESTED_ELSEWHERE =
-            Set.of("401", "403", "405", "414", "428", "429", "431", "503", "504", "507");
+            Set.of("401", "403", "405", "408", "414", "428", "429", "431", "503", "504", "507");
 
     private final SimHttpCluster cluster = SimHttpCluster.start(3);
 

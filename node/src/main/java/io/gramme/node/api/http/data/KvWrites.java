@@ -19,7 +19,9 @@ import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.store.causality.RequestId;
 import io.gramme.node.store.document.Patch;
+import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
+import io.gramme.ring.Ring;
 import io.vertx.core.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
@@ -125,12 +127,27 @@ final class KvWrites {
         WriteRequest request = write.request(
                 key, budgetMillis, exchange.requestId(), exchange.timing().markDispatched(key.bucket(), key));
         services.coordinator().execute(request, exchange.withErrorResponse(result -> {
+            if (mayBeHedged(request)) {
+                exchange.setHeader(Headers.TIME, Long.toString(services.clock().wallMillis()));
+            }
             if (result instanceof RequestFailure failure) {
                 services.respondFailure(exchange, request.key(), failure);
             } else {
                 respondWritten(exchange, request, (WriteResult.Written) result, keyGenerated);
             }
         }));
+    }
+
+    /** A busy document evicts the receipts of request ids, and would then refuse a hedge as too late. */
+    private boolean mayBeHedged(WriteRequest request) {
+        Ring ring = services.views().current().ring();
+        if (ring == null || !ring.level().allows(FeatureLevel.START_TIMES)) {
+            return false;
+        }
+        return request.mutation() instanceof Mutation.Patch patch
+                ? patch.sequenced()
+                : !request.changesDocument(
+                        services.buckets().settings(request.key().bucket()));
     }
 
     private void respondWritten(
@@ -169,6 +186,7 @@ final class KvWrites {
                 RepeatHeader.retryStatus(exchange.header(Headers.REPEAT), exchange.copyRisk());
         return WriteOptions.parse(
                         query, context, conditions, attempt, services.clock().wallMillis())
+                .startingBy(exchange.header(Headers.START_BY))
                 .orProblem(WriteHeaders.rejectStrongHeaders(exchange));
     }
 

@@ -14,6 +14,10 @@ public final class Headers {
     public static final CharSequence NODE = HttpHeaders.createOptimized("Gramme-Node");
 
     static final CharSequence RING_EPOCH = HttpHeaders.createOptimized("Gramme-Ring-Epoch");
+    /** The cluster time in milliseconds, in the response to a change that a client may hedge. */
+    public static final CharSequence TIME = HttpHeaders.createOptimized("Gramme-Time");
+
+    public static final CharSequence START_BY = HttpHeaders.createOptimized("Gramme-Start-By");
     public static final CharSequence REPLIES = HttpHeaders.createOptimized("Gramme-Replies");
     public static final CharSequence DURABLE = HttpHeaders.createOptimized("Gramme-Durable");
     public static final CharSequence REGIONS = HttpHeaders.createOptimized("Gramme-Regions");

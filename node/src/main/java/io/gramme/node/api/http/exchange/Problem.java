@@ -108,6 +108,8 @@ public record Problem(
                     INDEX_BUILDING,
                     NO_MAJORITY -> 503;
             case QUORUM_TIMEOUT -> 504;
+            // Not a 5xx, because the client has moved on, and the node has not failed a request.
+            case ATTEMPT_EXPIRED -> 408;
             case DISK_FULL -> 507;
             case PRECONDITION_FAILED -> 412;
             case CONTEXT_REQUIRED -> 428;
@@ -128,7 +130,10 @@ public record Problem(
 
     /** Whether the request can be retried unchanged. */
     boolean retryable() {
-        return status == 429 || (status == 503 && !VERSIONS_LOST.equals(code)) || status == 504 || status == 507;
+        return switch (status) {
+            case 408, 429, 504, 507 -> true;
+            default -> status == 503 && !VERSIONS_LOST.equals(code);
+        };
     }
 
     /**

@@ -31,6 +31,7 @@ public final class RequestHead {
             "gramme-repeat",
             "gramme-sequence",
             "gramme-since",
+            "gramme-start-by",
             "idempotency-key",
             "if-modified-since",
             "if-range",

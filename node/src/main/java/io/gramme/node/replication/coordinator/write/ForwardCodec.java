@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * request = 2 | regions | bucket | ...     (from feature level 4 on, if the client specified the regions)
  * request = 3 | retry status | request of version 1 or 2     (from feature level 5 on, unless it is FIRST)
  * request = 4 | mode | request of version 1, 2 or 3     (from feature level 5 on, unless it is ORDINARY)
+ * request = 5 | start by(8) | request of version 1 to 4     (from feature level 6 on, if there is such a time)
  * </pre>
  */
 public final class ForwardCodec {
@@ -38,6 +39,7 @@ public final class ForwardCodec {
     private static final int VERSION_WITH_REGIONS = 2;
     private static final int VERSION_OF_REPEAT = 3;
     private static final int VERSION_WITH_MODE = 4;
+    private static final int VERSION_WITH_START = 5;
     private static final List<Mode> MODES = List.of(Mode.OVERSIZE, Mode.RESTORE, Mode.RESTORE_VERBATIM);
     private static final List<RetryStatus> RETRY_STATUSES =
             List.of(RetryStatus.REPEAT, RetryStatus.LATE, RetryStatus.POSSIBLE_COPY);
@@ -63,6 +65,9 @@ public final class ForwardCodec {
         WriteRequest.Options options = request.options();
         Preconditions preconditions = options.preconditions();
         ByteSink sink = new ByteSink(256 + content.value().length());
+        if (options.startByMillis() != 0) {
+            sink.fixed8(VERSION_WITH_START).fixed64(options.startByMillis());
+        }
         if (options.mode() != Mode.ORDINARY) {
             sink.fixed8(VERSION_WITH_MODE).fixed8(MODES.indexOf(options.mode()));
         }
@@ -110,6 +115,11 @@ public final class ForwardCodec {
             throws MalformedRecordException {
         ByteSource source = new ByteSource(body, 0);
         int version = source.fixed8();
+        long startByMillis = 0;
+        if (version == VERSION_WITH_START) {
+            startByMillis = source.fixed64();
+            version = source.fixed8();
+        }
         Mode mode = Mode.ORDINARY;
         if (version == VERSION_WITH_MODE) {
             mode = MODES.get(source.boundedInt(MODES.size() - 1));
@@ -143,8 +153,8 @@ public final class ForwardCodec {
         source.requireEnd();
         Preconditions preconditions =
                 new Preconditions(tags, hasFlag(flags, IF_NONE_MATCH_ANY), hasFlag(flags, REJECT_SIBLINGS));
-        WriteRequest.Options options =
-                new WriteRequest.Options(w, pw, preconditions, hasFlag(flags, RETURN_BODY), regions, attempt, mode);
+        WriteRequest.Options options = new WriteRequest.Options(
+                w, pw, preconditions, hasFlag(flags, RETURN_BODY), regions, attempt, mode, startByMillis);
         return new WriteRequest(key, mutation, context, id, options, budgetMillis, requestId, phases);
     }
 

@@ -44,6 +44,10 @@ import org.jspecify.annotations.Nullable;
  * makes the write idempotent. A slow candidate gets only a share of the time budget; then the next one is tried in
  * parallel, and the first success wins.
  *
+ * <p>A plain write without a condition is hedged much sooner (decision 77). Its first attempt must start within the
+ * {@linkplain ForwardDelays hedge delay}, and the next attempt then replaces it. A client that hedges by itself has set
+ * such a time already.
+ *
  * <p>A write of a document goes only to owners, in the order of the replica set, so that patches share commits. A patch
  * without a request id is never repeated after an ambiguous failure. Nor is a sender's patch, because its sender would
  * not learn of the second copy and would release the receipt.
@@ -54,6 +58,9 @@ public final class ForwardOperation {
     private static final int ALIVE_BUDGET_DIVISOR = 2;
 
     private static final int SUSPECT_BUDGET_DIVISOR = 4;
+
+    /** A larger value may need longer than the hedge delay to arrive. */
+    private static final int MAX_HEDGED_BYTES = 64 << 10;
 
     private final LocalWrites localWrites;
     private final Shard shard;
@@ -74,6 +81,7 @@ public final class ForwardOperation {
     private boolean diskFull;
 
     private boolean refusedLocally;
+    private boolean mayHedge;
     private boolean done;
 
     public ForwardOperation(
@@ -165,8 +173,16 @@ public final class ForwardOperation {
                 (isReachable(fallback) ? candidates : unreachable).add(fallback);
             }
         }
+        mayHedge = !conditional && candidates.size() > 1 && isHedgeable();
         candidates.addAll(unreachable);
         tryNext();
+    }
+
+    private boolean isHedgeable() {
+        return route.ring().level().allows(FeatureLevel.START_TIMES)
+                && request.options().startByMillis() == 0
+                && request.valueBytes() <= MAX_HEDGED_BYTES
+                && !request.timeline().crossesRegions();
     }
 
     /** Unreachable nodes are tried last, because waiting for each would leave no time for the others. */
@@ -194,6 +210,7 @@ public final class ForwardOperation {
             return;
         }
         int node = candidates.get(nextCandidate++);
+        mayHedge &= nextCandidate == 1;
         if (node == route.preferences().self()) {
             coordinateLocally((int) remainingMillis);
         } else {
@@ -202,9 +219,14 @@ public final class ForwardOperation {
     }
 
     private void forward(int node, long remainingMillis) {
-        byte[] bytes = ForwardCodec.encode(requestToForward(), id);
+        long shareMillis = remainingMillis / (isSuspectOrDead(node) ? SUSPECT_BUDGET_DIVISOR : ALIVE_BUDGET_DIVISOR);
+        long hedgeMillis = localWrites.forwardDelays.hedgeDelayMillis();
+        ForwardAttempt attempt = new ForwardAttempt(node, mayHedge && hedgeMillis < shareMillis);
+        long startByMillis = attempt.isHedged
+                ? shard.ports.clock().wallMillis() + hedgeMillis
+                : request.options().startByMillis();
+        byte[] bytes = ForwardCodec.encode(requestToForward(startByMillis), id);
         shard.ports.metrics().forwarded();
-        ForwardAttempt attempt = new ForwardAttempt(node);
         pending++;
         long budgetMillis = request.timeline().crossesRegions()
                 ? remainingMillis
@@ -212,8 +234,7 @@ public final class ForwardOperation {
         Forward forward = new Forward(route.partition(), bytes);
         shard.send(route, node, Shard.withTraceContext(route, attempt.timing, forward), budgetMillis, attempt);
         if (nextCandidate < candidates.size() && mayRepeat) {
-            long timeoutMillis =
-                    remainingMillis / (isSuspectOrDead(node) ? SUSPECT_BUDGET_DIVISOR : ALIVE_BUDGET_DIVISOR);
+            long timeoutMillis = attempt.isHedged ? hedgeMillis : shareMillis;
             attempt.timeout = shard.ports.timers().schedule(timeoutMillis, attempt::onTimeout);
         }
     }
@@ -226,30 +247,40 @@ public final class ForwardOperation {
     }
 
     /** Omits the options that members may not know at the cluster's feature level. */
-    private WriteRequest requestToForward() {
+    private WriteRequest requestToForward(long startByMillis) {
         FeatureLevel level = route.ring().level();
         WriteRequest.Options options = level.allows(FeatureLevel.FORWARDED_REPEATS)
                 ? nextOptions()
                 : request.options().withRetryStatus(RetryStatus.FIRST);
+        options = options.startingBy(level.allows(FeatureLevel.START_TIMES) ? startByMillis : 0);
         return request.withOptions(MessageRegistry.maySend(Relay.class, level) ? options : options.withRegions(null));
     }
 
     /** One attempt. It starts the next attempt exactly once, when it fails or its share of time ends. */
     private final class ForwardAttempt implements Shard.ReplyCallback {
         private final int node;
+        private final boolean isHedged;
+        private final long startNanos = shard.nowNanos();
         private final RequestTimeline.PendingReplicaRequest timing;
         private @Nullable Timer timeout;
         private boolean failedOver;
 
-        ForwardAttempt(int node) {
+        ForwardAttempt(int node, boolean isHedged) {
             this.node = node;
+            this.isHedged = isHedged;
             this.timing = request.timeline()
                     .startRequest(
-                            RequestTimeline.ReplicaAction.FORWARD, route.view().name(node), shard.nowNanos());
+                            RequestTimeline.ReplicaAction.FORWARD, route.view().name(node), startNanos);
         }
 
         void onTimeout() {
+            if (failedOver) {
+                return;
+            }
             mayBeApplied = true;
+            if (isHedged) {
+                localWrites.forwardDelays.onHedged();
+            }
             failOver("slow");
         }
 
@@ -280,13 +311,18 @@ public final class ForwardOperation {
             try {
                 WriteResult result =
                         reply instanceof ForwardReply forwarded ? ForwardReplyCodec.decode(forwarded.body()) : null;
-                if (result instanceof RequestFailure failure && failure.concernsOtherRegions()) {
+                if (isHedged && (failedOver || hasExpired(result))) {
+                    onReplaced();
+                } else if (result instanceof RequestFailure failure && failure.concernsOtherRegions()) {
                     // Another coordinator would fail too, and its time would run out before it could report why.
                     finish(mayBeApplied ? failure.withOutcome(Outcome.UNKNOWN) : failure);
                 } else if (result instanceof RequestFailure failure && (failedOver || mayTryAnother(failure))) {
                     diskFull |= failure.reason() == Reason.DISK_FULL;
                     failOver(failure.detail());
                 } else if (result != null) {
+                    if (!failedOver && !request.timeline().crossesRegions()) {
+                        localWrites.forwardDelays.onCompleted(shard.nowNanos() - startNanos);
+                    }
                     finish(result);
                 } else {
                     onNoResult();
@@ -294,6 +330,14 @@ public final class ForwardOperation {
             } catch (MalformedRecordException e) {
                 onNoResult();
             }
+        }
+
+        /** Even a success is ignored, because the hedge could otherwise be applied after the client's next write. */
+        private void onReplaced() {
+            if (!failedOver) {
+                localWrites.forwardDelays.onHedged();
+            }
+            failOver("slow");
         }
 
         private void onNoResult() {
@@ -337,6 +381,10 @@ public final class ForwardOperation {
                 finish(result);
             }
         });
+    }
+
+    private static boolean hasExpired(@Nullable WriteResult result) {
+        return result instanceof RequestFailure failure && failure.reason() == Reason.ATTEMPT_EXPIRED;
     }
 
     /** Whether the node applied nothing for a local reason, so that another node may succeed. */

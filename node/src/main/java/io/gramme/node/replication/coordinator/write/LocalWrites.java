@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class LocalWrites {
     final Shard shard;
     final Relays relays;
+    final ForwardDelays forwardDelays = new ForwardDelays();
     private final PatchQueues patches;
 
     public LocalWrites(Shard shard, Relays relays) {
@@ -59,9 +60,20 @@ public final class LocalWrites {
         if (level == null || refusal != null) {
             write.onResult().accept(Invariants.checkNotNull(refusal, "a quorum without level and failure"));
         } else if (write.request().changesDocument(write.bucket())) {
-            patches.submit(write, route, level);
+            submitPatch(write, route, level);
         } else {
             new WriteOperation(write, route, level, patches).start();
+        }
+    }
+
+    /** A document's receipts recognise a late attempt, so the time matters only for dropping expired work. */
+    private void submitPatch(ClientWrite write, Route route, ConsistencyLevel level) {
+        RequestFailure expired =
+                WriteConditions.checkStart(write.request(), shard.ports.clock().wallMillis(), route);
+        if (expired == null) {
+            patches.submit(write, route, level);
+        } else {
+            write.onResult().accept(expired);
         }
     }
 

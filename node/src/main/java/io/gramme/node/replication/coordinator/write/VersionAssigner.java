@@ -90,6 +90,10 @@ final class VersionAssigner {
         if (retry != null) {
             return new AlreadyApplied(retry);
         }
+        RequestFailure expired = WriteConditions.checkStart(request, wallMillis, route);
+        if (expired != null) {
+            return new Refused(expired);
+        }
         LiveView view = shard.liveView(local, bucket);
         RequestFailure refusal = WriteConditions.check(request, local, view, route);
         boolean overwrites = context == null && !view.isNotFound();

@@ -45,6 +45,20 @@ final class WriteConditions {
         return Failures.refused(Reason.CONTEXT_REQUIRED, detail, 0, route);
     }
 
+    /**
+     * Rejects an attempt that its sender has replaced with a hedge. In an LWW bucket, its fresh timestamp would override
+     * the writes that followed the hedge. Returns {@code null} for any other write.
+     */
+    static @Nullable RequestFailure checkStart(WriteRequest request, long wallMillis, Route route) {
+        long startByMillis = request.options().startByMillis();
+        if (startByMillis == 0 || wallMillis < startByMillis) {
+            return null;
+        }
+        String detail = "the time in Gramme-Start-By passed " + (wallMillis - startByMillis)
+                + " ms ago; retry without it, or with a later one";
+        return Failures.refused(Reason.ATTEMPT_EXPIRED, detail, 0, route);
+    }
+
     /** Converts a document's refusal. Members of an older release cannot decode a cause. */
     static RequestFailure failureOf(DocumentEditor.Refused refused, Route route) {
         Reason reason = switch (refused.reason()) {

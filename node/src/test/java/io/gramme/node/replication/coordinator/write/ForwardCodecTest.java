@@ -82,6 +82,15 @@ class ForwardCodecTest {
                 PUT, null, Options.DEFAULT.withRetryStatus(WriteRequest.RetryStatus.LATE), "0301" + firstVersionHex);
     }
 
+    @Test
+    void encodesAStartTimeInAFifthVersion() throws MalformedRecordException {
+        assertEncoding(
+                PUT,
+                null,
+                Options.DEFAULT.startingBy(0x1234),
+                "050000000000001234010162016b00000000000000000100000000000000020000000172d00fd00f0401016101620176");
+    }
+
     private static void assertEncoding(Mutation mutation, @Nullable CausalContext context, Options options, String hex)
             throws MalformedRecordException {
         WriteRequest request = new WriteRequest(Key.of("b", "k"), mutation, context, ID, options, 500, "r");

@@ -1,0 +1,49 @@
+package io.gramme.chaos.named;
+
+import java.io.IOException;
+import java.time.Duration;
+
+/** Scenarios in which a node stalls too briefly for any failure detector, while writes of an LWW key are hedged. */
+final class StallScenarios {
+    /** More than a record remembers. */
+    private static final int OVERWRITES = 12;
+
+    private static final long HEDGED_WITHIN_NANOS = 100_000_000;
+
+    private StallScenarios() {}
+
+    /** A client's first attempt waits in a paused node, and must not win afterwards. */
+    static void replacedAttempt(ScenarioFixture fixture) throws IOException {
+        TimeScenarios.enableLastWriterWins(fixture);
+        fixture.machine(fixture.owner(0)).pause();
+        fixture.put(fixture.owner(0), "old").id(1).startWithin(15).send();
+        fixture.cluster().run(Duration.ofMillis(15));
+        fixture.put(fixture.owner(1), "old").id(1).mustSucceed();
+        overwriteAndResume(fixture, fixture.owner(0), 100);
+    }
+
+    /** A node that is no owner forwards a write to a paused owner. Each owner is paused in turn, so one is chosen. */
+    static void forwardToStalledOwner(ScenarioFixture fixture) throws IOException {
+        TimeScenarios.enableLastWriterWins(fixture);
+        fixture.put(fixture.fallback(0), "first").w(3).mustSucceed();
+        for (int slot = 0; slot < 3; slot++) {
+            fixture.runSeconds(5);
+            fixture.machine(fixture.owner(slot)).pause();
+            long startNanos = fixture.cluster().simulation().loop().nowNanos();
+            fixture.put(fixture.fallback(0), "old").mustSucceed();
+            long elapsedNanos = fixture.cluster().simulation().loop().nowNanos() - startNanos;
+            fixture.check(elapsedNanos < HEDGED_WITHIN_NANOS, "the forwarded write took %d ns", elapsedNanos);
+            overwriteAndResume(fixture, fixture.owner(slot), 100 * (slot + 1));
+        }
+    }
+
+    private static void overwriteAndResume(ScenarioFixture fixture, int paused, int firstId) throws IOException {
+        int coordinator = paused == fixture.owner(1) ? fixture.owner(2) : fixture.owner(1);
+        for (int i = 1; i <= OVERWRITES; i++) {
+            fixture.put(coordinator, "v" + i).id(firstId + i).mustSucceed();
+        }
+        fixture.machine(paused).resume();
+        fixture.converge();
+        fixture.get(coordinator).mustReturn("v" + OVERWRITES);
+    }
+}
