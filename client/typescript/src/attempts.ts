@@ -2,6 +2,7 @@ import {positive} from "./arguments.js";
 import {RETRY_WINDOW_MS} from "./change.js";
 import type {Endpoint, Endpoints} from "./endpoints.js";
 import {GrammeError, problemError, type Outcome} from "./errors.js";
+import {MAX_HEDGES, type Hedging, type Latency} from "./hedging.js";
 import {isObject} from "./json.js";
 import type {CallOptions} from "./options.js";
 import type {Call, Reply} from "./request.js";
@@ -40,7 +41,9 @@ export interface AttemptContext {
   readonly attemptTimeoutMs: number;
   readonly maxAttempts: number;
   readonly budget: RetryBudget;
+  readonly hedging: Hedging | undefined;
   readonly closed: AbortSignal;
+  probeStalledEndpoints(time: number): void;
   headers(own: Record<string, string>): Record<string, string>;
   onSince(since: string | undefined): void;
   checkActive(signal: AbortSignal | undefined): void;
@@ -48,7 +51,7 @@ export interface AttemptContext {
   sleep(ms: number, signal: AbortSignal | undefined): Promise<void>;
 }
 
-/** The attempts of one call: their endpoints, time limits and pauses (rules 3 to 5). */
+/** The attempts of one call: their endpoints, time limits and pauses (rules 3 to 5 and 14). */
 export class Attempts {
   /** The `Gramme-Since` of the last response. */
   since: string | undefined;
@@ -59,7 +62,8 @@ export class Attempts {
   readonly #tried: Endpoint[] = [];
   #limitMs: number;
   #failures = 0;
-  #isEndpointDown = false;
+  #hedges = 0;
+  #failsOver = false;
 
   constructor(cluster: AttemptContext, options: CallOptions, {isSlow, waitMs = 0, avoid}: Partial<Call> = {}) {
     const timeoutMs = options.timeoutMs ?? Math.max(cluster.timeoutMs, isSlow ? SLOW_TIMEOUT_MS : 0);
@@ -82,12 +86,15 @@ export class Attempts {
     const cluster = this.#cluster;
     cluster.checkActive(this.#signal);
     const time = now();
+    cluster.probeStalledEndpoints(time);
     const endpoint = cluster.endpoints.choose(this.#tried, time);
     this.#tried.push(endpoint);
-    this.#isEndpointDown = false;
+    this.#failsOver = false;
     const remainingMs = Math.max(1, Math.ceil(this.#deadline - time));
     const limitMs = Math.min(Math.ceil(this.#limitMs), MAX_ATTEMPT_MS, remainingMs);
-    const exchange = this.#start(call, endpoint, limitMs);
+    const latency = cluster.hedging?.latencyOf(call);
+    const hedge = this.#planHedge(call, endpoint, latency, time, limitMs);
+    const exchange = this.#start(call, endpoint, limitMs, hedge?.startBy);
 
     return new Promise((resolve, reject) => {
       let isOver = false;
@@ -107,33 +114,81 @@ export class Attempts {
         }
       };
       const interrupt = () => end(() => cluster.interruption(this.#signal, abandon(exchange)));
-      const stall = () => {
-        this.#limitMs *= 2;
-        return transportError(endpoint, `no response within ${limitMs} ms`, abandon(exchange));
-      };
       const timeoutMs = Math.min(limitMs + (call.waitMs ?? 0), remainingMs) + GRACE_MS;
-      const cancelTimeout = ioTimeout(
-        timeoutMs,
-        () => end(stall),
-        () => exchange.maybeSent,
+      const cancelTimeout = this.#watch(exchange, hedge?.delayMs, timeoutMs, () =>
+        end(() => this.#stallError(endpoint, exchange, Math.min(limitMs, Math.round(now() - time)))),
       );
       let forgetSignal = (): void => undefined;
       let forgetClose = forgetSignal;
       forgetSignal = onAbort(this.#signal, interrupt);
       forgetClose = onAbort(cluster.closed, interrupt);
       exchange.response.then(
-        (response) => end(() => this.#onResponse(call, endpoint, exchange, response)),
+        (response) =>
+          end(() => {
+            if (response.status <= 300 || response.status === 404) {
+              latency?.add(now() - time, !call.change || response.headers["gramme-time"] !== undefined);
+            }
+            return this.#onResponse(call, endpoint, exchange, response);
+          }),
         (cause: unknown) =>
           end(() => {
-            this.#isEndpointDown = !exchange.maybeSent;
+            this.#failsOver = !exchange.maybeSent;
             return transportError(endpoint, describe(cause), abandon(exchange), cause);
           }),
       );
     });
   }
 
-  #start(call: Call, endpoint: Endpoint, limitMs: number): Exchange {
+  /** Calls back when a hedge begins or the time limit ends. Returns a function that cancels this. */
+  #watch(exchange: Exchange, hedgeMs: number | undefined, timeoutMs: number, onStalled: () => void): () => void {
+    const after = (ms: number, onDue: () => void) => ioTimeout(ms, onDue, () => exchange.maybeSent);
+    const endsAt = now() + timeoutMs;
+    const onTimeout = () => {
+      this.#limitMs *= 2;
+      onStalled();
+    };
+    const onLate = () => {
+      if (this.#cluster.endpoints.hasAlternative(this.#tried, now()) && this.#beginHedge()) {
+        onStalled();
+      } else {
+        cancel = after(Math.max(0, endsAt - now()), onTimeout);
+      }
+    };
+    let cancel = hedgeMs === undefined ? after(timeoutMs, onTimeout) : after(hedgeMs, onLate);
+    return () => cancel();
+  }
+
+  /** Returns when a hedge may replace the attempt. A change must start by then, on the node's clock. */
+  #planHedge(call: Call, endpoint: Endpoint, latency: Latency | undefined, time: number, limitMs: number) {
+    const {hedging, maxAttempts} = this.#cluster;
+    const delayMs = Math.ceil((latency?.delayMs ?? Infinity) * 2 ** this.#hedges);
+    const mayHedge = this.#failures === this.#hedges && this.#hedges < Math.min(MAX_HEDGES, maxAttempts - 1);
+    if (!mayHedge || delayMs > limitMs / 2 || !hedging?.hasToken) {
+      return undefined;
+    }
+    const startBy = call.change && endpoint.timeAt(time + delayMs);
+    const isPossible =
+      (!call.change || startBy !== undefined) && this.#cluster.endpoints.hasAlternative(this.#tried, time);
+    return isPossible ? {delayMs, startBy} : undefined;
+  }
+
+  #beginHedge(): boolean {
+    this.#failsOver = this.#cluster.hedging?.takeToken() ?? false;
+    this.#hedges += this.#failsOver ? 1 : 0;
+    return this.#failsOver;
+  }
+
+  #stallError(endpoint: Endpoint, exchange: Exchange, elapsedMs: number): GrammeError {
+    endpoint.onStalled();
+    const failure = {type: "transport", outcome: abandon(exchange), retryable: true, node: endpoint.name};
+    return new GrammeError(`${endpoint.name}: no response within ${elapsedMs} ms`, failure);
+  }
+
+  #start(call: Call, endpoint: Endpoint, limitMs: number, startBy: number | undefined): Exchange {
     const headers = this.#cluster.headers(call.headers);
+    if (startBy !== undefined) {
+      headers["gramme-start-by"] = String(startBy);
+    }
     call.change?.addHeaders(headers);
     const timeout = call.isUntimed ? "" : `${call.target.includes("?") ? "&" : "?"}timeout=${limitMs}ms`;
     return this.#cluster.transport.send(endpoint.url, {
@@ -162,6 +217,9 @@ export class Attempts {
     }
     this.since = headers["gramme-since"];
     this.#cluster.onSince(this.since);
+    if (headers["gramme-time"] !== undefined) {
+      endpoint.onTime(headers["gramme-time"]);
+    }
     const reply = {status, headers, body, chunks, endpoint, abort: () => exchange.abort()};
     if (status < 400 || call.method === "HEAD") {
       endpoint.onResponded();
@@ -172,11 +230,18 @@ export class Attempts {
       return transportError(endpoint, `the response with status ${status} has no problem document`, "unknown");
     }
     const type = problem.type.slice(problem.type.lastIndexOf("/") + 1);
-    this.#isEndpointDown = NOT_SERVING.has(type);
-    if (this.#isEndpointDown) {
+    this.#failsOver = NOT_SERVING.has(type);
+    if (this.#failsOver) {
       endpoint.onFailed();
     } else {
       endpoint.onResponded();
+    }
+    if (type === "attempt-expired") {
+      // The retry stands for the hedge that was about to be sent.
+      this.#beginHedge();
+      this.#failsOver = true;
+    } else if (type === "overloaded") {
+      this.#cluster.hedging?.onOverload();
     }
     if (call.accepts?.includes(type)) {
       return reply;
@@ -195,10 +260,10 @@ export class Attempts {
       this.#limitMs *= 2;
     }
     const isRateLimited = error.status === 429;
-    const failsOver = this.#isEndpointDown && cluster.endpoints.all.some((other) => !this.#tried.includes(other));
-    const pauseMs = failsOver ? 0 : backoffMs(this.#failures) + (isRateLimited ? (error.retryAfterMs ?? 1000) : 0);
+    const isImmediate = this.#failsOver && cluster.endpoints.all.some((other) => !this.#tried.includes(other));
+    const pauseMs = isImmediate ? 0 : backoffMs(this.#failures) + (isRateLimited ? (error.retryAfterMs ?? 1000) : 0);
     const end = Math.min(this.#deadline, isChange ? this.#startedAt + RETRY_WINDOW_MS : Infinity);
-    if (now() + pauseMs >= end || !(this.#isEndpointDown || isRateLimited || cluster.budget.allowsRetry())) {
+    if (now() + pauseMs >= end || !(this.#failsOver || isRateLimited || cluster.budget.allowsRetry())) {
       return false;
     }
     if (pauseMs > 0) {

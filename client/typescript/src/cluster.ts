@@ -2,16 +2,17 @@ import {only, positive} from "./arguments.js";
 import {Attempts, describe, RetryBudget, type AttemptContext} from "./attempts.js";
 import {checkName, isBytes, percentEncode, type Name} from "./bytes.js";
 import {Senders} from "./change.js";
-import {Endpoints} from "./endpoints.js";
+import {Endpoints, type Endpoint} from "./endpoints.js";
 import {expected, GrammeError, localError, type Outcome} from "./errors.js";
+import {Hedging} from "./hedging.js";
 import {isNode, nodeTransport} from "./node-transport.js";
 import type {CallOptions, GrammeOptions} from "./options.js";
 import {jsonOf, request, type Call, type Reply} from "./request.js";
 import {fetchTransport, type Transport} from "./transport.js";
-import {now, sleep} from "./waiting.js";
+import {ioTimeout, now, onAbort, sleep} from "./waiting.js";
 
 const SINCE_LIFETIME_MS = 5000;
-const checkOptions = only("endpoints token tls timeoutMs attemptTimeoutMs maxAttempts behindProxy fetch");
+const checkOptions = only("endpoints token tls timeoutMs attemptTimeoutMs maxAttempts hedging behindProxy fetch");
 const checkTls = only("ca cert key");
 
 /** The state that all handles of one client share, and the loop that sends a call. */
@@ -22,6 +23,7 @@ export class Cluster implements AttemptContext {
   readonly attemptTimeoutMs: number;
   readonly maxAttempts: number;
   readonly budget = new RetryBudget();
+  readonly hedging: Hedging | undefined;
   /** Is undefined if requests may be resent without the client's knowledge (rule 12). */
   readonly senders: Senders | undefined;
   readonly #token: GrammeOptions["token"];
@@ -41,6 +43,7 @@ export class Cluster implements AttemptContext {
     this.timeoutMs = positive(options.timeoutMs ?? 2000, "timeoutMs");
     this.attemptTimeoutMs = positive(options.attemptTimeoutMs ?? 1000, "attemptTimeoutMs");
     this.maxAttempts = positive(options.maxAttempts ?? 8, "maxAttempts");
+    this.hedging = (options.hedging ?? true) && this.endpoints.all.length > 1 ? new Hedging() : undefined;
     this.#token = typeof options.token === "string" ? checkToken(options.token) : options.token;
     this.transport = transportFor(options);
     this.senders = options.behindProxy || this.transport.isFetch ? undefined : new Senders();
@@ -66,6 +69,41 @@ export class Cluster implements AttemptContext {
           throw error;
         }
       }
+    }
+  }
+
+  /** Probes in the background, so that no call waits for a node that may still be stalled. */
+  probeStalledEndpoints(time: number): void {
+    for (const endpoint of this.endpoints.all) {
+      if (endpoint.isStalled && endpoint.restsUntil <= time && this.endpoints.all.length > 1) {
+        // A time instead of a flag, because some runtimes drop the work that outlives a call.
+        endpoint.restsUntil = time + 2 * this.attemptTimeoutMs;
+        this.#probe(endpoint).catch(() => endpoint.onFailed());
+      }
+    }
+  }
+
+  async #probe(endpoint: Endpoint): Promise<void> {
+    const exchange = this.transport.send(endpoint.url, {
+      method: "HEAD",
+      target: `${endpoint.basePath}/v1/ring`,
+      headers: this.headers({}),
+      body: undefined,
+      isStream: false,
+      isDedicated: false,
+    });
+    const cancelTimeout = ioTimeout(this.attemptTimeoutMs, () => exchange.abort());
+    const forgetClose = onAbort(this.closed, () => exchange.abort());
+    try {
+      if ((await exchange.response).headers["gramme-request-id"] === undefined) {
+        endpoint.onFailed();
+      } else {
+        endpoint.isStalled = false;
+        endpoint.restsUntil = 0;
+      }
+    } finally {
+      cancelTimeout();
+      forgetClose();
     }
   }
 

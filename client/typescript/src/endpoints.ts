@@ -2,6 +2,7 @@ import {now} from "./waiting.js";
 
 const FIRST_REST_MS = 250;
 const MAX_REST_MS = 5000;
+const TIME_LIFETIME_MS = 60_000;
 
 /** One address of the cluster. After a failure it rests, which means that calls prefer the others. */
 export class Endpoint {
@@ -10,7 +11,11 @@ export class Endpoint {
   readonly basePath: string;
   readonly name: string;
   restsUntil = 0;
+  /** It gets no turns until it has responded to a probe. */
+  isStalled = false;
   #restMs = 0;
+  #time = 0;
+  #timeReceivedAt = -Infinity;
 
   constructor(address: string, defaultScheme: string) {
     if (/[@?#]/.test(address)) {
@@ -32,9 +37,32 @@ export class Endpoint {
     this.name = this.url.origin + this.basePath;
   }
 
+  isAvoided(time: number): boolean {
+    return this.isStalled || this.restsUntil > time;
+  }
+
+  onTime(header: string): void {
+    this.#time = Number(header);
+    this.#timeReceivedAt = Number.isSafeInteger(this.#time) ? now() : -Infinity;
+  }
+
+  /** Returns a time that the node's clock has certainly reached. Timers can fire a millisecond early. */
+  timeAt(time: number): number | undefined {
+    const ageMs = time - this.#timeReceivedAt;
+    return ageMs < TIME_LIFETIME_MS ? this.#time + Math.floor(ageMs) - 1 : undefined;
+  }
+
   /** Only one call per rest probes an endpoint that has failed. */
   onChosen(time: number): void {
     this.restsUntil = this.#restMs === 0 ? 0 : time + this.#restMs;
+  }
+
+  /** Calls in flight fail together, so only the first stall lengthens the rest. */
+  onStalled(): void {
+    if (!this.isStalled) {
+      this.onFailed();
+      this.isStalled = true;
+    }
   }
 
   onFailed(): void {
@@ -45,6 +73,7 @@ export class Endpoint {
   onResponded(): void {
     this.#restMs = 0;
     this.restsUntil = 0;
+    this.isStalled = false;
   }
 }
 
@@ -66,11 +95,16 @@ export class Endpoints {
     this.#turn = Math.floor(Math.random() * list.length);
   }
 
+  /** Whether an endpoint is left for a hedge. */
+  hasAlternative(tried: readonly Endpoint[], time: number): boolean {
+    return this.all.some((endpoint) => !tried.includes(endpoint) && !endpoint.isAvoided(time));
+  }
+
   /** Prefers an endpoint that the call has not tried, and among those one that does not rest. */
   choose(tried: readonly Endpoint[], time: number): Endpoint {
     const untried = tried.length === 0 ? this.all : this.all.filter((endpoint) => !tried.includes(endpoint));
     const candidates = untried.length > 0 ? untried : this.all;
-    const awake = candidates.filter((endpoint) => endpoint.restsUntil <= time);
+    const awake = candidates.filter((endpoint) => !endpoint.isAvoided(time));
     const best = awake.length > 0 ? awake : candidates;
     const chosen = best[this.#turn++ % best.length] as Endpoint;
     chosen.onChosen(time);

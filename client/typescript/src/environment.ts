@@ -22,12 +22,21 @@ export function optionsFromEnvironment(): Partial<GrammeOptions> {
     timeoutMs: durationMs("GRAMME_REQUEST_TIMEOUT"),
     attemptTimeoutMs: durationMs("GRAMME_ATTEMPT_TIMEOUT"),
     maxAttempts: attempts === undefined ? undefined : Number(attempts),
+    hedging: flag("GRAMME_HEDGING"),
   };
 }
 
 function variable(name: string): string | undefined {
   const value = process.env[name]?.trim();
   return value === "" ? undefined : value;
+}
+
+function flag(name: string): boolean | undefined {
+  const text = variable(name);
+  if (text !== undefined && !/^(true|yes|on|1|false|no|off|0)$/i.test(text)) {
+    throw new RangeError(`${name} must be true or false, but is ${text}`);
+  }
+  return text === undefined ? undefined : /^(true|yes|on|1)$/i.test(text);
 }
 
 function durationMs(name: string): number | undefined {

@@ -25,6 +25,8 @@ export interface GrammeOptions {
   attemptTimeoutMs?: number;
   /** The limit of attempts per call; 8 by default. */
   maxAttempts?: number;
+  /** Whether a late attempt is repeated on another endpoint, for at most 5 % of the calls; true by default. */
+  hedging?: boolean;
   /**
    * Must be set if a proxy may resend requests. Patches then use request ids, which detect copies for up to 11 writes
    * per second to one document. `fetch` implies it.

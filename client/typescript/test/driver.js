@@ -37,9 +37,9 @@ const setFields = (call) =>
     .then(nothing);
 const getJson = async (call) => (await json(call).get(call.key)).value;
 
-function open({client, endpoints, token, tokenFile, timeoutMillis, attemptTimeoutMillis, ca}) {
+function open({client, endpoints, token, tokenFile, timeoutMillis, attemptTimeoutMillis, hedging = false, ca}) {
   const transport = usesFetch ? {fetch} : {tls: ca && {ca: readFileSync(ca)}};
-  const settings = {endpoints, token, timeoutMs: timeoutMillis, attemptTimeoutMs: attemptTimeoutMillis};
+  const settings = {endpoints, token, timeoutMs: timeoutMillis, attemptTimeoutMs: attemptTimeoutMillis, hedging};
   if (tokenFile) {
     process.env.GRAMME_TOKEN_FILE = tokenFile;
   }

@@ -150,7 +150,7 @@ class AsyncioRuntime:
             source.close()
 
     def spawn(self, op: Op[None]) -> None:
-        task = asyncio.create_task(self.run(op), name="gramme-lease")
+        task = asyncio.create_task(self.run(op), name="gramme-background")
         self._tasks.add(task)
         task.add_done_callback(self._tasks.discard)
 

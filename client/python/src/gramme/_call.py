@@ -1,4 +1,4 @@
-"""Attempts, retries and outcomes: rules 3 to 6, 8 and 9 of the rules for clients."""
+"""Attempts, retries and outcomes: rules 3 to 6, 8, 9 and 14 of the rules for clients."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ from typing import Any
 from ._core import Core, Endpoint, Sender, new_id
 from ._effects import NoResponse, Op, Pool, Response, Send, Sleep
 from ._errors import GrammeError, Outcome, TransportError, from_problem, least_certain
+from ._hedging import MAX_HEDGES, Latency
 from ._wire import Duration, call_timeout, query
 
 SLOW = 10
@@ -18,6 +19,7 @@ SLOW = 10
 _RETRY_WINDOW_SECONDS = 50
 _SINCE_MAX_AGE_SECONDS = 5
 _MAX_RESTARTS = 32
+_EXPIRED = 408
 _REFUSALS = {"precondition-failed", "fenced", "not-a-number", "conflict", "lock-held", "lock-lost"}
 _NOT_SERVING = {"starting", "draining", "region-not-serving"}
 
@@ -71,6 +73,7 @@ class Attempts:
     endpoint: Endpoint
     _failures = 0
     _fails_over = False
+    _hedges = 0
 
     def __init__(self, core: Core, scale: float = 1, timeout: float | None = None, pool: Pool = Pool.CALLS) -> None:
         self._core, self._pool = core, pool
@@ -94,24 +97,30 @@ class Attempts:
         target = call.target
         target = f"{target}timeout={int(min(limit, 60) * 1000)}ms" if call.takes_timeout else target.rstrip("?&")
         self._authorization = core.settings.authorization()
+        headers = call.headers | self._authorization
+        latency = self._latency_of(call)
+        delay = self._hedge_delay(call, latency, headers, now, limit) if latency else None
+        limit = delay or limit
         result = yield Send(
             endpoint.url,
             call.method,
             target,
-            call.headers | self._authorization,
+            headers,
             call.body,
             Pool.WAITS if call.wait or call.silence else self._pool,
             limit + call.wait,
             max(self._deadline, now + limit) + call.wait,
             call.silence,
         )
+        elapsed = monotonic() - now
+        is_late = result.status == _EXPIRED if isinstance(result, Response) else elapsed >= 0.9 * limit
+        if core.hedging and delay and not is_late:
+            core.hedging.refund()
         if isinstance(result, NoResponse) and result.unparsable and call.fallback_type and "Accept" not in call.headers:
             call.headers["Accept"] = call.fallback_type
             return (yield from self.send(call))
-        elapsed = monotonic() - now
         if isinstance(result, Response) and "Gramme-Api" in result.headers and "Gramme-Request-Id" in result.headers:
-            core.since = max(core.since, int(result.headers.get("Gramme-Since", 0)))
-            core.since_received = now + elapsed
+            self._on_response(call, result, latency, now + elapsed, elapsed)
             # Even a rejected HEAD has served its purpose, and it has no problem document.
             if result.status <= 300 or result.status == 304 or call.method == "HEAD":
                 endpoint.rest = 0
@@ -124,10 +133,55 @@ class Attempts:
         error.endpoint = endpoint.url
         self._fails_over = error.type in _NOT_SERVING or (isinstance(result, NoResponse) and not result.maybe_sent)
         if self._fails_over or isinstance(error, TransportError):
-            endpoint.avoid(now + elapsed, at_least=elapsed)
-        if elapsed >= 0.9 * limit:
+            # Calls in flight fail together, so only the first stall lengthens the rest.
+            if not endpoint.is_stalled:
+                endpoint.avoid(now + elapsed, at_least=elapsed)
+            endpoint.is_stalled = is_late and len(core.endpoints) > 1
+        if delay and is_late:
+            self._hedges += 1
+            self._fails_over = True
+        elif elapsed >= 0.9 * limit:
             self._limit *= 2
+        elif core.hedging and error.type == "overloaded":
+            core.hedging.on_overload()
         raise error
+
+    def _latency_of(self, call: Call) -> Latency | None:
+        hedging = self._core.hedging
+        if not hedging or call.wait or call.kind is Kind.STRONG:
+            return None
+        return hedging.latency_of(call.method, call.target, call.headers, call.body)
+
+    def _hedge_delay(
+        self, call: Call, latency: Latency, headers: dict[str, str], now: float, limit: float
+    ) -> float | None:
+        """Returns the shorter limit of an attempt that a hedge may replace, and adds the start time of a change."""
+        core, endpoint = self._core, self.endpoint
+        if latency.delay is None or self._failures > self._hedges or self._hedges >= MAX_HEDGES:
+            return None
+        delay: float = latency.delay * 2**self._hedges
+        start_by = None if call.kind is Kind.READ else endpoint.time_at(now + delay)
+        if (
+            delay > limit / 2
+            or self._failures + 1 >= core.settings.max_attempts
+            or (call.kind is not Kind.READ and start_by is None)
+            or all(each is endpoint or each.url in self._tried or each.is_avoided(now) for each in core.endpoints)
+            or not (core.hedging and core.hedging.reserve())
+        ):
+            return None
+        if start_by is not None:
+            headers["Gramme-Start-By"] = str(start_by)
+        return delay
+
+    def _on_response(self, call: Call, response: Response, latency: Latency | None, now: float, elapsed: float) -> None:
+        core, endpoint, time = self._core, self.endpoint, response.headers.get("Gramme-Time")
+        core.since = max(core.since, int(response.headers.get("Gramme-Since", 0)))
+        core.since_received = now
+        endpoint.is_stalled = False
+        if time is not None:
+            endpoint.time, endpoint.time_received = int(time), now
+        if latency and (response.status <= 300 or response.status == 404):
+            latency.add(elapsed, may_hedge=call.kind is Kind.READ or time is not None)
 
     def has_outdated_token(self, error: GrammeError) -> bool:
         """Whether the node rejected a token that has been replaced since the last attempt."""

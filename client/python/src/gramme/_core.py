@@ -12,15 +12,19 @@ import os
 from collections import deque
 from collections.abc import Container
 from dataclasses import dataclass, field
+from time import monotonic
 from typing import Protocol
 
-from ._effects import Event, Op, Runtime
+from ._effects import Event, Op, Pool, Response, Runtime, Send
+from ._errors import AuthError
+from ._hedging import Hedging
 from ._settings import Settings
 
 LOG = logging.getLogger("gramme")
 _MAX_RETRY_TOKENS = 100.0
 _SENDER_STRIPES = 1024
 _MAX_IDLE_SENDERS = 1024
+_TIME_LIFETIME_SECONDS = 60
 
 
 def new_id() -> str:
@@ -32,6 +36,19 @@ class Endpoint:
     url: str
     rest: float = 0
     rests_until: float = -math.inf
+    is_stalled: bool = False
+    """Whether it gets no turns until it has responded to a probe."""
+    time: int = 0
+    """Its last `Gramme-Time`."""
+    time_received: float = -math.inf
+
+    def is_avoided(self, now: float) -> bool:
+        return self.is_stalled or self.rests_until > now
+
+    def time_at(self, now: float) -> int | None:
+        """Returns a time that the node's clock has certainly reached."""
+        age = now - self.time_received
+        return self.time + int(age * 1000) if age < _TIME_LIFETIME_SECONDS else None
 
     def avoid(self, now: float, at_least: float = 0) -> None:
         self.rest = min(5, max(0.1, 2 * self.rest, at_least))
@@ -69,6 +86,7 @@ class Core:
         self.settings = settings
         self.runtime = runtime
         self.endpoints = [Endpoint(url) for url in settings.endpoints]
+        self.hedging = Hedging() if settings.hedging and len(self.endpoints) > 1 else None
         self.closed = False
         self.since = 0
         self.since_received = -math.inf
@@ -88,9 +106,27 @@ class Core:
         self._turn += 1
         start = self._turn % len(self.endpoints)
         endpoint = self.endpoints[start]
-        if not tried and endpoint.rests_until <= now:
+        if not tried and not endpoint.is_avoided(now):
             return endpoint
-        return min(self.endpoints[start:] + self.endpoints[:start], key=lambda e: (e.url in tried, e.rests_until > now))
+        if endpoint.is_stalled and endpoint.rests_until <= now and not self.closed:
+            # A time instead of a flag, because a fork or a closed event loop can lose the probe.
+            endpoint.rests_until = now + self.settings.attempt_timeout + endpoint.rest
+            self.runtime.spawn(self._probe(endpoint))
+        untried = [each for each in self.endpoints if each.url not in tried] or self.endpoints
+        best = [each for each in untried if not each.is_avoided(now)] or untried
+        return best[self._turn // len(self.endpoints) % len(best)]
+
+    def _probe(self, endpoint: Endpoint) -> Op[None]:
+        limit = self.settings.attempt_timeout
+        try:
+            headers = self.settings.authorization()
+        except AuthError:
+            return
+        result = yield Send(endpoint.url, "HEAD", "/v1/ring", headers, None, Pool.CALLS, limit, monotonic() + limit)
+        if isinstance(result, Response) and "Gramme-Request-Id" in result.headers:
+            endpoint.is_stalled, endpoint.rests_until = False, -math.inf
+        else:
+            endpoint.avoid(monotonic())
 
     def on_call(self) -> None:
         if self._retry_tokens < _MAX_RETRY_TOKENS:

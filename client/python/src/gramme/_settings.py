@@ -40,6 +40,8 @@ class Options(TypedDict, total=False):
     """The attempts of a call; 8 by default."""
     max_connections: int
     """The connections for ordinary calls, divided among the endpoints; 100 by default. Further calls wait."""
+    hedging: bool
+    """Whether a late attempt is repeated on another endpoint, for at most 5 % of the calls; true by default."""
     behind_proxy: bool
     """Set it if a proxy may resend requests. Patches then use request ids in place of senders."""
 
@@ -58,6 +60,7 @@ class Settings:
         self.max_attempts = positive(options.get("max_attempts", 8), "max_attempts")
         share = max(1, positive(options.get("max_connections", 100), "max_connections") // len(self.endpoints))
         self.connections_per_endpoint = {Pool.CALLS: share, Pool.LEASES: _LEASE_CONNECTIONS}
+        self.hedging = options.get("hedging", True)
         self.behind_proxy = options.get("behind_proxy", False)
         self.headers = {"Accept": "*/*", "Accept-Encoding": "identity", "User-Agent": "gramme-python"}
         token = options.get("token")
@@ -155,4 +158,8 @@ def read_environment(endpoints: str | Sequence[str] | None, overrides: Options) 
         if not attempts.strip().isdecimal():
             raise ValueError(f"GRAMME_MAX_ATTEMPTS is {attempts!r}; it must be a whole number")
         options["max_attempts"] = int(attempts)
+    if hedging := variables.get("hedging", "").strip().lower():
+        if hedging not in ("true", "yes", "on", "1", "false", "no", "off", "0"):
+            raise ValueError(f"GRAMME_HEDGING is {hedging!r}; it must be true or false")
+        options["hedging"] = hedging in ("true", "yes", "on", "1")
     return variables["endpoints"] if endpoints is None else endpoints, options | overrides

@@ -149,7 +149,7 @@ class BlockingRuntime:
             source.close()
 
     def spawn(self, op: Op[None]) -> None:
-        threading.Thread(target=self.run, args=(op,), name="gramme-lease", daemon=True).start()
+        threading.Thread(target=self.run, args=(op,), name="gramme-background", daemon=True).start()
 
     def event(self) -> threading.Event:
         return threading.Event()

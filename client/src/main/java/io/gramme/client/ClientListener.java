@@ -41,7 +41,7 @@ public interface ClientListener {
     /** Called after a failed attempt has been retried. */
     default void onRetry(String method) {}
 
-    /** Called after a slow read has been hedged, that is, also sent to another node. */
+    /** Called after a late request has been hedged, that is, also sent to another node. */
     default void onHedge() {}
 
     /**

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  * @param maxAttempts attempts per logical request, including hedges; 1 to 10
  * @param maxInFlightPerNode the limit on requests in flight to one node
  * @param maxPending the limit on unfinished logical requests; further requests fail immediately
- * @param hedging whether slow reads are also sent to another node
+ * @param hedging whether late requests are also sent to another node
  * @param headerSource supplies the headers sent with every request, such as the access token
  * @param regions the client's own region, then those for failover in order; empty if no region is configured
  */

@@ -17,6 +17,9 @@ final class ErrorMapper {
     /** The status for an access token that exceeded its rate limit on a node. */
     static final int RATE_LIMITED = 429;
 
+    /** The status for an attempt that the node could not start by its {@code Gramme-Start-By}. */
+    static final int ATTEMPT_EXPIRED = 408;
+
     private static final String REGION_NOT_SERVING = "region-not-serving";
 
     private ErrorMapper() {}
@@ -24,6 +27,7 @@ final class ErrorMapper {
     /** Whether a retry, possibly on another node, may succeed. */
     static boolean isRetryable(int status) {
         return status == RATE_LIMITED
+                || status == ATTEMPT_EXPIRED
                 || status == 502
                 || status == 503
                 || status == 504
@@ -115,7 +119,7 @@ final class ErrorMapper {
                         : new PreconditionFailedException(failure);
             case 428 -> new ContextRequiredException(failure);
             case RATE_LIMITED -> new OverloadedException(failure);
-            case 504 -> new QuorumTimeoutException(failure);
+            case 504, ATTEMPT_EXPIRED -> new QuorumTimeoutException(failure);
             case 503 ->
                 switch (failure.type()) {
                     case "overloaded" -> new OverloadedException(failure);

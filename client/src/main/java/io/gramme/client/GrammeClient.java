@@ -350,8 +350,8 @@ public final class GrammeClient implements AutoCloseable {
         }
 
         /**
-         * Sets whether a read that exceeds the 95th percentile latency is also sent to another node. At most 5% of
-         * requests are hedged. Enabled by default.
+         * Sets whether a late read or write is also sent to another node, and a stalled node is avoided early. At most
+         * 5% of requests are hedged. Enabled by default.
          */
         public Builder hedging(boolean enabled) {
             hedging = enabled;

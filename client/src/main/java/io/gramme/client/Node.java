@@ -10,6 +10,9 @@ final class Node {
     private static final long FULL_DISK_AVOIDANCE_NANOS = 2_000_000_000L;
     private static final long PATCH_TRIAL_INTERVAL_NANOS = 5_000_000_000L;
 
+    /** Clocks drift apart by a few milliseconds in this time. */
+    private static final long TIME_LIFETIME_NANOS = 60_000_000_000L;
+
     private final URI address;
     private final NodeLoad load = new NodeLoad();
     private final InFlightLimit limit;
@@ -27,6 +30,11 @@ final class Node {
 
     private boolean failsPatches;
     private long nextPatchTrialNanos;
+    private long respondedNanos;
+    /** The node's last {@code Gramme-Time}, or 0 for none. */
+    private long timeMillis;
+
+    private long timeReceivedNanos;
 
     Node(URI address, int maxInFlight) {
         this.address = address;
@@ -98,7 +106,28 @@ final class Node {
     synchronized void onCompleted(long elapsedNanos, long nowNanos) {
         load.onAnswer(elapsedNanos, nowNanos);
         limit.onCompleted(nowNanos);
+        respondedNanos = nowNanos;
         markUp();
+    }
+
+    synchronized void onTime(long millis, long nowNanos) {
+        timeMillis = millis;
+        timeReceivedNanos = nowNanos;
+    }
+
+    /** Returns a time that the node's clock has certainly reached at a time of this client, or 0 if none is known. */
+    synchronized long timeMillisAt(long nanos) {
+        long ageNanos = nanos - timeReceivedNanos;
+        return timeMillis == 0 || ageNanos > TIME_LIFETIME_NANOS ? 0 : timeMillis + Math.floorDiv(ageNanos, 1_000_000);
+    }
+
+    /** Avoids the node if it has completed no request since a late attempt began. Returns whether it does. */
+    synchronized boolean avoidIfStalled(long startNanos, long nowNanos) {
+        boolean isStalled = respondedNanos == 0 || respondedNanos - startNanos <= 0;
+        if (isStalled) {
+            backOff(startNanos, nowNanos);
+        }
+        return isStalled;
     }
 
     /** Records that the node shed a request that was sent at {@code startNanos}. */

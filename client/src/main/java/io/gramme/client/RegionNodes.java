@@ -229,6 +229,13 @@ final class RegionNodes {
         router.onFailure(this);
     }
 
+    /** Records that an attempt has exceeded the hedge delay. Its node gets no turns while it responds to nothing. */
+    void onLateAttempt(Node node, long startNanos, long nowNanos) {
+        if (node.avoidIfStalled(startNanos, nowNanos)) {
+            someUnavailable = true;
+        }
+    }
+
     /** Refreshes the ring and the state of the nodes, because requests go to this region from now on. */
     void onActivated() {
         someUnavailable = true;

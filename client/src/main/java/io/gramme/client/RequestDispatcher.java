@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 /** Starts logical requests, holds their shared state and limits how many are pending. Thread-safe. */
 final class RequestDispatcher {
     private static final double RETRY_RATIO = 0.1;
-    private static final double HEDGE_RATIO = 0.05;
     private static final double MAX_TOKENS = 10;
     /** The number of endpoints to connect to before the first request. */
     private static final int MAX_PRECONNECTED = 4;
@@ -24,8 +23,7 @@ final class RequestDispatcher {
     private final @Nullable ClientTracer tracer;
     private final RegionRouter regions;
     private final RetryBudget retryBudget;
-    private final RetryBudget hedgeBudget = new RetryBudget(HEDGE_RATIO, MAX_TOKENS);
-    private final ReadLatencyTracker latencies = new ReadLatencyTracker();
+    private final Hedging hedging;
     private final Backoff backoff = new Backoff(Duration.ofMillis(25), Duration.ofMillis(250));
     private final PendingRequestQueue queue;
     private final AtomicInteger pending = new AtomicInteger();
@@ -47,6 +45,7 @@ final class RequestDispatcher {
         this.tracer = tracer;
         // Large enough to retry every request that was in flight on a failed node.
         this.retryBudget = new RetryBudget(RETRY_RATIO, Math.max(MAX_TOKENS, settings.maxInFlightPerNode()));
+        this.hedging = new Hedging(settings);
         this.regions = new RegionRouter(settings, wire);
         this.queue = new PendingRequestQueue(regions);
         regions.setCapacityListener(queue);
@@ -82,7 +81,7 @@ final class RequestDispatcher {
                     "overloaded", settings.maxPending() + " requests of this client are pending", Outcome.NONE, true)));
         }
         retryBudget.onRequest();
-        hedgeBudget.onRequest();
+        hedging.budget().onRequest();
         nodes().refresh();
         RequestExecution execution = new RequestExecution(this, call, repeat, deadlineNanos, span);
         inFlight.add(execution);
@@ -209,8 +208,8 @@ final class RequestDispatcher {
         return retryBudget;
     }
 
-    RetryBudget hedgeBudget() {
-        return hedgeBudget;
+    Hedging hedging() {
+        return hedging;
     }
 
     SinceVersions sinceVersions() {
@@ -227,10 +226,6 @@ final class RequestDispatcher {
 
     SenderPool senders() {
         return senders;
-    }
-
-    ReadLatencyTracker latencies() {
-        return latencies;
     }
 
     Backoff backoff() {

@@ -5,23 +5,27 @@ import io.gramme.ring.Key;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes one logical request: its first attempt, an optional hedge, backoff, and retries on other nodes.
+ * Executes one logical request: its first attempt, hedges, backoff, and retries on other nodes.
  *
  * <p>An attempt that is rejected or gets no response is retried on another node, within the attempt limit, the retry
  * budget and the deadline. A slow attempt is not cancelled: it runs until the deadline, and a parallel attempt starts
  * if one is allowed. If all nodes were slow, cancelling nearly finished attempts would let no request complete. The
  * first non-retryable response wins. All attempts of a write share one idempotency key, so it remains one write however
  * many nodes execute it.
+ *
+ * <p>An attempt that exceeds the {@linkplain Hedging hedge delay} gets a parallel one. The hedge of a write replaces its
+ * attempt, whose response is then ignored: a hedge that was still in flight could be applied after the caller's next
+ * write. The replaced attempt cannot, because its {@code Gramme-Start-By} has passed (decision 77).
  *
  * <p>A write is sent in its repeat form once an earlier attempt may have had an effect. For a strong key, {@link
  * StrongChange} decides what the response proves about the other attempts.
@@ -30,8 +34,7 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain SenderPool sender}, which it takes with its first attempt, so that queued patches occupy none.
  *
  * <p>A step of a clear or a count is slow by design. It gets no parallel attempt, and its duration does not count
- * towards the latencies that guide hedging and the choice of a node. A find involves every node, so it is not hedged
- * either, and does not delay the hedges of other reads.
+ * towards the latencies that guide hedging and the choice of a node. A find involves every node, so it is not hedged.
  *
  * <p>Retries after a refused connection, a starting or stopping node, or an access token's rate limit do not use the
  * budget, because they put no load on the cluster. Timers are cancelled when the request ends, because they retain its
@@ -41,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * request while locked.
  */
 final class RequestExecution {
-    private static final long MIN_HEDGE_NANOS = 2_000_000L;
+    private static final Duration MAX_TIMER_LAG = Duration.ofMillis(10);
     private static final Duration DISCOVERY_PAUSE = Duration.ofMillis(20);
     private static final Failure ATTEMPT_TIMEOUT = Failure.local("no-answer", "no response yet", Outcome.UNKNOWN, true);
 
@@ -50,6 +53,7 @@ final class RequestExecution {
     private final @Nullable Supplier<Call> repeatCall;
     private final ClientTracer.@Nullable RequestSpan span;
     private final long deadlineNanos;
+    private final Hedging.@Nullable Kind kind;
     private final CompletableFuture<FinalResponse> result = new CompletableFuture<>();
     private final Set<Node> triedNodes = new HashSet<>();
     private final List<Attempt> inFlight = new ArrayList<>();
@@ -61,10 +65,10 @@ final class RequestExecution {
     private int lateCount;
 
     private int retries;
+    private int hedges;
     private boolean isPaused;
     private boolean isQueued;
     private @Nullable Runnable cancelWait;
-    private @Nullable Runnable cancelHedge;
     private Outcome worstOutcome = Outcome.NONE;
     private @Nullable GrammeException lastFailure;
 
@@ -80,6 +84,7 @@ final class RequestExecution {
         this.span = span;
         this.repeatCall = repeatCall;
         this.deadlineNanos = deadlineNanos;
+        this.kind = requests.hedging().kindOf(call);
     }
 
     CompletableFuture<FinalResponse> start() {
@@ -153,7 +158,6 @@ final class RequestExecution {
             return;
         }
         send(nodes, node, remainingMillis);
-        scheduleHedge();
     }
 
     /**
@@ -174,8 +178,12 @@ final class RequestExecution {
         giveUp();
     }
 
+    private Set<Node> avoidedNodes(RegionNodes nodes) {
+        return call.isRead() ? triedNodes : nodes.plusFullDiskNodes(triedNodes);
+    }
+
     private @Nullable Node reserve(RegionNodes nodes) {
-        Set<Node> avoided = call.isRead() ? triedNodes : nodes.plusFullDiskNodes(triedNodes);
+        Set<Node> avoided = avoidedNodes(nodes);
         if (call.isStrong()) {
             return nodes.reserveProposer(call.key(), avoided);
         }
@@ -187,39 +195,6 @@ final class RequestExecution {
                 : nodes.reserve(call.key(), avoided);
     }
 
-    /** One attempt on one node. Its fields are guarded by the request's lock. */
-    private final class Attempt implements BiConsumer<@Nullable RawAnswer, @Nullable Throwable>, Runnable {
-        final RegionNodes nodes;
-        final Node node;
-        final long startNanos;
-        boolean isRepeat;
-        boolean isLate;
-        boolean hasEnded;
-
-        @Nullable
-        Runnable cancelTimeout;
-
-        final ClientTracer.@Nullable AttemptSpan attemptSpan;
-
-        Attempt(RegionNodes nodes, Node node, long startNanos) {
-            this.nodes = nodes;
-            this.node = node;
-            this.startNanos = startNanos;
-            this.attemptSpan = span == null ? null : span.onAttempt(node.address(), call.method(), sentCount);
-        }
-
-        @Override
-        public void accept(@Nullable RawAnswer response, @Nullable Throwable failure) {
-            onAttemptEnded(this, response, failure);
-        }
-
-        /** Runs when the attempt timeout expires. */
-        @Override
-        public void run() {
-            onAttemptTimeout(this);
-        }
-    }
-
     private static void cancelTimer(@Nullable Runnable timer) {
         if (timer != null) {
             timer.run();
@@ -228,7 +203,8 @@ final class RequestExecution {
 
     /** Sends an attempt to a node on which a slot is already reserved. */
     private void send(RegionNodes nodes, Node node, long remainingMillis) {
-        Attempt attempt = new Attempt(nodes, node, requests.wire().nanos());
+        Attempt attempt = new Attempt(this, nodes, node, requests.wire().nanos(), sentCount + 1);
+        attempt.span = span == null ? null : span.onAttempt(node.address(), call.method(), sentCount);
         Key key = call.key();
         if (key != null && call.needsSequenceNumber()) {
             sender = requests.senders().acquire(key);
@@ -244,23 +220,96 @@ final class RequestExecution {
         sentCount++;
         onTimeCount++;
         inFlight.add(attempt);
-        Duration attemptTimeout = requests.settings().attemptTimeout();
-        if (attemptTimeout.toMillis() < remainingMillis && !call.isClearOrCount()) {
-            attempt.cancelTimeout = requests.wire().after(attemptTimeout, attempt);
+        Map<String, String> headers = attempt.span == null ? Map.of() : attempt.span.headers();
+        long delayNanos = kind == null ? 0 : kind.delayNanos() << hedges;
+        long limitNanos = Math.min(attemptTimeout().toNanos(), remainingMillis * 1_000_000 / 2);
+        if (delayNanos > 0 && delayNanos < limitNanos) {
+            attempt.dueNanos = attempt.startNanos + delayNanos;
+            headers = prepareHedge(attempt, headers);
+            attempt.cancelTimeout = requests.wire().after(Duration.ofNanos(delayNanos), attempt);
+        } else {
+            startTimeout(attempt, attemptTimeout(), remainingMillis);
         }
-        Map<String, String> traceHeaders = attempt.attemptSpan == null ? Map.of() : attempt.attemptSpan.headers();
         requests.wire()
                 .send(
                         node.address(),
-                        callToSend.toRequest(remainingMillis, traceHeaders),
+                        callToSend.toRequest(remainingMillis, headers),
                         Duration.ofMillis(remainingMillis))
                 .whenComplete(attempt);
     }
 
-    private synchronized void onAttemptTimeout(Attempt attempt) {
+    private Duration attemptTimeout() {
+        return requests.settings().attemptTimeout();
+    }
+
+    private void startTimeout(Attempt attempt, Duration timeout, long remainingMillis) {
+        attempt.awaitsTimeout = true;
+        if (timeout.toMillis() < remainingMillis && !call.isClearOrCount()) {
+            attempt.cancelTimeout = requests.wire().after(timeout, attempt);
+        }
+    }
+
+    /** Decides whether the attempt may be hedged. Returns its headers, with the time by which a write must start. */
+    private Map<String, String> prepareHedge(Attempt attempt, Map<String, String> headers) {
+        attempt.mayHedge = kind != null
+                && kind.mayHedge()
+                && hedges < Hedging.MAX_HEDGES
+                && sentCount < Math.min(requests.settings().maxAttempts(), attempt.nodes.nodeCount());
+        if (!attempt.mayHedge || call.isRead()) {
+            return headers;
+        }
+        long startByMillis = attempt.node.timeMillisAt(attempt.dueNanos);
+        attempt.mayHedge =
+                retries == 0 && startByMillis > 0 && requests.hedging().budget().hasToken();
+        if (!attempt.mayHedge) {
+            return headers;
+        }
+        Map<String, String> withStart = new HashMap<>(headers);
+        withStart.put(Hedging.START_BY_HEADER, Long.toString(startByMillis));
+        return withStart;
+    }
+
+    synchronized void onTimer(Attempt attempt) {
         if (attempt.hasEnded || result.isDone()) {
             return;
         }
+        long nowNanos = requests.wire().nanos();
+        if (attempt.awaitsTimeout) {
+            onAttemptTimeout(attempt);
+        } else if (nowNanos - attempt.dueNanos > MAX_TIMER_LAG.toNanos() && !attempt.wasExtended) {
+            // This process was paused, and has yet to read the responses that arrived meanwhile.
+            attempt.wasExtended = true;
+            attempt.cancelTimeout = requests.wire().after(MAX_TIMER_LAG, attempt);
+        } else {
+            attempt.nodes.onLateAttempt(attempt.node, attempt.startNanos, nowNanos);
+            long restNanos = attemptTimeout().toNanos() - (nowNanos - attempt.startNanos);
+            startTimeout(attempt, Duration.ofNanos(Math.max(0, restNanos)), remainingMillis());
+            hedge(attempt);
+        }
+    }
+
+    private void hedge(Attempt late) {
+        long remainingMillis = remainingMillis();
+        if (!late.mayHedge || late.number != sentCount || remainingMillis <= 0) {
+            return;
+        }
+        RegionNodes nodes = requests.nodes();
+        Set<Node> avoided = avoidedNodes(nodes);
+        Node node = nodes.choose(call.key(), avoided);
+        boolean isFit = node != null && !avoided.contains(node) && node.isUp();
+        if (node == null || !isFit || !requests.hedging().budget().tryAcquire() || !node.tryReserve()) {
+            return;
+        }
+        if (!call.isRead()) {
+            endAttempt(late);
+            worstOutcome = Outcome.UNKNOWN;
+        }
+        hedges++;
+        requests.listener().onHedge();
+        send(nodes, node, remainingMillis);
+    }
+
+    private void onAttemptTimeout(Attempt attempt) {
         attempt.isLate = true;
         onTimeCount--;
         lateCount++;
@@ -271,82 +320,24 @@ final class RequestExecution {
         }
     }
 
-    private void scheduleHedge() {
-        long p95Nanos = requests.latencies().p95Nanos();
-        if (!call.isRead()
-                || call.isClearOrCount()
-                || call.usesIndex()
-                || call.isSettlingRead()
-                || !requests.settings().hedging()
-                || p95Nanos < 0) {
-            return;
-        }
-        int sentSoFar = sentCount;
-        cancelTimer(cancelHedge);
-        cancelHedge =
-                requests.wire().after(Duration.ofNanos(Math.max(MIN_HEDGE_NANOS, p95Nanos)), () -> hedge(sentSoFar));
-    }
-
-    private synchronized void hedge(int sentWhenScheduled) {
-        long remainingMillis = remainingMillis();
-        boolean isObsolete =
-                result.isDone() || sentCount != sentWhenScheduled || onTimeCount == 0 || remainingMillis <= 0;
-        if (isObsolete || sentCount >= requests.settings().maxAttempts()) {
-            return;
-        }
-        RegionNodes nodes = requests.nodes();
-        Node node = nodes.choose(call.key(), triedNodes);
-        if (node != null && !triedNodes.contains(node) && requests.hedgeBudget().tryAcquire() && node.tryReserve()) {
-            requests.listener().onHedge();
-            send(nodes, node, remainingMillis);
-        }
-    }
-
-    private void onAttemptEnded(Attempt attempt, @Nullable RawAnswer received, @Nullable Throwable transportFailure) {
+    void onAttemptEnded(Attempt attempt, @Nullable RawAnswer received, @Nullable Throwable transportFailure) {
         Throwable foreignFailure = received == null ? null : ErrorMapper.detectForeignResponse(received);
         RawAnswer response = foreignFailure == null ? received : null;
         Throwable failure = foreignFailure == null ? transportFailure : foreignFailure;
-        Node node = attempt.node;
-        long startNanos = attempt.startNanos;
         long nowNanos = requests.wire().nanos();
         int status = response == null ? 0 : response.status();
-        requests.listener().onAttempt(node.address(), call.method(), status, Duration.ofNanos(nowNanos - startNanos));
-        if (attempt.attemptSpan != null) {
-            attempt.attemptSpan.end(status, failure);
+        Duration elapsed = Duration.ofNanos(nowNanos - attempt.startNanos);
+        requests.listener().onAttempt(attempt.node.address(), call.method(), status, elapsed);
+        if (attempt.span != null) {
+            attempt.span.end(status, failure);
         }
-        if (response == null || ErrorMapper.isUnavailable(response)) {
-            node.onUnavailable(startNanos, nowNanos);
-            attempt.nodes.onUnavailable();
-        } else {
-            if (ErrorMapper.isRetryable(status) || call.isClearOrCount()) {
-                node.onRetryableError();
-                if (status == ErrorMapper.INSUFFICIENT_STORAGE) {
-                    node.onDiskFull(nowNanos);
-                    attempt.nodes.onDiskFull();
-                } else if (ErrorMapper.isOverloaded(response)) {
-                    node.onOverloaded(startNanos, nowNanos);
-                }
-            } else {
-                node.onCompleted(nowNanos - startNanos, nowNanos);
-            }
-            if (call.isPatch()) {
-                node.onPatchResponse(ErrorMapper.mayLackQuorum(status), nowNanos);
-            }
-            attempt.nodes.onEpoch(response.header("gramme-ring-epoch"));
-            if (ErrorMapper.mayLackQuorum(status)) {
-                requests.regions().onFailure(attempt.nodes);
-            } else if (status < 300 && !call.isRead() && call.key() != null) {
-                requests.regions().onWriteAcknowledged(attempt.nodes);
-            }
-        }
-        if (response != null && call.isRead() && !call.isClearOrCount() && !call.usesIndex()) {
-            requests.latencies().record(nowNanos - startNanos);
-        }
+        new AttemptFeedback(requests, call, kind, attempt.nodes, attempt.node, attempt.startNanos)
+                .apply(response, nowNanos);
         handleResult(attempt, response, failure);
         requests.queue().onCapacity();
     }
 
-    private synchronized void handleResult(Attempt attempt, @Nullable RawAnswer response, @Nullable Throwable failure) {
+    private void endAttempt(Attempt attempt) {
         attempt.hasEnded = true;
         cancelTimer(attempt.cancelTimeout);
         if (attempt.isLate) {
@@ -354,9 +345,13 @@ final class RequestExecution {
         } else {
             onTimeCount--;
         }
-        if (onTimeCount == 0) {
-            cancelTimer(cancelHedge);
+    }
+
+    private synchronized void handleResult(Attempt attempt, @Nullable RawAnswer response, @Nullable Throwable failure) {
+        if (attempt.hasEnded) {
+            return;
         }
+        endAttempt(attempt);
         if (result.isDone()) {
             return;
         }
@@ -389,7 +384,12 @@ final class RequestExecution {
         boolean isRefused =
                 (cause.status() == 0 && cause.outcome() == Outcome.NONE) || ErrorMapper.isUnavailable(cause);
         boolean isRateLimited = cause.status() == ErrorMapper.RATE_LIMITED;
-        boolean isBudgetExempt = isRefused || isRateLimited;
+        boolean hasExpired = cause.status() == ErrorMapper.ATTEMPT_EXPIRED;
+        if (hasExpired) {
+            // This retry stands for the hedge that was about to be sent.
+            requests.hedging().budget().tryAcquire();
+        }
+        boolean isBudgetExempt = isRefused || isRateLimited || hasExpired;
         if (!cause.retryable()
                 || sentCount >= requests.settings().maxAttempts()
                 || remainingMillis() <= 0
@@ -401,6 +401,7 @@ final class RequestExecution {
         // Strong keys depend on one node at a time, so a pause after its death would be a gap in their service.
         boolean failsOver = isRefused || (cause.status() == 0 && call.isStrong());
         boolean retriesImmediately = cause.equals(ATTEMPT_TIMEOUT)
+                || hasExpired
                 || (failsOver && triedNodes.size() < requests.nodes().nodeCount());
         Duration pause = retriesImmediately
                 ? Duration.ZERO
@@ -462,7 +463,6 @@ final class RequestExecution {
         }
         inFlight.clear();
         cancelTimer(cancelWait);
-        cancelTimer(cancelHedge);
         requests.onEnd(this);
     }
 }

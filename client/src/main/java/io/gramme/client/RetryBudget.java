@@ -26,6 +26,14 @@ final class RetryBudget {
         tokens = Math.min(maxTokens, tokens + ratio);
     }
 
+    synchronized boolean hasToken() {
+        return tokens >= 1;
+    }
+
+    synchronized void empty() {
+        tokens = 0;
+    }
+
     /** Takes a token if there is one. */
     synchronized boolean tryAcquire() {
         if (tokens < 1) {

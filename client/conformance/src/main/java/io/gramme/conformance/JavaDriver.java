@@ -87,8 +87,7 @@ public final class JavaDriver {
                 .requestTimeout(Duration.ofMillis(call.path("timeoutMillis").asLong()))
                 .attemptTimeout(
                         Duration.ofMillis(call.path("attemptTimeoutMillis").asLong()))
-                // A hedged read would evade a fault that holds the first request.
-                .hedging(false);
+                .hedging(call.path("hedging").asBoolean());
         call.path("endpoints").forEach(endpoint -> builder.endpoint(endpoint.asText()));
         if (call.has("tokenFile")) {
             builder.tokenFile(Path.of(call.path("tokenFile").asText()));

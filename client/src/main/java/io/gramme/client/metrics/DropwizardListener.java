@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  * <tr><td>{@code attempts.NODE.STATUS}</td><td>timer: attempts on one node, such as {@code attempts.10_0_0_1_7070.200};
  * the status is {@code none} if there was no response</td></tr>
  * <tr><td>{@code retries}</td><td>counter: retries after failed attempts</td></tr>
- * <tr><td>{@code hedges}</td><td>counter: slow reads that were also sent to another node</td></tr>
+ * <tr><td>{@code hedges}</td><td>counter: late requests that were also sent to another node</td></tr>
  * <tr><td>{@code region-changes.REGION}</td><td>counter: failovers and returns to a region</td></tr>
  * <tr><td>{@code nearcache.BUCKET.hits}, {@code .misses}, {@code .evictions}, {@code .entries}, {@code .bytes},
  * {@code .staleness}</td><td>gauges: see {@link NearCacheStats}; the staleness is in seconds</td></tr>

@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  * <tr><td>{@code gramme.client.attempts}</td><td>timer: attempts on one node; tagged with {@code node} (host and port)
  * and {@code status} (the HTTP status, or {@code none} if there was no response)</td></tr>
  * <tr><td>{@code gramme.client.retries}</td><td>counter: retries after failed attempts</td></tr>
- * <tr><td>{@code gramme.client.hedges}</td><td>counter: slow reads that were also sent to another node</td></tr>
+ * <tr><td>{@code gramme.client.hedges}</td><td>counter: late requests that were also sent to another node</td></tr>
  * <tr><td>{@code gramme.client.region.changes}</td><td>counter: failovers and returns, by the new {@code
  * region}</td></tr>
  * <tr><td>{@code gramme.client.nearcache.hits}, {@code .misses}, {@code .evictions}</td><td>counters: see
@@ -76,7 +76,7 @@ public final class MicrometerListener implements ClientListener {
                 .tags(tags)
                 .register(registry);
         hedges = Counter.builder("gramme.client.hedges")
-                .description("Slow reads that were also sent to another node")
+                .description("Late requests that were also sent to another node")
                 .tags(tags)
                 .register(registry);
         nearCaches =

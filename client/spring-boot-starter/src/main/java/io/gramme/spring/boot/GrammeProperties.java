@@ -24,7 +24,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param maxInFlightPerNode Maximum number of requests in flight to one node; further requests are queued. Defaults to
  *     256.
  * @param maxPending Maximum number of unfinished requests; further requests fail immediately. Defaults to 4096.
- * @param hedging Whether a slow read is also sent to another node. Enabled by default.
+ * @param hedging Whether a late request is also sent to another node. Enabled by default.
  * @param cache Settings for Spring's cache abstraction.
  * @param session Settings for Spring Session.
  */

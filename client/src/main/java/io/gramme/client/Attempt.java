@@ -1,0 +1,52 @@
+package io.gramme.client;
+
+import io.gramme.client.transport.RawAnswer;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** One attempt of a request on one node. Its fields are guarded by the request's lock. */
+final class Attempt implements BiConsumer<@Nullable RawAnswer, @Nullable Throwable>, Runnable {
+    private final RequestExecution request;
+    final RegionNodes nodes;
+    final Node node;
+    final long startNanos;
+    /** Counts from 1. */
+    final int number;
+
+    ClientTracer.@Nullable AttemptSpan span;
+    boolean isRepeat;
+
+    /** The end of the hedge delay. */
+    long dueNanos;
+
+    boolean mayHedge;
+    boolean wasExtended;
+    /** Whether the timer stands for the attempt timeout, and no longer for the hedge delay. */
+    boolean awaitsTimeout;
+
+    @Nullable
+    Runnable cancelTimeout;
+
+    /** Whether the attempt timeout has expired. */
+    boolean isLate;
+    /** Whether it has a result, or a hedge has replaced it. */
+    boolean hasEnded;
+
+    Attempt(RequestExecution request, RegionNodes nodes, Node node, long startNanos, int number) {
+        this.request = request;
+        this.nodes = nodes;
+        this.node = node;
+        this.startNanos = startNanos;
+        this.number = number;
+    }
+
+    @Override
+    public void accept(@Nullable RawAnswer response, @Nullable Throwable failure) {
+        request.onAttemptEnded(this, response, failure);
+    }
+
+    @Override
+    public void run() {
+        request.onTimer(this);
+    }
+}

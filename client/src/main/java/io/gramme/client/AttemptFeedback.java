@@ -1,0 +1,68 @@
+package io.gramme.client;
+
+import io.gramme.client.transport.RawAnswer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies the result of one attempt to the state that guides later requests: its node, its region and the hedges. It
+ * also counts if the request has already ended.
+ *
+ * @param kind {@code null} if the attempt's latency does not guide hedges
+ */
+record AttemptFeedback(
+        RequestDispatcher requests,
+        Call call,
+        Hedging.@Nullable Kind kind,
+        RegionNodes nodes,
+        Node node,
+        long startNanos) {
+    /** @param response {@code null} if none came from a node */
+    void apply(@Nullable RawAnswer response, long nowNanos) {
+        if (response == null || ErrorMapper.isUnavailable(response)) {
+            node.onUnavailable(startNanos, nowNanos);
+            nodes.onUnavailable();
+            return;
+        }
+        int status = response.status();
+        boolean hasTime = !call.isRead() && recordTime(response.header("gramme-time"), nowNanos);
+        if (ErrorMapper.isRetryable(status) || call.isClearOrCount()) {
+            onRetryableError(response, nowNanos);
+        } else {
+            node.onCompleted(nowNanos - startNanos, nowNanos);
+            if (kind != null && (status < 400 || call.isRead())) {
+                kind.onCompleted(nowNanos - startNanos, hasTime);
+            }
+        }
+        if (call.isPatch()) {
+            node.onPatchResponse(ErrorMapper.mayLackQuorum(status), nowNanos);
+        }
+        nodes.onEpoch(response.header("gramme-ring-epoch"));
+        if (ErrorMapper.mayLackQuorum(status)) {
+            requests.regions().onFailure(nodes);
+        } else if (status < 300 && !call.isRead() && call.key() != null) {
+            requests.regions().onWriteAcknowledged(nodes);
+        }
+    }
+
+    private boolean recordTime(@Nullable String header, long nowNanos) {
+        try {
+            if (header != null) {
+                node.onTime(Long.parseLong(header), nowNanos);
+            }
+            return header != null;
+        } catch (NumberFormatException e) {
+            return false;
+        }
+    }
+
+    private void onRetryableError(RawAnswer response, long nowNanos) {
+        node.onRetryableError();
+        if (response.status() == ErrorMapper.INSUFFICIENT_STORAGE) {
+            node.onDiskFull(nowNanos);
+            nodes.onDiskFull();
+        } else if (ErrorMapper.isOverloaded(response)) {
+            node.onOverloaded(startNanos, nowNanos);
+            requests.hedging().budget().empty();
+        }
+    }
+}
