@@ -92,21 +92,28 @@ public final class DocumentClients {
     }
 
     public static boolean hasMergeBucket(RunningNode node, String bucket) {
+        return hasSiblings(node, bucket, BucketSettings.Siblings.MERGE);
+    }
+
+    public static boolean hasSiblings(RunningNode node, String bucket, BucketSettings.Siblings siblings) {
         byte[] name = bucket.getBytes(StandardCharsets.UTF_8);
-        return node.node().bucketViews(0).settings(name).siblings() == BucketSettings.Siblings.MERGE;
+        return node.node().bucketViews(0).settings(name).siblings() == siblings;
     }
 
     /** Sets {@code siblings: merge} on a node, unless the bucket already has a value. */
     public static void createMergeBucket(RunningNode node, String bucket) {
-        BucketSettings merge =
-                new BucketSettings(null, null, null, null, null, BucketSettings.Siblings.MERGE, null, null, null);
+        setSiblings(node, bucket, BucketSettings.Siblings.MERGE);
+    }
+
+    public static void setSiblings(RunningNode node, String bucket, BucketSettings.Siblings siblings) {
+        BucketSettings settings = new BucketSettings(null, null, null, null, null, siblings, null, null, null);
         node.node()
                 .control()
                 .execute(() -> node.node()
                         .bucketEditor(0)
                         .change(
                                 bucket.getBytes(StandardCharsets.UTF_8),
-                                before -> before.siblings() == null ? merge : before,
+                                before -> before.siblings() == null ? settings : before,
                                 edited -> {}));
     }
 

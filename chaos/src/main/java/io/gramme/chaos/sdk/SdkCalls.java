@@ -4,6 +4,7 @@ import io.gramme.chaos.reach.CoverageCollector;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.client.GrammeException;
 import io.gramme.client.InvalidRequestException;
+import io.gramme.node.base.runtime.sim.SimLoop;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -13,6 +14,7 @@ import java.util.function.Consumer;
 final class SdkCalls {
     private final Consumer<String> problems;
     private final CoverageCollector coverage;
+    private final WriteAttempts attempts = new WriteAttempts(this::count);
     private int inFlight;
 
     SdkCalls(Consumer<String> problems, CoverageCollector coverage) {
@@ -48,6 +50,17 @@ final class SdkCalls {
     private static boolean precedesSetup(GrammeException failure) {
         return Set.of("older-members", "strong-disabled", "wrong-type")
                 .contains(failure.failure().type());
+    }
+
+    /** Runs a task after a pause, which counts as a call in flight. */
+    void trackPause(SimLoop loop, long nanos, Runnable task) {
+        CompletableFuture<Boolean> pause = new CompletableFuture<>();
+        track(pause, ended -> task.run(), failure -> {});
+        loop.schedule(nanos, "sdk", () -> pause.complete(true));
+    }
+
+    WriteAttempts attempts() {
+        return attempts;
     }
 
     boolean isIdle() {

@@ -8,6 +8,7 @@ import io.gramme.client.Batch;
 import io.gramme.client.GrammeClient;
 import io.gramme.client.SimulatedClients;
 import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.cluster.buckets.BucketSettings.Siblings;
 import io.gramme.ring.Key;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -22,6 +23,8 @@ public final class SdkClients {
     /** The merge bucket. */
     static final String COUNTER_BUCKET = "sdk-counters";
 
+    static final String LWW_BUCKET = "sdk-latest";
+
     private static final int SHARED_CLIENTS = 2;
     private static final int DATA_PORT = 7070;
     private static final Duration VERIFY_TIMEOUT = Duration.ofMinutes(2);
@@ -33,7 +36,7 @@ public final class SdkClients {
     private final List<Connected> clients = new ArrayList<>();
 
     private final List<Application> applications = new ArrayList<>();
-    private final boolean usesCounters;
+    private final Conditions conditions;
     private Duration maxDelay = Duration.ZERO;
 
     /**
@@ -41,8 +44,9 @@ public final class SdkClients {
      *
      * @param strongKeys whether the operators enable strong keys
      * @param counters whether the clocks agree, so that receipts last for as long as the SDK retries
+     * @param exactClocks whether they do not drift either, so that timestamps order successive writes
      */
-    public record Conditions(boolean strongKeys, boolean counters) {}
+    public record Conditions(boolean strongKeys, boolean counters, boolean exactClocks) {}
 
     /** A client and its network. */
     record Connected(GrammeClient client, SdkWire wire) {}
@@ -50,8 +54,12 @@ public final class SdkClients {
     public SdkClients(Cluster cluster, Conditions conditions, Consumer<String> problems, CoverageCollector coverage) {
         this.cluster = cluster;
         this.calls = new SdkCalls(problems, coverage);
-        this.usesCounters = conditions.counters;
+        this.conditions = conditions;
         applications.add(new SharedCart(calls));
+        applications.add(new OverwrittenValues(calls, cluster.simulation().loop(), false));
+        if (conditions.exactClocks) {
+            applications.add(new OverwrittenValues(calls, cluster.simulation().loop(), true));
+        }
         if (conditions.counters) {
             applications.add(new ViewCounts(calls));
         }
@@ -63,7 +71,7 @@ public final class SdkClients {
 
     /** Whether a key belongs to these applications, and not to the other oracles. */
     public static boolean owns(Key key) {
-        return isCounter(key) || BUCKET.equals(new String(key.bucket(), StandardCharsets.UTF_8));
+        return List.of(BUCKET, COUNTER_BUCKET, LWW_BUCKET).contains(new String(key.bucket(), StandardCharsets.UTF_8));
     }
 
     public static boolean isCounter(Key key) {
@@ -75,11 +83,11 @@ public final class SdkClients {
         while (clients.size() < SHARED_CLIENTS) {
             connect(random.fork("client " + clients.size()));
         }
-        if (usesCounters) {
-            cluster.running().stream()
-                    .filter(node -> node.isServing() && !DocumentClients.hasMergeBucket(node, COUNTER_BUCKET))
-                    .limit(1)
-                    .forEach(node -> DocumentClients.createMergeBucket(node, COUNTER_BUCKET));
+        if (conditions.counters) {
+            configure(COUNTER_BUCKET, Siblings.MERGE);
+        }
+        if (conditions.exactClocks) {
+            configure(LWW_BUCKET, Siblings.LWW);
         }
         GrammeClient client = clients.get(random.nextInt(SHARED_CLIENTS)).client;
         Batch batch = random.nextInt(4) == 0 ? client.batch() : null;
@@ -89,6 +97,13 @@ public final class SdkClients {
         if (batch != null) {
             calls.track(batch.send(), sent -> calls.count(CoverageEvent.SDK_BATCH_SENT), failure -> {});
         }
+    }
+
+    private void configure(String bucket, Siblings siblings) {
+        cluster.running().stream()
+                .filter(node -> node.isServing() && !DocumentClients.hasSiblings(node, bucket, siblings))
+                .limit(1)
+                .forEach(node -> DocumentClients.setSiblings(node, bucket, siblings));
     }
 
     private Connected connect(Randomness random) {
@@ -101,7 +116,7 @@ public final class SdkClients {
                 builder.endpoint("http://" + cluster.machine(machine).name() + ":" + DATA_PORT);
             }
         }
-        SdkWire wire = new SdkWire(cluster, random.fork("wire"), calls::count);
+        SdkWire wire = new SdkWire(cluster, random.fork("wire"), calls);
         Connected connected = new Connected(SimulatedClients.build(builder, wire), wire);
         clients.add(connected);
         return connected;

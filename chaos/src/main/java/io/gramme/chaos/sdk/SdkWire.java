@@ -38,16 +38,18 @@ final class SdkWire implements Wire {
     private final SimLoop loop;
     private final Randomness random;
     private final Consumer<CoverageEvent> coverage;
+    private final WriteAttempts attempts;
     private final Map<String, StreamConnection> connections = new HashMap<>();
     private long disconnectedUntilNanos;
     private boolean reliable;
     private boolean closed;
 
-    SdkWire(Cluster cluster, Randomness random, Consumer<CoverageEvent> coverage) {
+    SdkWire(Cluster cluster, Randomness random, SdkCalls calls) {
         this.cluster = cluster;
         this.loop = cluster.simulation().loop();
         this.random = random;
-        this.coverage = coverage;
+        this.coverage = calls::count;
+        this.attempts = calls.attempts();
     }
 
     /** Ends the faults of this network. Returns the time for which delayed requests may still arrive. */
@@ -69,6 +71,7 @@ final class SdkWire implements Wire {
     @Override
     public CompletableFuture<RawAnswer> send(URI address, RawRequest request, Duration timeout) {
         CompletableFuture<RawAnswer> response = new CompletableFuture<>();
+        attempts.onSent(request, response);
         if (nodeAt(address) == null || loop.nowNanos() < disconnectedUntilNanos) {
             after(Duration.ZERO, () -> fail(response, "connection refused", false, false));
             return response;

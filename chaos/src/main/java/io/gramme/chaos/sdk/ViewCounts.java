@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ViewCounts implements Application {
     private static final int INCREMENTS_PER_COUNTER = 28;
+    private static final int MAX_BURST = 8;
 
     private final SdkCalls calls;
     private final BitSet acknowledged = new BitSet();
@@ -30,6 +31,13 @@ final class ViewCounts implements Application {
 
     @Override
     public void startCall(GrammeClient client, @Nullable Batch batch, Randomness random) {
+        // The SDK hedges only once it knows the latency of enough patches.
+        for (int remaining = batch == null ? 1 + random.nextInt(MAX_BURST) : 1; remaining > 0; remaining--) {
+            increment(client, batch);
+        }
+    }
+
+    private void increment(GrammeClient client, @Nullable Batch batch) {
         Counters<String> counters = client.counters(SdkClients.COUNTER_BUCKET);
         int number = increments++;
         String key = key(number / INCREMENTS_PER_COUNTER);

@@ -89,7 +89,8 @@ final class RunContext {
         this.backup = FeedTraffic.backup(plan, oracle, workload, documents.clients(), strong.clients());
         this.sdk = new SdkClients(
                 cluster,
-                new SdkClients.Conditions(plan.hasStrongKeys(), plan.clocksAgree()),
+                new SdkClients.Conditions(
+                        plan.hasStrongKeys(), plan.clocksAgree(), plan.clocksAgree() && !plan.has(Action.CLOCK_DRIFT)),
                 oracle::reportProblem,
                 coverage);
         this.regionOracles = new RegionOracles(
