@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -22,13 +23,15 @@ final class ExternalCluster implements AutoCloseable {
     private static final Path WORK_DIRECTORY =
             Path.of(System.getProperty("gramme.bench.work")).toAbsolutePath();
     private static final int BASE_PORT = Integer.getInteger("gramme.bench.port");
-    private static final int NODES = 3;
+    /** Includes a replacement. */
+    private static final int NODES = 4;
 
     /** The first node's port for clients. */
     final int port;
 
     private final Path sourceDirectory;
     private final Path directory;
+    private final List<String> variables = new ArrayList<>();
 
     private ExternalCluster(String name, int port) {
         this.port = port;
@@ -38,7 +41,14 @@ final class ExternalCluster implements AutoCloseable {
 
     /** @param commitLogSync {@code periodic}, or {@code batch} for an fsync before each acknowledgement */
     static ExternalCluster startCassandra(String commitLogSync, String heap) throws IOException, InterruptedException {
+        return startCassandra(commitLogSync, heap, Map.of());
+    }
+
+    /** @param environment further variables for the nodes */
+    static ExternalCluster startCassandra(String commitLogSync, String heap, Map<String, String> environment)
+            throws IOException, InterruptedException {
         ExternalCluster cluster = new ExternalCluster("cassandra", BASE_PORT + 331);
+        environment.forEach((name, value) -> cluster.variables.add(name + "=" + value));
         return cluster.start(cluster.directory.toString(), Integer.toString(cluster.port), commitLogSync, heap);
     }
 
@@ -70,9 +80,15 @@ final class ExternalCluster implements AutoCloseable {
 
     String runScript(String subcommand, String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of("env", "WORK=" + WORK_DIRECTORY, "PORT=" + BASE_PORT));
+        command.addAll(variables);
         command.addAll(List.of(sourceDirectory.resolve("cluster").toString(), subcommand));
         command.addAll(List.of(arguments));
         return NodeUsage.run(command.toArray(String[]::new));
+    }
+
+    /** Runs a subcommand that takes the directory and the port. */
+    void runOnDirectory(String subcommand) throws IOException, InterruptedException {
+        runScript(subcommand, directory.toString(), Integer.toString(port));
     }
 
     private Path node(int number) {
@@ -108,6 +124,12 @@ final class ExternalCluster implements AutoCloseable {
      * @param binding a class that implements {@code api}, and whose constructor takes {@link #port}
      */
     <T> T connect(Class<T> api, String binding) throws IOException, InterruptedException, ReflectiveOperationException {
+        return connect(api, api, binding);
+    }
+
+    /** Like {@link #connect(Class, String)}, for an interface that is nested in the one that the binding may use. */
+    <T> T connect(Class<?> outer, Class<T> api, String binding)
+            throws IOException, InterruptedException, ReflectiveOperationException {
         List<URL> classPath = new ArrayList<>(List.of(compile(binding).toUri().toURL()));
         try (DirectoryStream<Path> jars = Files.newDirectoryStream(directory.resolve("driver"))) {
             for (Path jar : jars) {
@@ -117,7 +139,7 @@ final class ExternalCluster implements AutoCloseable {
         ClassLoader apiOnlyLoader = new ClassLoader(ClassLoader.getPlatformClassLoader()) {
             @Override
             protected Class<?> findClass(String name) throws ClassNotFoundException {
-                return name.startsWith(api.getName()) ? Class.forName(name) : super.findClass(name);
+                return name.startsWith(outer.getName()) ? Class.forName(name) : super.findClass(name);
             }
         };
         ClassLoader loader = new URLClassLoader(classPath.toArray(URL[]::new), apiOnlyLoader);
