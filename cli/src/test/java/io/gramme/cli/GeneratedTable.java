@@ -102,7 +102,8 @@ final class GeneratedTable {
     }
 
     private static String protect(String text) {
-        return text.matches("(?s)([\t\r\n]|\\s*[-=+@]).*") ? "'" + text : text;
+        String start = text.matches("(?s)([\t\r\n]|\\s*[-=+@]).*") ? "'" : "";
+        return start + text.replaceAll("([;\r\n])([ \t]*[-=+@])", "$1'$2");
     }
 
     private void load() throws IOException {

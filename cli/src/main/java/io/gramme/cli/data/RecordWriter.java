@@ -3,6 +3,7 @@ package io.gramme.cli.data;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.csv.CsvFactory;
 import com.fasterxml.jackson.dataformat.csv.CsvGenerator;
@@ -21,6 +22,8 @@ import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +43,9 @@ final class RecordWriter implements Closeable {
     private static final int MAX_COLUMNS = 16_384;
     private static final Pattern FORMULA = Pattern.compile("[\t\r\n]|[\\h\\v]*[-=+@\uff0d\uff1d\uff0b\uff20]");
 
+    /** A spreadsheet that expects semicolons ignores the quotes after a comma, and so starts cells within a text. */
+    private static final Pattern INNER_FORMULA = Pattern.compile("[;\r\n](?=\\h*[-=+@])");
+
     private final RecordOptions options;
     private final Console console;
     private final Writer out;
@@ -49,6 +55,9 @@ final class RecordWriter implements Closeable {
 
     /** Those of {@link #KEY}, {@link #SORT} and {@link #VALUE} without which a table would lose information. */
     private final Set<String> addedFields = new LinkedHashSet<>();
+
+    /** For {@link #KEY} and {@link #SORT}, the fields that have held that name in every record so far. */
+    private final Map<String, Set<String>> fieldsWithName = new HashMap<>();
 
     private final Set<String> unmatchedFields;
     private String firstWithSiblings = "";
@@ -122,9 +131,13 @@ final class RecordWriter implements Closeable {
                     "choose some with --fields, or pass --records jsonl");
         }
         Map.of(KEY, row.key, SORT, row.sort).forEach((field, name) -> {
-            if (!name.equals("null")
-                    && !members.containsValue(name)
-                    && !members.containsValue(JsonText.unquote(name))) {
+            if (name.equals("null")) {
+                return;
+            }
+            Set<String> candidates = fieldsWithName.computeIfAbsent(field, first -> new HashSet<>(members.keySet()));
+            candidates.removeIf(candidate -> !name.equals(members.get(candidate))
+                    && !JsonText.unquote(name).equals(members.get(candidate)));
+            if (candidates.isEmpty()) {
                 addedFields.add(field);
             }
         });
@@ -156,7 +169,7 @@ final class RecordWriter implements Closeable {
             console.warn(binaryValues + " values are not text, and are represented as base64:BASE64");
         }
         if (formulas > 0) {
-            console.warn(formulas + " cells got a leading apostrophe, so that a spreadsheet does not run them as"
+            console.warn(formulas + " cells got an apostrophe, so that a spreadsheet does not run them as"
                     + " formulas; --keep-formulas omits it");
         }
     }
@@ -194,7 +207,7 @@ final class RecordWriter implements Closeable {
                 case KEY -> row.key;
                 case SORT -> row.sort;
                 case VALUE -> options.fields.isEmpty() && row.value.startsWith("{") ? null : row.value;
-                default -> field.startsWith("/") ? JsonText.at(row.value, field) : members.get(field);
+                default -> field.startsWith("/") ? select(row.value, JsonPointer.compile(field)) : members.get(field);
             };
             if (value != null) {
                 unmatchedFields.remove(field);
@@ -221,11 +234,37 @@ final class RecordWriter implements Closeable {
                 continue;
             }
             String text = JsonText.unquote(json);
-            boolean isFormula = !options.keepFormulas && FORMULA.matcher(text).lookingAt() && !JsonText.isNumber(text);
-            formulas += isFormula ? 1 : 0;
-            cells.writeString(isFormula ? "'" + text : text);
+            String cell = options.keepFormulas ? text : protect(text);
+            formulas += cell.equals(text) ? 0 : 1;
+            cells.writeString(cell);
         }
         cells.writeEndArray();
+    }
+
+    private String protect(String text) {
+        String start = FORMULA.matcher(text).lookingAt() && !JsonText.isNumber(text) ? "'" : "";
+        return start
+                + (options.format == RecordOptions.Format.csv
+                        ? INNER_FORMULA.matcher(text).replaceAll("$0'")
+                        : text);
+    }
+
+    /** As in an index, a name applies to each element of an array. The matches form an array. */
+    private static @Nullable String select(String json, JsonPointer pointer) {
+        if (pointer.matches()) {
+            return json;
+        } else if (!json.startsWith("[") || pointer.getMatchingIndex() >= 0) {
+            String member = JsonText.at(json, JsonText.pointerTo(pointer.getMatchingProperty()));
+            return member == null ? null : select(member, pointer.tail());
+        }
+        List<String> matches = new ArrayList<>();
+        JsonText.forEach(json, (position, element) -> {
+            String match = select(element, pointer);
+            if (match != null) {
+                matches.add(match);
+            }
+        });
+        return matches.isEmpty() ? null : "[" + String.join(",", matches) + "]";
     }
 
     @Override

@@ -59,6 +59,8 @@ final class Column {
     private long values;
     private long numbers;
     private long quotedNumbers;
+    private long quotedCells;
+    private long plainCells;
     private long booleans;
     private long codes;
     private long markerCount;
@@ -86,7 +88,7 @@ final class Column {
         return declaredType != null;
     }
 
-    private boolean isQuotedText(TableRow row) {
+    boolean isQuotedText(TableRow row) {
         return quotedText && row.quoted().get(index);
     }
 
@@ -101,6 +103,11 @@ final class Column {
         Cell cell = new Cell(row.line(), row.cell(this));
         String text = cell.text;
         values++;
+        if (isQuotedText(row)) {
+            quotedCells++;
+        } else if (JsonText.isNumber(text) || text.equals("true") || text.equals("false")) {
+            plainCells++;
+        }
         if (firstRounded == null && ROUNDED.matcher(text).matches()) {
             firstRounded = cell;
         }
@@ -255,7 +262,7 @@ final class Column {
             return isQuotedText(row) && type().equals(ColumnType.TEXT) ? "\"\"" : "null";
         }
         String cell = row.cell(this);
-        String json = type().toJson(cell);
+        String json = isPlainAmongQuoted(row) ? cell : type().toJson(cell);
         if (json == null) {
             List<ColumnType> others = type().isDate() ? Dates.candidateTypes(cell) : ColumnType.NUMERIC;
             String advice = cell.chars().anyMatch(Character::isDigit)
@@ -272,6 +279,11 @@ final class Column {
             requireOneCurrency(row, ColumnType.currencyOf(cell));
         }
         return json;
+    }
+
+    /** If all text of a column is in quotes, as in an export, its other cells keep their own types. */
+    private boolean isPlainAmongQuoted(TableRow row) {
+        return declaredType == null && quotedCells > 0 && quotedCells + plainCells == values && !isQuotedText(row);
     }
 
     private void requireOneCurrency(TableRow row, String unit) {

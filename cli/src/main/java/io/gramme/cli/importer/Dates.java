@@ -77,6 +77,11 @@ record Dates(List<DateTimeFormatter> formats) {
                 .toList();
     }
 
+    /** Always has a fraction, because a whole second would otherwise sort after its own milliseconds. */
+    static String toJson(Instant instant) {
+        return JsonText.quote(instant.getNano() == 0 ? instant.toString().replace("Z", ".000Z") : instant.toString());
+    }
+
     @Nullable
     String toJson(String cell) {
         for (DateTimeFormatter format : formats) {
@@ -85,7 +90,7 @@ record Dates(List<DateTimeFormatter> formats) {
                 LocalDate date = LocalDate.from(parsed);
                 LocalTime time = parsed.query(TemporalQueries.localTime());
                 if (time != null && parsed.query(TemporalQueries.offset()) != null) {
-                    return JsonText.quote(Instant.from(parsed).toString());
+                    return toJson(Instant.from(parsed));
                 }
                 return JsonText.quote(date + (time == null ? "" : "T" + DateTimeFormatter.ISO_LOCAL_TIME.format(time)));
             } catch (DateTimeException otherFormat) {

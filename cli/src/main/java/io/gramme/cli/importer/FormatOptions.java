@@ -120,10 +120,12 @@ final class FormatOptions {
             return new ExportFormat(text.validated(false, console), bucket, conversion, console);
         }
         String head = text.head().stripLeading();
-        if (head.isEmpty()) {
+        // An export of DynamoDB has a file for each partition, even for an empty one.
+        if (head.isEmpty() && json.wrappers != Wrappers.dynamodb) {
             throw new CommandFailure(ExitCodes.ERROR, "the input is empty");
         }
-        boolean isJson = input.hasExtension("json", "jsonl", "ndjson")
+        boolean isJson = head.isEmpty()
+                || input.hasExtension("json", "jsonl", "ndjson")
                 || ("[{".indexOf(head.charAt(0)) >= 0 && table.separator == null && !input.hasExtension("csv", "tsv"));
         rejectOptionsOf(
                 isJson ? "table" : "json", isJson ? " applies to CSV and TSV, not to JSON" : " applies only to JSON");

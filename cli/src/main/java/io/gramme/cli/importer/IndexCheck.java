@@ -11,6 +11,7 @@ import io.gramme.cli.data.Pager;
 import io.gramme.cli.output.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,10 @@ final class IndexCheck {
     /** The types of the file's values in each indexed field. */
     private final Map<String, Set<String>> fileTypes = new LinkedHashMap<>();
 
-    private String firstRecord = "";
+    /** For each indexed field, another spelling that a record has in its place. */
+    private final Map<String, String> misspellings = new HashMap<>();
+
+    private boolean hasRecords;
 
     IndexCheck(CliContext cli, String bucket) {
         this.cli = cli;
@@ -58,8 +62,17 @@ final class IndexCheck {
             return;
         }
         String json = new String(record.values().get(0).bytes(), StandardCharsets.UTF_8);
-        firstRecord = firstRecord.isEmpty() ? json : firstRecord;
-        fileTypes.forEach((pointer, types) -> addTypes(types, json, JsonPointer.compile(pointer)));
+        hasRecords = true;
+        fileTypes.forEach((pointer, types) -> {
+            Set<String> found = new TreeSet<>();
+            addTypes(found, json, JsonPointer.compile(pointer));
+            types.addAll(found);
+            if (found.isEmpty() && !misspellings.containsKey(pointer)) {
+                JsonText.members(json).keySet().stream()
+                        .filter(name -> !name.equals(nameOf(pointer)) && RecordKeys.isSameName(name, nameOf(pointer)))
+                        .forEach(name -> misspellings.putIfAbsent(pointer, name));
+            }
+        });
     }
 
     /** Follows a pointer as an index does: in an array, a step that is no position applies to each element. */
@@ -89,7 +102,7 @@ final class IndexCheck {
 
     /** Warns of each difference, and on a terminal asks whether to continue. */
     void confirm() {
-        if (firstRecord.isEmpty()) {
+        if (!hasRecords) {
             return;
         }
         for (JsonNode index : indexes) {
@@ -125,6 +138,11 @@ final class IndexCheck {
         if (types.isEmpty()) {
             warning = "no record has a value in " + field + ", so finds by that field of the index " + index
                     + " omit the imported records" + renameAdvice(pointer);
+        } else if (misspellings.containsKey(pointer)) {
+            warning = "finds by " + field + " of the index " + index + " omit some records" + renameAdvice(pointer);
+        } else if (stored.isEmpty() && types.size() > 1) {
+            warning = "the file has " + String.join(" and ", types) + " in " + field + ", but a find in the index "
+                    + index + " returns rows of only one type";
         } else if (!stored.isEmpty() && !stored.equals(types)) {
             warning = "the file has " + String.join(" and ", types) + " in " + field + ", but the index " + index
                     + " has " + String.join(" and ", stored)
@@ -136,13 +154,15 @@ final class IndexCheck {
         ConfirmationPrompt.getOnTerminal(cli, warning, "import anyway?", "to import");
     }
 
+    private static String nameOf(String pointer) {
+        return pointer.substring(1).replace("~1", "/").replace("~0", "~");
+    }
+
     private String renameAdvice(String pointer) {
-        String indexed = pointer.substring(1).replace("~1", "/").replace("~0", "~");
-        return JsonText.members(firstRecord).keySet().stream()
-                .filter(name -> !name.equals(indexed) && RecordKeys.isSameName(name, indexed))
-                .map(name -> "; the file spells it " + InputErrors.quote(name) + ", so for a table, pass"
-                        + InputErrors.option("--rename", name + "=" + indexed))
-                .findFirst()
-                .orElse("");
+        String name = misspellings.get(pointer);
+        return name == null
+                ? ""
+                : "; the file spells it " + InputErrors.quote(name) + ", so for a table, pass"
+                        + InputErrors.option("--rename", name + "=" + nameOf(pointer));
     }
 }

@@ -44,7 +44,7 @@ final class SwallowedRows {
                 && isRowWidth(separators(lines[lines.length - 1]) + row.cells().size() - index);
         if (!isCertain && !hasRows) {
             hasMultilineText = true;
-        } else if (column == null || !column.isDeclared()) {
+        } else if (column == null || !(column.isDeclared() || column.isQuotedText(row))) {
             CommandFailure suspect = row.failure(
                     "the quoted value in the column " + (column == null ? index + 1 : InputErrors.quote(column.name))
                             + " seems to contain other rows: " + InputErrors.quote(cell),

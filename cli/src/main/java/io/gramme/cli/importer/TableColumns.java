@@ -28,9 +28,13 @@ final class TableColumns {
         defineColumns();
         this.names = recordKeys.fields().stream().map(this::named).toList();
         this.keys = names.subList(0, recordKeys.keyFields().size());
-        options.types.forEach((name, type) -> named(name).declare(ColumnType.named(type)));
+        options.types().forEach((name, type) -> named(name).declare(type));
         for (String marker : options.nullMarkers) {
-            int equals = marker.indexOf('=');
+            int equals = header.stream()
+                    .filter(name -> marker.startsWith(name + "="))
+                    .mapToInt(String::length)
+                    .max()
+                    .orElse(marker.indexOf('='));
             List<Column> targets = equals > 0 ? List.of(named(marker.substring(0, equals))) : all;
             targets.stream()
                     .filter(column -> !names.contains(column))

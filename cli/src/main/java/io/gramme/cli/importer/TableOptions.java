@@ -18,7 +18,7 @@ final class TableOptions {
             description =
                     "Sets a column's type: text, boolean, number, decimal-comma (1.234,5), amount[:comma], percent[:comma] or"
                             + " date[:FORMAT]. Repeatable.")
-    Map<String, String> types = new LinkedHashMap<>();
+    List<String> typeOptions = new ArrayList<>();
 
     @Option(
             names = "--null",
@@ -77,8 +77,21 @@ final class TableOptions {
     @Option(names = "--no-quotes", description = "Reads double quotes as ordinary characters.")
     boolean noQuotes;
 
+    /** The declared types by column. A column's name may contain an equals sign. */
+    Map<String, ColumnType> types() {
+        Map<String, ColumnType> types = new LinkedHashMap<>();
+        for (String option : typeOptions) {
+            int equals = option.lastIndexOf('=');
+            if (equals < 0) {
+                throw CommandFailure.usage("--type " + option + " names no column; write --type COLUMN=TYPE");
+            }
+            types.put(option.substring(0, equals), ColumnType.named(option.substring(equals + 1)));
+        }
+        return types;
+    }
+
     void validate() {
-        types.values().forEach(ColumnType::named);
+        types();
         Character separatorChar = separatorChar();
         if (escape != null && (escape == '"' || escape.equals(separatorChar))) {
             throw CommandFailure.usage(

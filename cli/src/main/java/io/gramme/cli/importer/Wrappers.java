@@ -60,7 +60,7 @@ enum Wrappers {
 
     private static String toDate(String json) {
         return json.matches("-?\\d{1,18}")
-                ? JsonText.quote(Instant.ofEpochMilli(Long.parseLong(json)).toString())
+                ? Dates.toJson(Instant.ofEpochMilli(Long.parseLong(json)))
                 : Objects.requireNonNullElse(Dates.UNAMBIGUOUS.toJson(JsonText.unquote(json)), json);
     }
 

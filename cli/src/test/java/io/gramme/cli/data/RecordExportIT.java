@@ -120,6 +120,25 @@ class RecordExportIT {
     }
 
     @Test
+    void protectsFormulasFromAReaderThatExpectsSemicolons() {
+        givenKeys(entry("k", "{`t`:`x;=1+1;y\\n@z`}"));
+        assertThat(export("--records=csv", "--fields=t").out()).isEqualTo(expand("`t`\n`x;'=1+1;y\n'@z`\n"));
+    }
+
+    @Test
+    void addsTheKeyUnlessOneColumnHasAllKeys() {
+        givenKeys(entry("a", "{`from`:`a`,`to`:`b`}"), entry("b", "{`from`:`a`,`to`:`b`}"));
+        assertThat(export("--records=csv").out()).isEqualTo(expand("`_key`,`from`,`to`\n`a`,`a`,`b`\n`b`,`a`,`b`\n"));
+    }
+
+    @Test
+    void aFieldOfTheElementsOfAnArrayIsAnArray() {
+        givenKeys(entry("k", "{`items`:[{`sku`:`A`},7,{`sku`:`B`}]}"));
+        assertThat(export("--records=jsonl", "--fields=/items/sku,/items/2/sku").out())
+                .isEqualTo(expand("{`/items/sku`:[`A`,`B`],`/items/2/sku`:`B`}\n"));
+    }
+
+    @Test
     void protectsFormulasButNotNumbers() {
         givenKeys(entry("=k", "{`@h`:` =1+1`,`a`:-5,`b`:`-5`,`c`:`-5+A1`,`d`:`\\t1`}"));
         Result result = export("--records=csv");

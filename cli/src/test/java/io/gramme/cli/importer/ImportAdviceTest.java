@@ -72,6 +72,8 @@ class ImportAdviceTest {
             id,COLUMN¶a,Apr 1 2000 | --sort-field COLUMN | --type COLUMN=date | b/a --sort 2000-04-01  {`id`:`a`,`COLUMN`:`2000-04-01`}
             `id`,`zip`,`s`¶1,`8`,``¶2,`9`,`x` | ~~ | --quoted-text | b/1  {`id`:1,`zip`:`8`,`s`:``}¶b/2  {`id`:2,`zip`:`9`,`s`:`x`}
             ,id¶0,a | ~~ | --skip-column 1 | b/a  {`id`:`a`}
+            id,a (1=x)¶a,NA¶b,1¶c,2 | ~~ | --type 'a (1=x)=text' | b/a  {`id`:`a`,`a (1=x)`:`NA`}¶b/b  {`id`:`b`,`a (1=x)`:`1`}¶b/c  {`id`:`c`,`a (1=x)`:`2`}
+            id,a=b¶a,none yet | --type a=b=number | --null 'a=b=none yet' | b/a  {`id`:`a`,`a=b`:null}
             ``,`n`¶`Fiat`,2 | --row-numbers | --rename 1=NAME | b/1  {`NAME`:`Fiat`,`n`:2}
             id,n,n¶a,1,2 | ~~ | --rename 3=NAME | b/a  {`id`:`a`,`n`:1,`NAME`:2}
             id,,n¶a,1,2 | ~~ | --skip-column 2 | b/a  {`id`:`a`,`n`:2}
@@ -104,6 +106,8 @@ class ImportAdviceTest {
             `id`,`n`¶`a`,`8`¶`b`,`` | ~~ | b/a  {`id`:`a`,`n`:8}¶b/b  {`id`:`b`,`n`:null}
             id,n¶a,`NA`¶b,NA | --quoted-text --null NA | b/a  {`id`:`a`,`n`:`NA`}¶b/b  {`id`:`b`,`n`:null}
             id,n,m¶a,`x, y¶z, w, v`,1 | ~~ | b/a  {`id`:`a`,`n`:`x, y\\nz, w, v`,`m`:1}
+            `id`,`n`¶`a`,5¶`b`,`n/a`¶`c`,true | --quoted-text | b/a  {`id`:`a`,`n`:5}¶b/b  {`id`:`b`,`n`:`n/a`}¶b/c  {`id`:`c`,`n`:true}
+            `id`,`n`¶`a`,`1 Main St¶Ghent, BE` | --quoted-text | b/a  {`id`:`a`,`n`:`1 Main St\\nGhent, BE`}
             {`a`:[0,{`b`:`k`}]} | --key-field /a/1/b | b/k  {`a`:[0,{`b`:`k`}]}
             {`a`:{`b`:[{`id`:1}]},`b`:[2]} | --array /a/b | b/1  {`id`:1}
             """)
@@ -127,7 +131,7 @@ class ImportAdviceTest {
             date | 1-May-2000 | `2000-05-01`
             date | 2024-02-09 7:05 | `2024-02-09T07:05:00`
             date | 2024-02-09T00:30:00.25+01:00 | `2024-02-08T23:30:00.250Z`
-            date | 2024-02-09 00:30:00+0530 | `2024-02-08T19:00:00Z`
+            date | 2024-02-09 00:30:00+0530 | `2024-02-08T19:00:00.000Z`
             date | 2023-02-29 | ~~
             date | 1-May-99 | ~~
             date | 13/02/2024 | ~~
@@ -141,7 +145,7 @@ class ImportAdviceTest {
     @ParameterizedTest
     @CsvSource(delimiterString = " | ", quoteCharacter = '~', textBlock = """
             mongodb | [{`$numberDecimal`:`0.10000000000000000000000000000001`},{`$numberDouble`:`NaN`},1.10] | [0.10000000000000000000000000000001,`NaN`,1.10]
-            mongodb | [{`$date`:{`$numberLong`:`-1000`}},{`$date`:`2020-01-01T01:00:00+01:00`}] | [`1969-12-31T23:59:59Z`,`2020-01-01T00:00:00Z`]
+            mongodb | [{`$date`:{`$numberLong`:`-1000`}},{`$date`:`2020-01-01T01:00:00+01:00`}] | [`1969-12-31T23:59:59.000Z`,`2020-01-01T00:00:00.000Z`]
             mongodb | {`$binary`:{`base64`:`AAAAAAAAAAEAAAAAAAAAAg==`,`subType`:`04`}} | `00000000-0000-0001-0000-000000000002`
             mongodb | {`$ref`:`c`,`$id`:{`$oid`:`5f`},`s`:`{\\`$oid`,`k`:{`$minKey`:1}} | {`$ref`:`c`,`$id`:`5f`,`s`:`{\\`$oid`,`k`:{`$minKey`:1}}
             dynamodb | {`L`:[{`N`:`12345678901234567890123456789012345678`},{`NULL`:true},{`BOOL`:false},{`S`:`7`}]} | [12345678901234567890123456789012345678,null,false,`7`]
@@ -177,6 +181,12 @@ class ImportAdviceTest {
         Result result = dryRun(sample, options);
         assertThat(result.err()).contains(expand(message));
         assertThat(result.code()).isEqualTo(exitCode);
+    }
+
+    @Test
+    void acceptsAnEmptyPartOfADynamoDbExport() throws IOException {
+        assertThat(dryRun("", "--unwrap dynamodb").code()).isZero();
+        assertThat(dryRun("", "").err()).contains("the input is empty");
     }
 
     @Test

@@ -137,6 +137,17 @@ class ImportOutcomesIT {
     }
 
     @Test
+    void warnsIfOnlySomeRecordsWouldDropOutOfAnEmptyIndex() throws IOException {
+        givenIndex("'/v'", "");
+        assertThat(importText(json("{'id':'k','v':1}\n{'id':'l','v':'2'}"), "--key-field=id")
+                        .err())
+                .contains("numbers and text");
+        assertThat(importText(json("{'id':'k','v':1}\n{'id':'l','V':2}"), "--key-field=id")
+                        .err())
+                .contains("omit some records", json("spells it 'V'"));
+    }
+
+    @Test
     void importsIfTheIndexesCannotBeRead() throws IOException {
         node.on("GET /v1/indexes/b", 503, Map.of(), "{}");
         Result result = importText(CSV, "--key-field=id");
