@@ -22,7 +22,7 @@ final class ForwardDelays {
 
     /** Records an attempt that was replaced or has expired. Its latency is unknown, but longer than the delay. */
     void onHedged() {
-        add(hedgeDelayMillis());
+        add((double) hedgeDelayMillis());
     }
 
     private void add(double millis) {
