@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.io.Writer;
+import java.nio.charset.CharsetEncoder;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -50,6 +51,7 @@ final class RecordWriter implements Closeable {
     private final Console console;
     private final Writer out;
     private final @Nullable JsonGenerator table;
+    private final CharsetEncoder encoder = UTF_8.newEncoder();
     private final Spill pending = new Spill();
     private final Set<String> recordFields = new LinkedHashSet<>();
 
@@ -63,6 +65,7 @@ final class RecordWriter implements Closeable {
     private String firstWithSiblings = "";
     private long keysWithSiblings;
     private long binaryValues;
+    private long unencodableCells;
     private long formulas;
     private long rows;
 
@@ -168,6 +171,10 @@ final class RecordWriter implements Closeable {
         if (binaryValues > 0) {
             console.warn(binaryValues + " values are not text, and are represented as base64:BASE64");
         }
+        if (unencodableCells > 0) {
+            console.warn(unencodableCells + " cells have half of a surrogate pair, which became a question mark;"
+                    + " --records jsonl keeps it");
+        }
         if (formulas > 0) {
             console.warn(formulas + " cells got an apostrophe, so that a spreadsheet does not run them as"
                     + " formulas; --keep-formulas omits it");
@@ -234,6 +241,7 @@ final class RecordWriter implements Closeable {
                 continue;
             }
             String text = JsonText.unquote(json);
+            unencodableCells += encoder.canEncode(text) ? 0 : 1;
             String cell = options.keepFormulas ? text : protect(text);
             formulas += cell.equals(text) ? 0 : 1;
             cells.writeString(cell);

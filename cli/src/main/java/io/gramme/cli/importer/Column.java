@@ -234,9 +234,9 @@ final class Column {
         return firstRounded;
     }
 
-    /** Whether every point is followed by three digits, as in 1.200. */
+    /** Whether every point is followed by three digits, as in 1.200. A program that quotes all text groups no digits. */
     boolean mayHaveThousandsPoints() {
-        return !hasDecimalPoint;
+        return !hasDecimalPoint && !quotedText;
     }
 
     boolean hasDecimalComma() {

@@ -29,7 +29,7 @@ record Dates(List<DateTimeFormatter> formats) {
                             .parseCaseInsensitive()
                             .appendPattern(date + "[['T'][ ]H:mm[:ss")
                             .appendFraction(ChronoField.NANO_OF_SECOND, 0, 9, true)
-                            .appendPattern("][ ][XXX][X]]")))
+                            .appendPattern("][ ][XXXXX][X]]")))
                     .toList());
 
     /** A date that starts with its day or month, and so is not in order as text. */
@@ -77,11 +77,6 @@ record Dates(List<DateTimeFormatter> formats) {
                 .toList();
     }
 
-    /** Always has a fraction, because a whole second would otherwise sort after its own milliseconds. */
-    static String toJson(Instant instant) {
-        return JsonText.quote(instant.getNano() == 0 ? instant.toString().replace("Z", ".000Z") : instant.toString());
-    }
-
     @Nullable
     String toJson(String cell) {
         for (DateTimeFormatter format : formats) {
@@ -90,7 +85,8 @@ record Dates(List<DateTimeFormatter> formats) {
                 LocalDate date = LocalDate.from(parsed);
                 LocalTime time = parsed.query(TemporalQueries.localTime());
                 if (time != null && parsed.query(TemporalQueries.offset()) != null) {
-                    return toJson(Instant.from(parsed));
+                    // Z would sort after the digits of a longer fraction, whereas the plus sign sorts before them.
+                    return JsonText.quote(Instant.from(parsed).toString().replace("Z", "+00:00"));
                 }
                 return JsonText.quote(date + (time == null ? "" : "T" + DateTimeFormatter.ISO_LOCAL_TIME.format(time)));
             } catch (DateTimeException otherFormat) {

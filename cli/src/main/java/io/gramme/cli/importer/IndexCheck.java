@@ -12,6 +12,7 @@ import io.gramme.cli.output.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,9 @@ final class IndexCheck {
 
     /** For each indexed field, another spelling that a record has in its place. */
     private final Map<String, String> misspellings = new HashMap<>();
+
+    /** The indexed fields to which some record's path leads through an array. */
+    private final Set<String> fieldsInArrays = new HashSet<>();
 
     private boolean hasRecords;
 
@@ -67,6 +71,9 @@ final class IndexCheck {
             Set<String> found = new TreeSet<>();
             addTypes(found, json, JsonPointer.compile(pointer));
             types.addAll(found);
+            if (!found.isEmpty() && crossesArray(json, JsonPointer.compile(pointer))) {
+                fieldsInArrays.add(pointer);
+            }
             if (found.isEmpty() && !misspellings.containsKey(pointer)) {
                 JsonText.members(json).keySet().stream()
                         .filter(name -> !name.equals(nameOf(pointer)) && RecordKeys.isSameName(name, nameOf(pointer)))
@@ -89,6 +96,11 @@ final class IndexCheck {
                 }
             });
         }
+    }
+
+    private static boolean crossesArray(String json, JsonPointer rest) {
+        String member = rest.matches() ? null : JsonText.members(json).get(rest.getMatchingProperty());
+        return !rest.matches() && (json.startsWith("[") || (member != null && crossesArray(member, rest.tail())));
     }
 
     private static void addType(Set<String> types, String json) {
@@ -114,7 +126,7 @@ final class IndexCheck {
                 for (JsonNode term : terms) {
                     addType(stored, term.has(i) ? term.get(i).toString() : "null");
                 }
-                compare(name, fields.get(i), stored);
+                compare(name, index.path("entersArrays").asBoolean(), fields.get(i), stored);
             }
         }
     }
@@ -131,13 +143,16 @@ final class IndexCheck {
         return terms;
     }
 
-    private void compare(String index, String pointer, Set<String> stored) {
+    private void compare(String index, boolean entersArrays, String pointer, Set<String> stored) {
         Set<String> types = fileTypes.getOrDefault(pointer, Set.of());
         String field = InputErrors.quote(pointer);
         String warning;
         if (types.isEmpty()) {
             warning = "no record has a value in " + field + ", so finds by that field of the index " + index
                     + " omit the imported records" + renameAdvice(pointer);
+        } else if (!entersArrays && fieldsInArrays.contains(pointer)) {
+            warning = "the index " + index + " omits the records in which " + field + " leads through an array;"
+                    + " at feature level 6, drop the index and create it again";
         } else if (misspellings.containsKey(pointer)) {
             warning = "finds by " + field + " of the index " + index + " omit some records" + renameAdvice(pointer);
         } else if (stored.isEmpty() && types.size() > 1) {

@@ -3,7 +3,11 @@ package io.gramme.cli.importer;
 import io.gramme.cli.data.JsonText;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
 import java.util.Base64;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.StringJoiner;
@@ -16,6 +20,10 @@ import org.jspecify.annotations.Nullable;
 enum Wrappers {
     mongodb("\\{\"\\$(oid|date|uuid|binary|number[A-Za-z]+)\":"),
     dynamodb("^(\\{\"Item\":)?\\{\"[^\"]*\":\\{\"[SNB]\":\"");
+
+    /** The form of JavaScript's dates. Its fixed width keeps the times in order. */
+    private static final DateTimeFormatter MILLISECONDS =
+            new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
 
     private final Pattern sign;
 
@@ -59,9 +67,13 @@ enum Wrappers {
     }
 
     private static String toDate(String json) {
-        return json.matches("-?\\d{1,18}")
-                ? Dates.toJson(Instant.ofEpochMilli(Long.parseLong(json)))
-                : Objects.requireNonNullElse(Dates.UNAMBIGUOUS.toJson(JsonText.unquote(json)), json);
+        if (json.matches("-?\\d{1,18}")) {
+            return JsonText.quote(MILLISECONDS.format(Instant.ofEpochMilli(Long.parseLong(json))));
+        }
+        String converted = Dates.UNAMBIGUOUS.toJson(JsonText.unquote(json));
+        return converted != null && converted.matches("\"[-0-9]+T[0-9:]+(\\.\\d{3})?\\+00:00\"")
+                ? JsonText.quote(MILLISECONDS.format(OffsetDateTime.parse(JsonText.unquote(converted))))
+                : Objects.requireNonNullElse(converted, json);
     }
 
     private static String toBinary(String json) {

@@ -132,6 +132,12 @@ class RecordExportIT {
     }
 
     @Test
+    void reportsTextThatUtf8CannotHold() {
+        givenKeys(entry("k", "{`s`:`a\\ud83d`}"));
+        assertThat(export("--records=csv").err()).contains("1 cells have half of a surrogate pair");
+    }
+
+    @Test
     void aFieldOfTheElementsOfAnArrayIsAnArray() {
         givenKeys(entry("k", "{`items`:[{`sku`:`A`},7,{`sku`:`B`}]}"));
         assertThat(export("--records=jsonl", "--fields=/items/sku,/items/2/sku").out())

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -108,6 +109,7 @@ class ImportAdviceTest {
             id,n,m¶a,`x, y¶z, w, v`,1 | ~~ | b/a  {`id`:`a`,`n`:`x, y\\nz, w, v`,`m`:1}
             `id`,`n`¶`a`,5¶`b`,`n/a`¶`c`,true | --quoted-text | b/a  {`id`:`a`,`n`:5}¶b/b  {`id`:`b`,`n`:`n/a`}¶b/c  {`id`:`c`,`n`:true}
             `id`,`n`¶`a`,`1 Main St¶Ghent, BE` | --quoted-text | b/a  {`id`:`a`,`n`:`1 Main St\\nGhent, BE`}
+            `id`;`w`¶`a`;1.125 | --quoted-text | b/a  {`id`:`a`,`w`:1.125}
             {`a`:[0,{`b`:`k`}]} | --key-field /a/1/b | b/k  {`a`:[0,{`b`:`k`}]}
             {`a`:{`b`:[{`id`:1}]},`b`:[2]} | --array /a/b | b/1  {`id`:1}
             """)
@@ -130,8 +132,8 @@ class ImportAdviceTest {
             date | SEPTEMBER 1, 2000 | `2000-09-01`
             date | 1-May-2000 | `2000-05-01`
             date | 2024-02-09 7:05 | `2024-02-09T07:05:00`
-            date | 2024-02-09T00:30:00.25+01:00 | `2024-02-08T23:30:00.250Z`
-            date | 2024-02-09 00:30:00+0530 | `2024-02-08T19:00:00.000Z`
+            date | 2024-02-09T00:30:00.25+01:00 | `2024-02-08T23:30:00.250+00:00`
+            date | 2024-02-09 00:30:00+0530 | `2024-02-08T19:00:00+00:00`
             date | 2023-02-29 | ~~
             date | 1-May-99 | ~~
             date | 13/02/2024 | ~~
@@ -181,6 +183,15 @@ class ImportAdviceTest {
         Result result = dryRun(sample, options);
         assertThat(result.err()).contains(expand(message));
         assertThat(result.code()).isEqualTo(exitCode);
+    }
+
+    @Test
+    void timesOfAnyPrecisionAreInOrderAsText() {
+        assertThat(Stream.of("00", "00.0004", "00.25", "00.250001", "00.250001001", "01")
+                        .map(seconds -> Dates.UNAMBIGUOUS.toJson("2024-02-08 19:00:" + seconds + "Z"))
+                        .toList())
+                .doesNotContainNull()
+                .isSorted();
     }
 
     @Test

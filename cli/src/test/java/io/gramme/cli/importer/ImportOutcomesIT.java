@@ -101,7 +101,11 @@ class ImportOutcomesIT {
     }
 
     private void givenIndex(String fields, String term) {
-        node.on("GET /v1/indexes/b", 200, Map.of(), json("{'indexes':[{'name':'i','fields':[" + fields + "]}]}"));
+        node.on(
+                "GET /v1/indexes/b",
+                200,
+                Map.of(),
+                json("{'indexes':[{'name':'i','entersArrays':true,'fields':[" + fields + "]}]}"));
         node.on("GET /v1/find/b/i", 200, Map.of(), json("{'rows':[{'key':'x','term':[" + term + "]}]}"));
     }
 
@@ -145,6 +149,18 @@ class ImportOutcomesIT {
         assertThat(importText(json("{'id':'k','v':1}\n{'id':'l','V':2}"), "--key-field=id")
                         .err())
                 .contains("omit some records", json("spells it 'V'"));
+    }
+
+    @Test
+    void warnsOfAnOlderIndexThatDoesNotEnterArrays() throws IOException {
+        givenIndex("'/a/n'", "1");
+        node.on("GET /v1/indexes/b", 200, Map.of(), json("{'indexes':[{'name':'i','fields':['/a/n']}]}"));
+        assertThat(importText(json("{'id':'k','a':{'n':[1]}}"), "--key-field=id")
+                        .err())
+                .isEmpty();
+        assertThat(importText(json("{'id':'k','a':[{'n':1}]}"), "--key-field=id")
+                        .err())
+                .contains("through an array");
     }
 
     @Test
