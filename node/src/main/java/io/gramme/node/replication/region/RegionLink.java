@@ -39,6 +39,8 @@ final class RegionLink {
     private static final long AVOID_MILLIS = 5_000;
     /** Lets the other owners see the same members return, so that all choose the same gateway. */
     private static final long RETURN_DELAY_MILLIS = 2_000;
+    /** Applies while a member is still down here, because the other owners may have seen it return. */
+    private static final long PARTIAL_RETURN_DELAY_MILLIS = 5_000;
 
     final Backlog backlog;
     private final int region;
@@ -119,9 +121,9 @@ final class RegionLink {
     }
 
     /** Ends the backoffs when a member of the region has returned. */
-    void onMemberReturned() {
+    void onMemberReturned(boolean isAnotherDown) {
         avoidedUntilMillis.clear();
-        backlog.endBackoffsAt(ports.nowMillis() + RETURN_DELAY_MILLIS);
+        backlog.endBackoffsAt(ports.nowMillis() + (isAnotherDown ? PARTIAL_RETURN_DELAY_MILLIS : RETURN_DELAY_MILLIS));
     }
 
     /**

@@ -174,7 +174,9 @@ public final class ShardRegions implements RelayLog, RegionPushes {
             if (ring.members().inRegion(region).stream()
                     .anyMatch(member -> before.peer(member.index()).liveness().isDeadOrLeft()
                             && after.peer(member.index()).liveness().isAliveOrSuspect())) {
-                link.onMemberReturned();
+                link.onMemberReturned(ring.members().inRegion(region).stream()
+                        .anyMatch(
+                                member -> after.peer(member.index()).liveness().isDeadOrLeft()));
             }
             link.markForLostOwners(new OwnerLiveness(after, ring), ownedPartitions());
         });
