@@ -13,6 +13,7 @@ import io.gramme.node.store.causality.DocumentEntry;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.TermIndex;
+import io.gramme.node.store.terms.IndexSpec;
 import io.gramme.ring.Key;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,6 +38,9 @@ import org.junit.jupiter.api.Test;
  * {@code -Dgolden.regions=DIRECTORY} those of two regions.
  */
 class GoldenDirectoryTest {
+    private static final IndexSpec BY_A = ofLevel5(TermFixture.BY_A);
+    private static final IndexSpec BY_B = ofLevel5(TermFixture.BY_B);
+    private static final IndexSpec BY_A_AND_B = ofLevel5(TermFixture.BY_A_AND_B);
     private static final String VERSION_1 = "/golden/engine-format-1.zip";
     private static final String LEVEL_4 = "/golden/engine-level-4.zip";
     private static final String INDEXES = "/golden/engine-indexes.zip";
@@ -96,15 +100,15 @@ class GoldenDirectoryTest {
     private static SimFiles directoryWithIndexes() {
         TermFixture fixture = TermFixture.withLargeDeltas();
         fixture.putItems(8, "{'a':'x','b':-1.5}");
-        fixture.build(TermFixture.BY_A, TermFixture.BY_B);
-        fixture.define(TermFixture.BY_A, TermFixture.BY_A_AND_B);
+        fixture.build(BY_A, BY_B);
+        fixture.define(BY_A, BY_A_AND_B);
         GroupStore group = fixture.group(TermFixture.itemGroup());
-        group.terms().removeEntries(fixture.itemIndex(TermFixture.BY_B), 4);
+        group.terms().removeEntries(fixture.itemIndex(BY_B), 4);
         for (int i = 0; i < 4; i++) {
             Key key = TermFixture.item(i);
             group.terms()
                     .fill(
-                            fixture.itemIndex(TermFixture.BY_A_AND_B),
+                            fixture.itemIndex(BY_A_AND_B),
                             key,
                             fixture.storage().read(KeySpace.LIVE, key),
                             KeyGuard.NONE);
@@ -113,6 +117,10 @@ class GoldenDirectoryTest {
         fixture.store.flush();
         fixture.put(TermFixture.item(0), "{'a':'y'}");
         return fixture.store.files.crash(Crash.syncedOnly());
+    }
+
+    private static IndexSpec ofLevel5(IndexSpec index) {
+        return new IndexSpec(index.bucket(), index.fields(), IndexSpec.Extractor.OBJECTS_ONLY);
     }
 
     @Test
@@ -124,15 +132,15 @@ class GoldenDirectoryTest {
         TermFixture fixture = TermFixture.withLargeDeltas();
         fixture.store = open(INDEXES, 1);
 
-        fixture.assertReadyAndExact(TermFixture.BY_A);
-        assertThat(fixture.findItems(TermFixture.BY_A, "y")).containsExactly(TermFixture.item(0));
-        assertThat(fixture.itemIndex(TermFixture.BY_A_AND_B).state()).isEqualTo(TermIndex.State.FILLING);
-        assertThat(fixture.itemIndex(TermFixture.BY_B).state()).isEqualTo(TermIndex.State.DROPPING);
+        fixture.assertReadyAndExact(BY_A);
+        assertThat(fixture.findItems(BY_A, "y")).containsExactly(TermFixture.item(0));
+        assertThat(fixture.itemIndex(BY_A_AND_B).state()).isEqualTo(TermIndex.State.FILLING);
+        assertThat(fixture.itemIndex(BY_B).state()).isEqualTo(TermIndex.State.DROPPING);
 
-        fixture.build(TermFixture.BY_A, TermFixture.BY_A_AND_B);
-        fixture.assertReadyAndExact(TermFixture.BY_A_AND_B);
-        assertThat(fixture.findItems(TermFixture.BY_A_AND_B, "x")).hasSize(8);
-        assertThat(fixture.itemIndex(TermFixture.BY_B)).isNull();
+        fixture.build(BY_A, BY_A_AND_B);
+        fixture.assertReadyAndExact(BY_A_AND_B);
+        assertThat(fixture.findItems(BY_A_AND_B, "x")).hasSize(8);
+        assertThat(fixture.itemIndex(BY_B)).isNull();
     }
 
     /** A whole node: its ring and promises, a value with a fence, a receipt, and a purged key. */
