@@ -81,6 +81,7 @@ public final class ForwardOperation {
     private boolean diskFull;
 
     private boolean refusedLocally;
+    private int reachableCandidates;
     private boolean mayHedge;
     private boolean done;
 
@@ -173,7 +174,8 @@ public final class ForwardOperation {
                 (isReachable(fallback) ? candidates : unreachable).add(fallback);
             }
         }
-        mayHedge = !conditional && candidates.size() > 1 && isHedgeable();
+        reachableCandidates = candidates.size();
+        mayHedge = !conditional && reachableCandidates > 1 && isHedgeable();
         candidates.addAll(unreachable);
         tryNext();
     }
@@ -279,9 +281,10 @@ public final class ForwardOperation {
             }
             mayBeApplied = true;
             if (isHedged) {
-                localWrites.forwardDelays.onHedged();
+                onReplaced();
+            } else {
+                failOver("slow");
             }
-            failOver("slow");
         }
 
         @Override
@@ -332,10 +335,14 @@ public final class ForwardOperation {
             }
         }
 
-        /** Even a success is ignored, because the hedge could otherwise be applied after the client's next write. */
+        /**
+         * Even a success is ignored, because the hedge could otherwise be applied after the client's next write. The
+         * node gets another turn, in case no other accepts the write.
+         */
         private void onReplaced() {
             if (!failedOver) {
                 localWrites.forwardDelays.onHedged();
+                candidates.add(reachableCandidates, node);
             }
             failOver("slow");
         }
