@@ -66,6 +66,8 @@ public record FeatureLevel(int number, String release, long strongSince) {
 
     /** A write can have a time by which it must start, which makes it safe to hedge. */
     public static final int START_TIMES = 6;
+    /** Packed log segments, and the smaller format of sorted runs. */
+    public static final int COMPRESSION = 6;
 
     static final int MAX = 64;
     public static final int MAX_RELEASE_LENGTH = 64;

@@ -9,10 +9,10 @@ import io.gramme.node.store.storage.engine.RecoveryProgress;
 import java.util.function.Consumer;
 
 /**
- * The services that the engine needs before the node exists: corruption reporting, the background budget and slow fsync
- * tracking.
+ * The services that the engine needs before the node exists: corruption reporting, the background budget, slow fsync
+ * tracking and the feature level.
  */
-record EngineHooks(DamageReports damageReports, BackgroundBudget budget, SlowSyncs slowSyncs) {
+record EngineHooks(DamageReports damageReports, BackgroundBudget budget, SlowSyncs slowSyncs, KnownLevel level) {
     static EngineHooks of(GrammeConfig config, NodePorts ports, Consumer<RecoveryProgress> onRecovery) {
         BackgroundBudget.Ports budgetPorts = new BackgroundBudget.Ports(
                 ports.clock(),
@@ -22,7 +22,8 @@ record EngineHooks(DamageReports damageReports, BackgroundBudget budget, SlowSyn
         return new EngineHooks(
                 new DamageReports(ports.control().loop(), onRecovery),
                 new BackgroundBudget(budgetPorts, config.repair().throttleBytesPerSecond()),
-                new SlowSyncs(ports.clock(), ports.control().loop()));
+                new SlowSyncs(ports.clock(), ports.control().loop()),
+                new KnownLevel());
     }
 
     /** Paces the engine's background work with the node's background budget. */

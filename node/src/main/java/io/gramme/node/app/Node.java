@@ -231,6 +231,7 @@ public final class Node {
     }
 
     private void onRing(KnownRing ring) {
+        hooks.level().onRing(ring.ring());
         if (ring.ring().level().allows(FeatureLevel.ENCRYPTION)) {
             transport.requireEncryption(ring.ring().level().release());
         }

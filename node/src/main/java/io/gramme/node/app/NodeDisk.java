@@ -156,6 +156,9 @@ record NodeDisk(
         if (difference != null) {
             throw new IOException(difference + ": correct the file and start again");
         }
+        if (ring != null) {
+            hooks.level().onRing(ring);
+        }
         AutoCloseable lock = files.lock(LOCK);
         try {
             return open(config, ports, new OpenContext(hooks, lock, ring));

@@ -17,7 +17,8 @@ import io.gramme.ring.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -32,7 +33,7 @@ import java.util.function.UnaryOperator;
  * @param cellExecutor writes the small metadata files; blocks on fsync
  * @param readers reads data that is not in the page cache, on several threads
  * @param admin computes plans and large admin responses, which would delay the control loop
- * @param runStores opens the store of sorted runs in a directory
+ * @param runStores opens the store of sorted runs in a directory, given whether it may write the newest format
  * @param engineSizes adjusts the configured engine sizes; the simulator shrinks them
  * @param readMemory limits the values that all shards hold for clients' reads
  * @param spans receives the spans of traced requests; {@link SpanSink#NONE} if tracing is off
@@ -49,7 +50,7 @@ public record NodePorts(
         SerialExecutor cellExecutor,
         Executor readers,
         SerialExecutor admin,
-        Function<String, RunStore> runStores,
+        BiFunction<String, BooleanSupplier, RunStore> runStores,
         NodeTransportFactory transport,
         NodeMetrics metrics,
         FatalHandler fatal,

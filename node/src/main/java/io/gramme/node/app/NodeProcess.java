@@ -394,7 +394,7 @@ final class NodeProcess {
                 cells,
                 readers,
                 adminExecutor,
-                directory -> new MapDbRuns(files, directory),
+                (directory, masksEntries) -> new MapDbRuns(files, directory, masksEntries),
                 this::transport,
                 recorders,
                 FatalStop::halt,

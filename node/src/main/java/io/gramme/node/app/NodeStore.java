@@ -8,6 +8,7 @@ import io.gramme.node.store.storage.engine.EnginePorts;
 import io.gramme.node.store.storage.engine.EngineSettings;
 import io.gramme.node.store.storage.log.LogSettings;
 import io.gramme.node.store.storage.log.SyncMode;
+import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Partitions;
 import java.io.IOException;
 
@@ -32,7 +33,8 @@ record NodeStore(Engine engine, ClusterKeys keys) {
                 ports.writer().loop(),
                 ports.writer().timers(),
                 ports.background(),
-                ports.runStores(),
+                directory ->
+                        ports.runStores().apply(directory, () -> hooks.level().allows(FeatureLevel.COMPRESSION)),
                 hooks.throttle(),
                 hooks.damageReports(),
                 ports.fatal(),

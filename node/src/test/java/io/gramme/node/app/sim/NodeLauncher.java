@@ -127,7 +127,7 @@ public record NodeLauncher(
                 process.newExecutor("cells"),
                 readerPool(process),
                 process.newExecutor("admin"),
-                directory -> new MapDbRuns(disk, directory),
+                (directory, masksEntries) -> new MapDbRuns(disk, directory, masksEntries),
                 (secret, hello, policy) -> transportWrapper.apply(transport.create(secret, hello, policy)),
                 metrics,
                 process.fatalHandler(),

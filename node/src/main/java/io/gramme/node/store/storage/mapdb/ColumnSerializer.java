@@ -47,6 +47,9 @@ abstract class ColumnSerializer<A> implements GroupSerializer<A> {
     }
 
     @Override
+    public abstract A valueArrayBinaryGet(DataInput2 in, int count, int index);
+
+    @Override
     public A valueArrayGet(Object values, int index) {
         throw unsupported();
     }

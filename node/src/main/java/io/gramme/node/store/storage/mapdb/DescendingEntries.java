@@ -3,7 +3,6 @@ package io.gramme.node.store.storage.mapdb;
 import io.gramme.node.store.storage.IndexEntry;
 import java.util.Collections;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import org.mapdb.DataInput2;
@@ -18,7 +17,7 @@ import org.mapdb.DataInput2;
 final class DescendingEntries implements Iterator<Map.Entry<RunKey, IndexEntry>> {
     private final ReadVolume volume;
     private final KeyColumn keyColumn;
-    private final EntryColumn entryColumn = new EntryColumn();
+    private final ColumnSerializer<IndexEntry> entryColumn;
     private final RunKey from;
     private int page;
     private int node;
@@ -28,15 +27,15 @@ final class DescendingEntries implements Iterator<Map.Entry<RunKey, IndexEntry>>
     private int index = -1;
 
     /**
-     * @param firstKeys the first key of each page
      * @param from the inclusive lower bound
      * @param to the exclusive upper bound
      */
-    DescendingEntries(ReadVolume volume, List<RunKey> firstKeys, RunKey from, RunKey to) {
+    DescendingEntries(ReadVolume volume, SideFile side, RunKey from, RunKey to) {
         this.volume = volume;
-        this.keyColumn = new KeyColumn(firstKeys);
+        this.keyColumn = new KeyColumn(side.firstKeys());
+        this.entryColumn = RunFormat.entryColumn(side.masked());
         this.from = from;
-        this.page = lowerIndex(Collections.binarySearch(firstKeys, to, RunKey::compareTo));
+        this.page = lowerIndex(Collections.binarySearch(side.firstKeys(), to, RunKey::compareTo));
         if (page >= 0) {
             node = lastNodeBelow(to);
             loadKeys();

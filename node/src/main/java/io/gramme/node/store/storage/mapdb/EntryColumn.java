@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import org.mapdb.DataInput2;
 import org.mapdb.DataOutput2;
 
-/** Serializes the entries of a table node, {@link IndexEntry#BYTES} each. */
+/** Serializes the entries of a table node, {@link IndexEntry#BYTES} each, as versions 1 and 2 do. */
 final class EntryColumn extends ColumnSerializer<IndexEntry> {
     @Override
     public void valueArraySerialize(DataOutput2 out, Object values) {

@@ -42,7 +42,7 @@ final class MapDbRun implements IndexRun {
         this.volume = new ReadVolume(name, pagesFile, side);
         KeyColumn keyColumn = new KeyColumn(side.firstKeys());
         keyColumn.setOpening(true);
-        this.table = SortedTableMap.open(volume, keyColumn, new EntryColumn());
+        this.table = SortedTableMap.open(volume, keyColumn, RunFormat.entryColumn(side.masked()));
         keyColumn.setOpening(false);
         volume.finishOpening();
         this.mappedSideFile = side.isFilterMapped() ? sideFile : null;
@@ -133,7 +133,7 @@ final class MapDbRun implements IndexRun {
         if (isFilteredOut(from, to)) {
             return new Cursor(Collections::emptyIterator);
         }
-        return new Cursor(() -> new DescendingEntries(volume, side.firstKeys(), new RunKey(from), new RunKey(to)));
+        return new Cursor(() -> new DescendingEntries(volume, side, new RunKey(from), new RunKey(to)));
     }
 
     @Override

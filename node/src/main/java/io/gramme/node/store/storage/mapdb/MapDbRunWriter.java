@@ -14,6 +14,7 @@ final class MapDbRunWriter implements RunStore.Writer {
     private final Files files;
     private final String directory;
     private final String name;
+    private final boolean masked;
     private final Files.AppendFile file;
     private final WriteVolume volume;
     private final KeyColumn keyColumn;
@@ -23,16 +24,17 @@ final class MapDbRunWriter implements RunStore.Writer {
     private Files.@Nullable AppendFile open;
 
     /** @param directory with a trailing slash */
-    MapDbRunWriter(Files files, String directory, String name, long maxEntries) throws IOException {
+    MapDbRunWriter(Files files, String directory, String name, long maxEntries, boolean masked) throws IOException {
         this.files = files;
         this.directory = directory;
         this.name = name;
+        this.masked = masked;
         this.file = files.create(temporaryPath(RunFormat.RUN_SUFFIX));
         this.open = file;
         this.volume = new WriteVolume(file);
         this.keyColumn = new KeyColumn(volume.firstKeys());
         this.filter = KeyFilter.empty(maxEntries);
-        this.sink = SortedTableMap.create(volume, keyColumn, new EntryColumn())
+        this.sink = SortedTableMap.create(volume, keyColumn, RunFormat.entryColumn(masked))
                 .pageSize(RunFormat.PAGE_BYTES)
                 .nodeSize(RunFormat.NODE_ENTRIES)
                 .createFromSink();
@@ -64,8 +66,8 @@ final class MapDbRunWriter implements RunStore.Writer {
         }
         file.force();
         file.close();
-        writeSideFile(
-                new SideFile(volume.entryCount(), volume.checksums(), volume.firstKeys(), filter, removals.removals()));
+        writeSideFile(new SideFile(
+                masked, volume.entryCount(), volume.checksums(), volume.firstKeys(), filter, removals.removals()));
         files.rename(temporaryPath(RunFormat.RUN_SUFFIX), directory + name + RunFormat.RUN_SUFFIX);
         files.rename(temporaryPath(RunFormat.SIDE_SUFFIX), directory + name + RunFormat.SIDE_SUFFIX);
         files.forceDirectory(directory.substring(0, directory.length() - 1));

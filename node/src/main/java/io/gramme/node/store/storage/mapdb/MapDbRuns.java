@@ -6,17 +6,29 @@ import io.gramme.node.store.storage.RunStore;
 import java.io.IOException;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The sorted runs in one directory. Keeps no files open and is thread-safe. */
 public final class MapDbRuns implements RunStore {
     private final Files files;
     private final String directory;
+    private final BooleanSupplier masksEntries;
 
-    /** @param directory an existing directory, relative to the node's data directory */
+    /** A store that always writes the newest format. */
     public MapDbRuns(Files files, String directory) {
+        this(files, directory, () -> true);
+    }
+
+    /**
+     * @param directory an existing directory, relative to the node's data directory
+     * @param masksEntries whether a new run may have the smaller format, which releases before 0.6 cannot read; called
+     *     on any thread
+     */
+    public MapDbRuns(Files files, String directory, BooleanSupplier masksEntries) {
         this.files = files;
         this.directory = directory;
+        this.masksEntries = masksEntries;
     }
 
     @Override
@@ -54,7 +66,7 @@ public final class MapDbRuns implements RunStore {
 
     @Override
     public Writer create(String name, long maxEntries) throws IOException {
-        return new MapDbRunWriter(files, directory + "/", name, maxEntries);
+        return new MapDbRunWriter(files, directory + "/", name, maxEntries, masksEntries.getAsBoolean());
     }
 
     @Override

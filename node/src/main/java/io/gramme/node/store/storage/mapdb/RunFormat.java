@@ -1,5 +1,6 @@
 package io.gramme.node.store.storage.mapdb;
 
+import io.gramme.node.store.storage.IndexEntry;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
@@ -25,6 +26,11 @@ final class RunFormat {
     static final String TEMP_SUFFIX = ".new";
 
     private RunFormat() {}
+
+    /** A serializer for one thread; see {@link SideFile#masked}. */
+    static ColumnSerializer<IndexEntry> entryColumn(boolean masked) {
+        return masked ? new MaskedEntryColumn() : new EntryColumn();
+    }
 
     static int crc(ByteBuffer bytes) {
         CRC32C crc = new CRC32C();

@@ -24,14 +24,22 @@ import org.jspecify.annotations.Nullable;
  *   <li>the CRC32C of everything before it (4)
  * </ol>
  *
+ * @param masked whether the pages hold {@link MaskedEntryColumn}s, which is the only change in version 3
  * @param entryCount the number of entries in the run
  * @param pageChecksums the CRC32C of each page
  * @param firstKeys the first key of each page
  * @param removals the removal counts; empty for a version 1 file
  */
-record SideFile(long entryCount, int[] pageChecksums, List<RunKey> firstKeys, KeyFilter filter, RunRemovals removals) {
+record SideFile(
+        boolean masked,
+        long entryCount,
+        int[] pageChecksums,
+        List<RunKey> firstKeys,
+        KeyFilter filter,
+        RunRemovals removals) {
     private static final long MAGIC_V1 = 0x4752414d4d455201L; // "GRAMMER", version 1
-    private static final long MAGIC = MAGIC_V1 + 1;
+    private static final long MAGIC_V2 = MAGIC_V1 + 1;
+    private static final long MAGIC_V3 = MAGIC_V1 + 2;
     private static final int FIXED_BYTES = 32;
     private static final int ALIGNMENT = 64;
     private static final int CHUNK_BYTES = 256 << 10;
@@ -44,7 +52,7 @@ record SideFile(long entryCount, int[] pageChecksums, List<RunKey> firstKeys, Ke
                 firstKeys.stream().mapToInt(key -> 2 + key.array().length).sum();
         ByteBuffer bits = filter.bytes();
         ByteBuffer head = ByteBuffer.allocate(filterOffset(pageChecksums.length, keyBytes));
-        head.putLong(MAGIC).putInt(RunFormat.PAGE_BYTES).putInt(pageChecksums.length);
+        head.putLong(masked ? MAGIC_V3 : MAGIC_V2).putInt(RunFormat.PAGE_BYTES).putInt(pageChecksums.length);
         head.putLong(entryCount).putInt(keyBytes).putInt(bits.remaining());
         for (int checksum : pageChecksums) {
             head.putInt(checksum);
@@ -79,7 +87,7 @@ record SideFile(long entryCount, int[] pageChecksums, List<RunKey> firstKeys, Ke
         }
         ByteBuffer fixedHeader = read(file, 0, FIXED_BYTES);
         long magic = fixedHeader.getLong();
-        if ((magic != MAGIC && magic != MAGIC_V1) || fixedHeader.getInt() != RunFormat.PAGE_BYTES) {
+        if (magic < MAGIC_V1 || magic > MAGIC_V3 || fixedHeader.getInt() != RunFormat.PAGE_BYTES) {
             return null;
         }
         int pageCount = fixedHeader.getInt();
@@ -101,7 +109,7 @@ record SideFile(long entryCount, int[] pageChecksums, List<RunKey> firstKeys, Ke
         ByteBuffer bits = filterBytes > MAX_HEAP_FILTER_BYTES
                 ? file.map(filterOffset, filterBytes)
                 : read(file, filterOffset, filterBytes);
-        return new SideFile(entryCount, checksums, keys, KeyFilter.wrap(bits), removals);
+        return new SideFile(magic == MAGIC_V3, entryCount, checksums, keys, KeyFilter.wrap(bits), removals);
     }
 
     /** Whether {@link #read} mapped the filter. Reading it can then fail as described in {@link ReadVolume}. */

@@ -24,7 +24,8 @@ class SideFileIT {
         List<byte[]> keys = IndexKeys.pool(new Random(1), 500);
         keys.forEach(filter::add);
         try (Files.AppendFile file = files.create("side")) {
-            new SideFile(500, new int[] {7}, List.of(new RunKey(keys.get(0))), filter, RunRemovals.NONE).writeTo(file);
+            new SideFile(true, 500, new int[] {7}, List.of(new RunKey(keys.get(0))), filter, RunRemovals.NONE)
+                    .writeTo(file);
         }
 
         try (Files.ReadFile file = files.open("side")) {
