@@ -35,6 +35,20 @@
     - {release: stall}
     - {http: "GET /v1/kv/<id>/k?r=3", expect: {status: 200, body: new}}
 
+- name: retry-after-the-start-time
+  rule: 14
+  client: {hedging: true}
+  steps:
+    - {fault: hold-request, to: ^PUT /v1/kv/.*/w, always: true, as: slow}
+    - {start: put, key: w<i>, value: v, as: warm, times: 16}
+    - {fired: slow, atLeast: 16}
+    - {sleepMillis: 500}
+    - {release: slow}
+    - {await: warm}
+    - {fault: drop-response, to: ^PUT /v1/kv/.*/k}
+    - {call: put, key: k, value: v}
+    - {notBeforeMillis: 500}
+
 - name: expired-attempt
   rule: 14
   steps:

@@ -64,6 +64,8 @@ export class Attempts {
   #failures = 0;
   #hedges = 0;
   #failsOver = false;
+  /** Until then, a node may still start the last attempt. */
+  #mayStartUntil = 0;
 
   constructor(cluster: AttemptContext, options: CallOptions, {isSlow, waitMs = 0, avoid}: Partial<Call> = {}) {
     const timeoutMs = options.timeoutMs ?? Math.max(cluster.timeoutMs, isSlow ? SLOW_TIMEOUT_MS : 0);
@@ -94,6 +96,7 @@ export class Attempts {
     const limitMs = Math.min(Math.ceil(this.#limitMs), MAX_ATTEMPT_MS, remainingMs);
     const latency = cluster.hedging?.latencyOf(call);
     const hedge = this.#planHedge(call, endpoint, latency, time, limitMs);
+    this.#mayStartUntil = hedge?.startBy === undefined ? 0 : time + hedge.delayMs;
     const exchange = this.#start(call, endpoint, limitMs, hedge?.startBy);
 
     return new Promise((resolve, reject) => {
@@ -261,7 +264,8 @@ export class Attempts {
     }
     const isRateLimited = error.status === 429;
     const isImmediate = this.#failsOver && cluster.endpoints.all.some((other) => !this.#tried.includes(other));
-    const pauseMs = isImmediate ? 0 : backoffMs(this.#failures) + (isRateLimited ? (error.retryAfterMs ?? 1000) : 0);
+    const backoff = isImmediate ? 0 : backoffMs(this.#failures) + (isRateLimited ? (error.retryAfterMs ?? 1000) : 0);
+    const pauseMs = Math.max(backoff, error.outcome === "none" ? 0 : Math.ceil(this.#mayStartUntil - now()));
     const end = Math.min(this.#deadline, isChange ? this.#startedAt + RETRY_WINDOW_MS : Infinity);
     if (now() + pauseMs >= end || !(this.#failsOver || isRateLimited || cluster.budget.allowsRetry())) {
       return false;

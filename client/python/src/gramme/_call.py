@@ -74,6 +74,8 @@ class Attempts:
     _failures = 0
     _fails_over = False
     _hedges = 0
+    _not_before = 0.0
+    """Until then, a node may still start an attempt that has failed."""
 
     def __init__(self, core: Core, scale: float = 1, timeout: float | None = None, pool: Pool = Pool.CALLS) -> None:
         self._core, self._pool = core, pool
@@ -131,6 +133,8 @@ class Attempts:
         else:
             error = _transport_error(result)
         error.endpoint = endpoint.url
+        if delay and call.kind is not Kind.READ and error.outcome != "none":
+            self._not_before = now + delay
         self._fails_over = error.type in _NOT_SERVING or (isinstance(result, NoResponse) and not result.maybe_sent)
         if self._fails_over or isinstance(error, TransportError):
             # Calls in flight fail together, so only the first stall lengthens the rest.
@@ -196,7 +200,7 @@ class Attempts:
             return False
         fails_over, self._fails_over = self._fails_over, False
         at_once = fails_over and len(self._tried) < len(core.endpoints)
-        seconds = 0 if at_once else backoff(self._failures) + retry_after(error)
+        seconds = max(0 if at_once else backoff(self._failures) + retry_after(error), self._not_before - monotonic())
         end = self._deadline if kind is Kind.READ else min(self._deadline, self._started + _RETRY_WINDOW_SECONDS)
         if monotonic() + seconds >= end or not (fails_over or error.status == 429 or core.take_retry_token()):
             return False

@@ -67,6 +67,10 @@ final class RequestExecution {
     private int retries;
     private int hedges;
     private boolean isPaused;
+
+    /** An attempt whose connection failed, and which a node may still start until its due time. */
+    private @Nullable Attempt abandoned;
+
     private boolean isQueued;
     private @Nullable Runnable cancelWait;
     private Outcome worstOutcome = Outcome.NONE;
@@ -373,6 +377,7 @@ final class RequestExecution {
         lastFailure = exception;
         if (!call.isRead()) {
             worstOutcome = worstOutcome.leastCertain(exception.outcome());
+            abandoned = attempt.mayHedge && exception.outcome() != Outcome.NONE ? attempt : abandoned;
         }
         if (onTimeCount == 0 && !isPaused && !isQueued) {
             retry(exception.failure());
@@ -407,6 +412,10 @@ final class RequestExecution {
                 ? Duration.ZERO
                 : requests.backoff().delayBefore(retries, requests.wire().random());
         pause = isRateLimited && cause.retryAfter() != null ? pause.plus(cause.retryAfter()) : pause;
+        if (abandoned != null) {
+            long restNanos = abandoned.dueNanos - requests.wire().nanos();
+            pause = Duration.ofNanos(Math.max(pause.toNanos(), restNanos));
+        }
         if (pause.toMillis() >= remainingMillis()) {
             giveUp();
             return;

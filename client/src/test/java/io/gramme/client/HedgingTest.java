@@ -126,6 +126,19 @@ class HedgingTest {
     }
 
     @Test
+    void retryAfterALostConnectionWaitsUntilTheFirstAttemptCanNoLongerStart() {
+        usual = sent -> success(sent, 100);
+        warmUp(put);
+        next.add(sent -> ScriptedResult.reset(1));
+
+        wire.run(put.get()).join();
+
+        List<SentRequest> attempts = wire.dataRequests();
+        assertThat(NODE_CLOCK_MILLIS + attempts.get(1).atMillis())
+                .isEqualTo(Long.parseLong(attempts.get(0).request().headers().get("Gramme-Start-By")));
+    }
+
+    @Test
     void conditionalWriteIsNotHedged() {
         Supplier<CompletableFuture<?>> create = () -> bucket.create("k", "v");
         warmUp(create);

@@ -120,6 +120,8 @@ public final class NamedScenarios {
         add("lww-late-first-try", FIVE_NODES, TimeScenarios::delayedFirstAttempt);
         add("lww-replaced-attempt", FIVE_NODES, StallScenarios::replacedAttempt);
         add("forward-to-a-stalled-owner", FIVE_NODES, StallScenarios::forwardToStalledOwner);
+        add("forward-to-the-only-owner", FIVE_NODES, StallScenarios::forwardToOnlyOwner);
+        add("forward-over-a-lost-connection", FIVE_NODES, StallScenarios::forwardOverLostConnection);
         add("clock-jump-on-lww", FIVE_NODES, TimeScenarios::clockJumpsByAnHour);
         add("expiry-removes-nothing", FIVE_NODES, TimeScenarios::fastClockRemovesNoValue);
         add("ten-minutes-late", FIVE_NODES, TimeScenarios::messagesTenMinutesLate);

@@ -1,7 +1,12 @@
 package io.gramme.chaos.named;
 
+import io.gramme.chaos.cluster.Call;
+import io.gramme.node.app.RingChangeFixture;
+import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.node.replication.coordinator.WriteResult;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 
 /** Scenarios in which a node stalls too briefly for any failure detector, while writes of an LWW key are hedged. */
 final class StallScenarios {
@@ -35,6 +40,39 @@ final class StallScenarios {
             fixture.check(elapsedNanos < HEDGED_WITHIN_NANOS, "the forwarded write took %d ns", elapsedNanos);
             overwriteAndResume(fixture, fixture.owner(slot), 100 * (slot + 1));
         }
+    }
+
+    /** The only node that accepts a forwarded write responds after its start time. */
+    static void forwardToOnlyOwner(ScenarioFixture fixture) {
+        TimeScenarios.configureBucket(
+                fixture, new BucketSettings(null, null, null, null, false, null, null, null, null));
+        fixture.put(fixture.fallback(0), "first").w(3).mustSucceed();
+        for (int machine : List.of(fixture.owner(1), fixture.owner(2))) {
+            RingChangeFixture.drain(fixture.cluster().node(machine).node());
+        }
+        fixture.runSeconds(5);
+        fixture.machine(fixture.owner(0)).pause();
+        Call<WriteResult> write =
+                fixture.put(fixture.fallback(0), "second").w(1).send();
+        fixture.cluster().run(Duration.ofMillis(50));
+        fixture.machine(fixture.owner(0)).resume();
+        fixture.eventually("the write ends", Duration.ofSeconds(5), write::isDone);
+        fixture.check(write.result() instanceof WriteResult.Written, "the write failed: %s", write.result());
+    }
+
+    /** A forwarded write may still start after its connection has failed, so the next attempt must wait. */
+    static void forwardOverLostConnection(ScenarioFixture fixture) {
+        fixture.put(fixture.fallback(0), "first").w(3).mustSucceed();
+        fixture.runSeconds(5);
+        fixture.machine(fixture.owner(0)).pause();
+        Call<WriteResult> write =
+                fixture.put(fixture.fallback(0), "second").w(1).send();
+        fixture.cluster().run(Duration.ofMillis(2));
+        fixture.machine(fixture.owner(0)).endProcess();
+        fixture.cluster().run(Duration.ofMillis(17));
+        fixture.check(!write.isDone(), "the write was repeated before its start time");
+        fixture.eventually("the write ends", Duration.ofSeconds(1), write::isDone);
+        fixture.check(write.result() instanceof WriteResult.Written, "the write failed: %s", write.result());
     }
 
     private static void overwriteAndResume(ScenarioFixture fixture, int paused, int firstId) throws IOException {

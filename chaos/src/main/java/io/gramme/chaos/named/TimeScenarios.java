@@ -1,5 +1,6 @@
 package io.gramme.chaos.named;
 
+import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.cluster.transport.sim.Link;
 import io.gramme.node.replication.coordinator.WriteResult;
@@ -18,26 +19,21 @@ final class TimeScenarios {
     private TimeScenarios() {}
 
     static void enableLastWriterWins(ScenarioFixture fixture) {
-        BucketSettings lww =
-                new BucketSettings(null, null, null, null, null, BucketSettings.Siblings.LWW, null, null, null);
-        fixture.cluster()
-                .node(0)
-                .loops()
-                .get(0)
-                .execute(() -> fixture.cluster()
-                        .node(0)
-                        .node()
-                        .bucketEditor(0)
-                        .replace("stage".getBytes(StandardCharsets.UTF_8), lww, edited -> {}));
+        configureBucket(
+                fixture,
+                new BucketSettings(null, null, null, null, null, BucketSettings.Siblings.LWW, null, null, null));
+    }
+
+    static void configureBucket(ScenarioFixture fixture, BucketSettings settings) {
+        byte[] bucket = "stage".getBytes(StandardCharsets.UTF_8);
+        RunningNode first = fixture.cluster().node(0);
+        first.loops().get(0).execute(() -> first.node().bucketEditor(0).replace(bucket, settings, edited -> {}));
         fixture.eventually(
                 "every node has the settings",
                 Duration.ofMinutes(2),
                 () -> fixture.cluster().running().stream()
-                        .allMatch(node -> node.node()
-                                        .bucketViews(0)
-                                        .settings("stage".getBytes(StandardCharsets.UTF_8))
-                                        .siblings()
-                                == BucketSettings.Siblings.LWW));
+                        .allMatch(node ->
+                                node.node().bucketViews(0).settings(bucket).equals(settings)));
     }
 
     /**

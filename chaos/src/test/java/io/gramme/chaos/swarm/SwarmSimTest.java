@@ -52,13 +52,6 @@ class SwarmSimTest {
         assertSeedsPass(swarm, 400_301, 400_301);
     }
 
-    /** A forwarded write failed when only the owner that its hedge had replaced could accept it. */
-    @Test
-    @Tag("slow")
-    void aHedgedWriteReturnsToItsFirstOwner() {
-        assertSeedsPass(swarm, 500_626, 500_626);
-    }
-
     @Test
     void strongKeysAreLinearizableOnTheFirstSeeds() {
         assertSeedsPass(new SwarmScenario(DISKS, Bias.STRONG), 1, LAST_QUICK_BIASED_SEED);

@@ -297,8 +297,14 @@ public final class ForwardOperation {
         @Override
         public void onFailure(PeerFailure failure) {
             timing.failed(shard.nowNanos(), failure.reason());
+            boolean isAmbiguous = failure.kind() == PeerFailure.Kind.AMBIGUOUS;
+            mayBeApplied |= isAmbiguous;
+            if (isAmbiguous && isHedged && timeout != null && !failedOver) {
+                // The node may start the write until the timeout, and it would then override the client's next one.
+                pending--;
+                return;
+            }
             onResponded();
-            mayBeApplied |= failure.kind() == PeerFailure.Kind.AMBIGUOUS;
             failOver(failure.reason());
         }
 
