@@ -54,6 +54,11 @@ public interface KeyGuard {
     /** Reports a failure that is an expected outcome and not an exception. */
     default void report(Work work, Key key, String cause) {}
 
+    /** Whether this work has failed recently for the key's current record. */
+    default boolean hasFailed(Work work, Key key) {
+        return false;
+    }
+
     /** Reports that the stored bytes of a live record cannot be read, so that the record is repaired. */
     default void reportDamage(Key key, String reason) {}
 

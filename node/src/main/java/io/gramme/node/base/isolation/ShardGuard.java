@@ -142,6 +142,11 @@ public final class ShardGuard implements KeyGuard {
         add(new Id(work, key), cause, null);
     }
 
+    @Override
+    public boolean hasFailed(Work work, Key key) {
+        return entries.containsKey(new Id(work, key));
+    }
+
     private void add(Id id, String cause, @Nullable Throwable exception) {
         Entry earlier = entries.get(id);
         FailingKey failure = earlier == null

@@ -11,8 +11,10 @@ import io.gramme.node.app.NodeInspector;
 import io.gramme.node.app.RingChangeFixture;
 import io.gramme.node.app.SimCluster;
 import io.gramme.node.app.SimCluster.Process;
+import io.gramme.node.app.SimSnapshots;
 import io.gramme.node.base.isolation.FailingKey;
 import io.gramme.node.base.isolation.Work;
+import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.cluster.membership.WriteBlock;
 import io.gramme.node.cluster.topology.PlanEdit;
 import io.gramme.node.cluster.topology.PlanResult;
@@ -161,6 +163,30 @@ class LimitsSimTest {
 
         nodes.forEach(node -> assertThat(failingKeys(node)).isEmpty());
         keys.forEach(key -> assertThat(get(cluster, nodes.get(1), key, 3)).isInstanceOf(ReadResult.NotFound.class));
+    }
+
+    @Test
+    void aKeyBeyondTheStorageLimitCanBeResolvedAfterARestore() throws Exception {
+        cluster.net.limitRecords(MAX_RECORD_BYTES);
+        startThree(Long.MAX_VALUE);
+        List<Key> keys = writeSiblings(MAX_RECORD_BYTES * 4 / 10);
+        List<SimFiles> backups = new ArrayList<>();
+        for (Process node : nodes) {
+            backups.add(SimSnapshots.restore(cluster.loop, SimSnapshots.begin(node.node), node.spec.files));
+        }
+        nodes.forEach(Process::kill);
+        for (int i = 0; i < nodes.size(); i++) {
+            nodes.get(i).spec.files = backups.get(i);
+            nodes.set(i, cluster.start(nodes.get(i).spec));
+        }
+        cluster.run(Duration.ofSeconds(60));
+        assertThat(SimHealth.reasons(nodes.get(0).node).toString()).contains("restored or damaged");
+
+        keys.forEach(key -> assertThat(siblingCount(nodes.get(0), key)).isEqualTo(3));
+        keys.forEach(this::delete);
+        cluster.run(Duration.ofSeconds(60));
+
+        assertThat(SimHealth.reasons(nodes.get(0).node).toString()).doesNotContain("restored or damaged");
     }
 
     @Test

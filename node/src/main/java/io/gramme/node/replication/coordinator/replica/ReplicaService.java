@@ -348,7 +348,7 @@ public final class ReplicaService {
     /** An untrusted record or hint is reported as unreadable, so that it does not count. */
     private Reply readCopy(ShardStore store, ReplicaRead read) {
         boolean isOwner = ownsPartition(read.partition(), false);
-        if (!shard.trust().allows(read.partition(), ReplicaUse.SERVE_RECORD)) {
+        if (!shard.trust().allowsRead(read.partition(), read.key(), shard.ports.guard())) {
             return new ReadUnreadable(!isOwner);
         }
         return isOwner ? readOwned(store, read) : readHint(store, read.key());

@@ -59,7 +59,7 @@ final class OwnedCopy implements LocalCopy {
 
     @Override
     public ReadResponse readResponse() {
-        if (!trust.allows(partition, ReplicaUse.SERVE_RECORD)) {
+        if (!trust.allowsRead(partition, key, store.records().storage().guard())) {
             return new NotCounted("not repaired yet");
         }
         RecordStore.Lookup lookup = store.records().lookup(KeySpace.LIVE, key);
