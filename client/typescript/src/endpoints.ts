@@ -13,6 +13,7 @@ export class Endpoint {
   restsUntil = 0;
   /** It gets no turns until it has responded to a probe. */
   isStalled = false;
+  respondedAt = -Infinity;
   #restMs = 0;
   #time = 0;
   #timeReceivedAt = -Infinity;
@@ -74,6 +75,7 @@ export class Endpoint {
     this.#restMs = 0;
     this.restsUntil = 0;
     this.isStalled = false;
+    this.respondedAt = now();
   }
 }
 
@@ -105,9 +107,16 @@ export class Endpoints {
     const untried = tried.length === 0 ? this.all : this.all.filter((endpoint) => !tried.includes(endpoint));
     const candidates = untried.length > 0 ? untried : this.all;
     const awake = candidates.filter((endpoint) => !endpoint.isAvoided(time));
-    const best = awake.length > 0 ? awake : candidates;
+    const best = awake.length > 0 ? awake : leastStalled(candidates);
     const chosen = best[this.#turn++ % best.length] as Endpoint;
     chosen.onChosen(time);
     return chosen;
   }
+}
+
+/** The last to respond may only be late, as all are if one node is paused and a second collects garbage. */
+function leastStalled(endpoints: readonly Endpoint[]): readonly Endpoint[] {
+  const resting = endpoints.filter((endpoint) => !endpoint.isStalled);
+  const latest = Math.max(...endpoints.map((endpoint) => endpoint.respondedAt));
+  return resting.length > 0 ? resting : endpoints.filter((endpoint) => endpoint.respondedAt === latest);
 }

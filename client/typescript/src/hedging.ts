@@ -20,7 +20,9 @@ export class Latency {
 
   constructor(readonly minDelayMs: number) {}
 
-  add(ms: number, mayHedge: boolean): void {
+  add(latencyMs: number, mayHedge: boolean): void {
+    // One outlier must not postpone the next hedges by much.
+    const ms = Math.min(latencyMs, 2 * (this.delayMs ?? latencyMs));
     this.#meanMs = this.#samples++ === 0 ? ms : this.#meanMs;
     this.#deviationMs += (Math.abs(ms - this.#meanMs) - this.#deviationMs) / 4;
     this.#meanMs += (ms - this.#meanMs) / 8;

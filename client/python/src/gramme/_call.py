@@ -181,7 +181,7 @@ class Attempts:
         core, endpoint, time = self._core, self.endpoint, response.headers.get("Gramme-Time")
         core.since = max(core.since, int(response.headers.get("Gramme-Since", 0)))
         core.since_received = now
-        endpoint.is_stalled = False
+        endpoint.is_stalled, endpoint.responded = False, now
         if time is not None:
             endpoint.time, endpoint.time_received = int(time), now
         if latency and (response.status <= 300 or response.status == 404):

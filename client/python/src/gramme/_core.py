@@ -38,6 +38,7 @@ class Endpoint:
     rests_until: float = -math.inf
     is_stalled: bool = False
     """Whether it gets no turns until it has responded to a probe."""
+    responded: float = -math.inf
     time: int = 0
     """Its last `Gramme-Time`."""
     time_received: float = -math.inf
@@ -113,7 +114,9 @@ class Core:
             endpoint.rests_until = now + self.settings.attempt_timeout + endpoint.rest
             self.runtime.spawn(self._probe(endpoint))
         untried = [each for each in self.endpoints if each.url not in tried] or self.endpoints
-        best = [each for each in untried if not each.is_avoided(now)] or untried
+        best = [each for each in untried if not each.is_avoided(now)] or [e for e in untried if not e.is_stalled]
+        # The last to respond may only be late, as all are if one node is paused and a second collects garbage.
+        best = best or [max(untried, key=lambda each: each.responded)]
         return best[self._turn // len(self.endpoints) % len(best)]
 
     def _probe(self, endpoint: Endpoint) -> Op[None]:

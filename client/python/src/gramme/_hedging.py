@@ -28,7 +28,8 @@ class Latency:
     """The time after which an attempt is hedged."""
 
     def add(self, seconds: float, may_hedge: bool) -> None:
-        error = seconds - self.mean
+        # One outlier must not postpone the next hedges by much.
+        error = min(seconds, 2 * (self.delay or seconds)) - self.mean
         self.mean += error / 8 if self.samples else error
         self.deviation += (abs(error) - self.deviation) / 4 if self.samples else 0
         self.samples += 1

@@ -121,6 +121,11 @@ final class Node {
         return timeMillis == 0 || ageNanos > TIME_LIFETIME_NANOS ? 0 : timeMillis + Math.floorDiv(ageNanos, 1_000_000);
     }
 
+    /** Returns the time since the node last completed a request. */
+    synchronized long silenceNanos(long nowNanos) {
+        return respondedNanos == 0 ? Long.MAX_VALUE : nowNanos - respondedNanos;
+    }
+
     /** Avoids the node if it has completed no request since a late attempt began. Returns whether it does. */
     synchronized boolean avoidIfStalled(long startNanos, long nowNanos) {
         boolean isStalled = respondedNanos == 0 || respondedNanos - startNanos <= 0;

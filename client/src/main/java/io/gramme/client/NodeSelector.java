@@ -72,7 +72,10 @@ final class NodeSelector {
      */
     record Inputs(double firstRandom, double secondRandom, long nowNanos) {}
 
-    /** Chooses among nodes that all appear down. Untried ones come first, because one may have recovered. */
+    /**
+     * Chooses among nodes that all appear down. Untried ones come first, because one may have recovered. Of those, the
+     * one that responded last may only be late, as all are if one node is paused and a second collects garbage.
+     */
     private static @Nullable Node chooseAmongDown(List<Node> nodes, Set<Node> tried, Inputs inputs) {
         List<Node> untried = new ArrayList<>();
         for (Node node : nodes) {
@@ -80,7 +83,19 @@ final class NodeSelector {
                 untried.add(node);
             }
         }
-        return lessLoaded(untried.isEmpty() ? nodes : untried, inputs);
+        List<Node> latest = new ArrayList<>();
+        long minSilenceNanos = Long.MAX_VALUE;
+        for (Node node : untried.isEmpty() ? nodes : untried) {
+            long silenceNanos = node.silenceNanos(inputs.nowNanos);
+            if (silenceNanos < minSilenceNanos) {
+                latest.clear();
+                minSilenceNanos = silenceNanos;
+            }
+            if (silenceNanos == minSilenceNanos) {
+                latest.add(node);
+            }
+        }
+        return lessLoaded(latest, inputs);
     }
 
     private static List<Node> eligibleNodes(List<Node> nodes, Set<Node> tried, Predicate<Node> hasCapacity) {

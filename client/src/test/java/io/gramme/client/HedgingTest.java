@@ -165,6 +165,22 @@ class HedgingTest {
     }
 
     @Test
+    void pausedNodeGetsNoRequestWhileTheOthersAreLate() {
+        warmUp(put);
+        usual = sent -> sent.node().getPort() == 7070 ? ScriptedResult.silence() : success(sent, 2);
+        warmUp(put);
+        usual = sent -> sent.node().getPort() == 7070 ? ScriptedResult.silence() : success(sent, 300);
+        Stream.generate(put).limit(8).forEach(unused -> {});
+        CompletableFuture<Void> late = new CompletableFuture<>();
+        wire.after(Duration.ofMillis(100), () -> late.complete(null));
+        wire.run(late).join();
+
+        runConcurrently(put, 30);
+
+        assertThat(wire.dataRequests()).noneMatch(sent -> sent.node().getPort() == 7070);
+    }
+
+    @Test
     void delayFollowsTheLatencyOfEachBucket() {
         warmUp(put);
         AsyncBucket<String, String> far =
