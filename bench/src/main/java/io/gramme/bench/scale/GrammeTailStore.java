@@ -24,7 +24,7 @@ final class GrammeTailStore implements TailStore {
     /** Longer than the nodes need to declare a member dead. */
     private static final int DEATH_SECONDS = 15;
     /** The share of Python and of TypeScript. Their requests cost several times the CPU time of the SDK's. */
-    private static final int SCRIPT_SHARE_DIVISOR = 8;
+    private static final int SCRIPT_SHARE_DIVISOR = 16;
 
     private final MeasuredCluster cluster;
     private final Operator operator;

@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Measures the tail latency at a fifth of a store's capacity, while one of its nodes has one fault after another. */
+/** Measures the tail latency at a share of a store's capacity, while one of its nodes has one fault after another. */
 final class TailScenario {
     static final String DEFAULTS =
-            "stores=gramme,cassandra keys=150000 value-bytes=1000 warm=60 rounds=3 seconds=20 chart=";
+            "stores=gramme,cassandra keys=150000 value-bytes=1000 warm=60 load=20 rounds=3 seconds=20 chart=";
 
-    private static final int CAPACITY_DIVISOR = 5;
+    private static final int CAPACITY_SAMPLES = 3;
     private static final long EDGE_MICROS = 5_000_000;
 
     private final BenchmarkRun run;
@@ -62,9 +62,13 @@ final class TailScenario {
         TailClient client = store.client();
         PacedLoad.fill(client, keys);
         PacedLoad.capacity(client, keys, run.intOption("warm"));
-        double capacity = PacedLoad.capacity(client, keys, Math.max(1, run.intOption("seconds") / 2));
-        Map<String, TailLoad> loads = store.startLoads(keys, (int) (capacity / CAPACITY_DIVISOR));
-        await(1);
+        double capacity = 0;
+        for (int i = 0; i < CAPACITY_SAMPLES; i++) {
+            capacity = Math.max(capacity, PacedLoad.capacity(client, keys, Math.max(1, run.intOption("seconds") / 5)));
+        }
+        Map<String, TailLoad> loads = store.startLoads(keys, (int) (capacity * run.intOption("load") / 100));
+        // The JIT compilers of all nodes share the cores, and the first faults keep them busy.
+        runRound(store.victimPid());
         List<Round> rounds = new ArrayList<>();
         for (int i = 0; i < run.intOption("rounds"); i++) {
             rounds.add(runRound(store.victimPid()));
