@@ -108,6 +108,7 @@
     <nullaway.version>0.14.3</nullaway.version>
     <checkstyle.version>10.26.1</checkstyle.version>
     <palantir.version>2.103.0</palantir.version>
+    <zstd.version>1.6.0-1</zstd.version>
     <!-- Pins transitive dependencies whose versions are unbounded or outdated. docs/adr/0002 gives the reasons. -->
     <kotlin.version>2.4.21</kotlin.version>
     <lz4.version>1.14.1</lz4.version>

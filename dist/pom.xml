@@ -121,6 +121,7 @@
               <!-- Each licence with the aliases used in POMs. Its text is in src/licenses or in the library's jar. -->
               <licenseMerges>
                 <licenseMerge>Apache-2.0|Apache License 2.0|Apache License, Version 2.0|The Apache License, Version 2.0|The Apache Software License, Version 2.0|The Apache Software License, version 2.0</licenseMerge>
+                <licenseMerge>BSD-2-Clause|BSD 2-Clause License</licenseMerge>
                 <licenseMerge>BSD-3-Clause|3-Clause BSD License|The BSD License</licenseMerge>
                 <licenseMerge>CC0-1.0|Public Domain, per Creative Commons CC0</licenseMerge>
                 <licenseMerge>EPL-2.0|Eclipse Public License - v 2.0</licenseMerge>
@@ -178,6 +179,23 @@
                 </delete>
                 <move file="${gramme.home}/lib/gramme-cli-${project.version}.jar" tofile="${gramme.home}/lib/gramme-cli.jar"/>
                 <move file="${gramme.home}/lib/gramme-backup-${project.version}.jar" todir="${gramme.home}/lib/backup"/>
+                <!-- A node loads these copies, so that its temporary directory may be mounted noexec. -->
+                <unzip src="${gramme.home}/lib/zstd-jni-${zstd.version}.jar" dest="${gramme.home}/lib/native" failOnEmptyArchive="true">
+                  <patternset includes="linux/amd64/*.so,linux/aarch64/*.so,darwin/*/*.dylib"/>
+                  <chainedmapper>
+                    <regexpmapper from="^(\w+)/(\w+)/libzstd-jni-.*\.(so|dylib)$$" to="\1-\2/libzstd-jni.\3"/>
+                    <filtermapper>
+                      <replacestring from="x86_64" to="amd64"/>
+                    </filtermapper>
+                  </chainedmapper>
+                </unzip>
+                <fail message="lib/native must have zstd-jni's library for Linux and macOS, on x86-64 and ARM.">
+                  <condition>
+                    <resourcecount when="ne" count="4">
+                      <fileset dir="${gramme.home}/lib/native" includes="linux-*64/libzstd-jni.so,darwin-a*64/libzstd-jni.dylib"/>
+                    </resourcecount>
+                  </condition>
+                </fail>
                 <!-- This path also follows the jars' manifests, as the node's JVM does. -->
                 <path id="node">
                   <fileset dir="${gramme.home}/lib" includes="*.jar"/>

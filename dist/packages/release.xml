@@ -5,7 +5,7 @@
     <delete dir="${gramme.deb}"/>
     <mkdir dir="${gramme.release}"/>
     <copy todir="${gramme.deb}/usr/lib/gramme">
-      <fileset dir="${gramme.home}" includes="bin/**,lib/**"/>
+      <fileset dir="${gramme.home}" includes="bin/**,lib/**" excludes="lib/native/darwin-*/**"/>
     </copy>
     <copy todir="${gramme.deb}/usr/share/man">
       <fileset dir="${gramme.home}/share/man"/>

@@ -159,6 +159,7 @@ class ArchitectureTest {
         assertConfined("io.netty..", "..vertx..", ROOT + "base.tls..", HTTP, APP);
         assertConfined("org.bouncycastle..", ROOT + "base.tls..");
         assertConfined("org.mapdb..", ROOT + "store.storage.mapdb..");
+        assertConfined("com.github.luben..", ROOT + "store.storage.zstd..");
         assertConfined("com.esotericsoftware..", ROOT + "cluster.transport.kryo..");
         assertConfined("com.codahale..", ROOT + "base.metrics.dropwizard..", APP);
         assertConfined("org.HdrHistogram..", ROOT + "base.metrics.dropwizard..");

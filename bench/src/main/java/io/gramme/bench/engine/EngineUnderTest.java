@@ -9,6 +9,7 @@ import io.gramme.node.base.runtime.nio.ThreadExecutor;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.engine.BackgroundThrottle;
+import io.gramme.node.store.storage.engine.Compression;
 import io.gramme.node.store.storage.engine.Engine;
 import io.gramme.node.store.storage.engine.EngineEvents;
 import io.gramme.node.store.storage.engine.EngineMeter;
@@ -71,7 +72,8 @@ final class EngineUnderTest implements AutoCloseable {
                     Runtime.getRuntime().halt(1);
                 },
                 new EngineMeter(new SystemClock(), () -> StorageMetrics.NONE),
-                Runnable::run);
+                Runnable::run,
+                Compression.NONE);
         engine = Engine.open(EngineSettings.of(PARTITIONS, new TreeKey(1, 2), shards), ports);
     }
 

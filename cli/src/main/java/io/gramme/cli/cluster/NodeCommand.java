@@ -123,7 +123,9 @@ public final class NodeCommand {
         return ExitCodes.OK;
     }
 
-    @Command(name = "compact", description = "Flushes a node's index and reclaims dead space in its value log.")
+    @Command(
+            name = "compact",
+            description = "Flushes a node's index, reclaims dead space in its value log and packs the rest.")
     int compact(@Parameters(arity = "0..1", paramLabel = "NODE", description = NODE_HELP) @Nullable String node) {
         Task task = NodeTask.run(cli, AdminClient.of(cli, node), "/v1/admin/compact", Json.object());
         cli.console().document(task.document(), () -> task.node() + ": " + task.detailOr("compaction is done") + "\n");

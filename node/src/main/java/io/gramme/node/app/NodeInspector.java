@@ -10,6 +10,7 @@ import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.ReplicaUse;
 import io.gramme.node.store.storage.Storage;
+import io.gramme.node.store.storage.engine.Engine;
 import io.gramme.node.store.storage.log.ShardLog;
 import io.gramme.node.store.tree.MerkleSums;
 import io.gramme.node.store.tree.PartitionTree;
@@ -29,6 +30,11 @@ public final class NodeInspector {
     public NodeInspector(Node node) {
         this.node = node;
         this.shards = new Shards(node.shardCount());
+    }
+
+    /** The storage engine, or {@code null} until it is open. */
+    public @Nullable Engine engine() {
+        return node.engine();
     }
 
     /** Looks up the hint for a key. It is missing until the node has joined the ring and opened its store. */

@@ -2,18 +2,23 @@ package io.gramme.node.app;
 
 import io.gramme.node.base.config.GrammeConfig;
 import io.gramme.node.base.runtime.DurableCell;
+import io.gramme.node.store.storage.engine.Compression;
 import io.gramme.node.store.storage.engine.Engine;
 import io.gramme.node.store.storage.engine.EngineMeter;
 import io.gramme.node.store.storage.engine.EnginePorts;
 import io.gramme.node.store.storage.engine.EngineSettings;
 import io.gramme.node.store.storage.log.LogSettings;
 import io.gramme.node.store.storage.log.SyncMode;
+import io.gramme.node.store.storage.zstd.ZstdCodec;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Partitions;
 import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A node's storage engine and its hash keys. */
 record NodeStore(Engine engine, ClusterKeys keys) {
+    private static final Logger LOG = LoggerFactory.getLogger("io.gramme.storage");
 
     /**
      * Opens the store, running recovery if necessary. Blocks.
@@ -27,6 +32,10 @@ record NodeStore(Engine engine, ClusterKeys keys) {
         if (cell.read().isEmpty()) {
             cell.write(keyBytes);
         }
+        long volumeBytes = ports.files().space().totalBytes();
+        EngineSettings settings = ports.engineSizes()
+                .apply(settings(config, keys, ports, volumeBytes))
+                .scaledToVolume(volumeBytes);
         EnginePorts enginePorts = new EnginePorts(
                 ports.files(),
                 ports.loops(),
@@ -42,13 +51,9 @@ record NodeStore(Engine engine, ClusterKeys keys) {
                         ports.clock(),
                         () -> hooks.slowSyncs()
                                 .observe(ports.metrics().storage().get())),
-                ports.readers());
-        long volumeBytes = ports.files().space().totalBytes();
-        Engine engine = Engine.open(
-                ports.engineSizes()
-                        .apply(settings(config, keys, ports, volumeBytes))
-                        .scaledToVolume(volumeBytes),
-                enginePorts);
+                ports.readers(),
+                compression(config, hooks, settings));
+        Engine engine = Engine.open(settings, enginePorts);
         return new NodeStore(engine, keys);
     }
 
@@ -60,6 +65,18 @@ record NodeStore(Engine engine, ClusterKeys keys) {
                 keys.versionKey(),
                 () -> engine.compact((segments, bytes) -> {}),
                 () -> engine.compactThoroughly((segments, bytes) -> {}));
+    }
+
+    private static Compression compression(GrammeConfig config, EngineHooks hooks, EngineSettings settings) {
+        Compression compression = Compression.load(
+                ZstdCodec::load,
+                config.storage().compression(),
+                () -> hooks.level().allows(FeatureLevel.COMPRESSION),
+                settings.maxDecoders());
+        if (compression.isUnavailable()) {
+            LOG.warn("this node stores its data without compression, because {}", compression.obstacle());
+        }
+        return compression;
     }
 
     private static EngineSettings settings(GrammeConfig config, ClusterKeys keys, NodePorts ports, long volumeBytes) {

@@ -58,6 +58,24 @@ public final class Operator {
         awaitNewRing(node, "cancel", send(node, "DELETE", "/v1/admin/plan?cancel=true", Map.of(), Map.of()));
     }
 
+    /** Compacts a node's log like {@code gramme node compact}, and returns the task's description of the result. */
+    public String compact(RealNode node) {
+        String task = header(send(node, "POST", "/v1/admin/compact", Map.of(), Map.of()), "location");
+        Await.until(node.name() + " is still compacting", TIMEOUT, () -> {
+            String state = cluster.adminJson(node, task).path("state").asText();
+            return state.equals("done") ? "" : state;
+        });
+        return cluster.adminJson(node, task).path("detail").asText();
+    }
+
+    /** Raises the feature level, and waits until the node has adopted it. */
+    void raiseFeatureLevel(RealNode node) {
+        Await.until("the feature level has not risen", TIMEOUT, () -> {
+            JsonNode levels = json(send(node, "POST", "/v1/admin/upgrade", Map.of(), Map.of()));
+            return levels.has("level") && levels.get("level").equals(levels.get("newest")) ? "" : levels.toString();
+        });
+    }
+
     private void awaitNewRing(RealNode node, String description, RawAnswer response) {
         if (response.status() != 200) {
             throw unexpectedStatus(description, response);

@@ -10,12 +10,14 @@ import io.gramme.client.Sibling;
 import io.gramme.client.WriteOptions;
 import io.gramme.client.transport.RawAnswer;
 import io.gramme.client.transport.RawRequest;
+import io.gramme.testkit.Await;
 import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.RealNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Opens the data directory that a killed node of each release left behind. With {@code -Dgolden.0.3.0=DIRECTORY}, which
+ * Opens the data directory that a killed node of each release left behind, and packs it. With {@code -Dgolden.0.3.0=DIRECTORY}, which
  * names the distribution of that release, the test first records the data directory.
  */
 class ReleasedDataIT {
@@ -56,15 +58,15 @@ class ReleasedDataIT {
             unpack(zip, node.dataDirectory());
             node.start();
             cluster.awaitReady();
-            Bucket<String, String> bucket = bucket(cluster.client());
-            for (int i = 0; i < KEYS; i++) {
-                assertThat(bucket.get("k" + i).orElseThrow().value()).isEqualTo("second " + i);
-            }
-            assertThat(bucket.getAll("conflict").all())
-                    .extracting(Sibling::value)
-                    .containsExactlyInAnyOrder("a", "b");
-            assertThat(bucket.get("deleted")).isEmpty();
-            assertThat(bucket.get("expires").orElseThrow().expires()).isNotNull();
+            verifyPlainKeys(cluster);
+            Operator operator = new Operator(cluster);
+            operator.raiseFeatureLevel(node);
+            // The store learns of the new level shortly after the response.
+            Await.until("the log is not packed", Duration.ofMinutes(1), () -> {
+                operator.compact(node);
+                return findPackedSegment(node);
+            });
+            verifyPlainKeys(cluster);
             RawAnswer settings = cluster.exchange(node, RawRequest.of("GET", "/v1/buckets/last", Map.of()));
             String document = new String(settings.body(), StandardCharsets.UTF_8);
             assertThat(document).contains("\"lww\"");
@@ -74,6 +76,32 @@ class ReleasedDataIT {
             if (!RELEASES_WITH_ONLY_PLAIN_KEYS.contains(version)) {
                 new EveryKindOfKey(cluster).verify();
             }
+        }
+    }
+
+    private static void verifyPlainKeys(RealCluster cluster) {
+        Bucket<String, String> bucket = bucket(cluster.client());
+        for (int i = 0; i < KEYS; i++) {
+            assertThat(bucket.get("k" + i).orElseThrow().value()).isEqualTo("second " + i);
+        }
+        assertThat(bucket.getAll("conflict").all()).extracting(Sibling::value).containsExactlyInAnyOrder("a", "b");
+        assertThat(bucket.get("deleted")).isEmpty();
+        assertThat(bucket.get("expires").orElseThrow().expires()).isNotNull();
+    }
+
+    /** Returns an empty string if a segment is packed. */
+    private static String findPackedSegment(RealNode node) {
+        try (DirectoryStream<Path> segments =
+                Files.newDirectoryStream(node.dataDirectory().resolve("log"), "*.seg")) {
+            for (Path segment : segments) {
+                if (Files.readString(segment, StandardCharsets.ISO_8859_1).startsWith("GRMP")) {
+                    return "";
+                }
+            }
+            return "none is packed";
+        } catch (IOException e) {
+            // Compaction may delete a segment at any time.
+            return e.toString();
         }
     }
 

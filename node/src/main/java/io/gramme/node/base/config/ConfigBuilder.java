@@ -119,7 +119,8 @@ final class ConfigBuilder {
                 values.get(Schema.SYNC_INTERVAL),
                 values.get(Schema.SEGMENT_SIZE),
                 values.get(Schema.HIGH_WATERMARK),
-                values.get(Schema.MAX_HEADROOM));
+                values.get(Schema.MAX_HEADROOM),
+                values.get(Schema.COMPRESSION));
     }
 
     private Repair repair() {

@@ -171,13 +171,15 @@ public record GrammeConfig(
      * @param segmentBytes the size of a log segment
      * @param highWatermarkPercent the disk usage above which writes are rejected
      * @param maxHeadroomBytes the free space with which they are accepted nevertheless
+     * @param compression whether sealed segments are packed
      */
     public record Storage(
             Sync sync,
             Duration syncInterval,
             long segmentBytes,
             int highWatermarkPercent,
-            Optional<Long> maxHeadroomBytes) {
+            Optional<Long> maxHeadroomBytes,
+            boolean compression) {
         /** The fraction of a volume that must be free for new values. */
         public double freeFraction(long volumeBytes) {
             return Math.min(

@@ -241,6 +241,13 @@ final class Schema {
             "Free space with which writes are accepted even above `highWatermark`, for a large disk that other files"
                     + " fill. `gramme local` sets 1GiB.");
 
+    static final Setting<Boolean> COMPRESSION = add(
+            "storage.compression",
+            ValueTypes.bool(),
+            "true",
+            "Compresses log segments in the background, from feature level 6. If it is `false`, segments that are"
+                    + " already packed stay readable.");
+
     static final Setting<Duration> HINTS_MAX_AGE = add(
             "hints.maxAge",
             ValueTypes.duration("1m", "30d"),

@@ -17,6 +17,7 @@ import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.engine.ClusterManifest;
 import io.gramme.node.store.storage.engine.SnapshotReader;
 import io.gramme.node.store.storage.mapdb.MapDbRuns;
+import io.gramme.node.store.storage.zstd.ZstdCodec;
 import io.gramme.ring.Key;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -88,7 +89,7 @@ public final class SnapshotMerger implements AutoCloseable {
             List<ClusterManifest> manifests = new ArrayList<>();
             for (NodeDirectory directory : directories) {
                 try {
-                    merger.readers.add(SnapshotReader.open(directory.files, MapDbRuns::new));
+                    merger.readers.add(SnapshotReader.open(directory.files, MapDbRuns::new, ZstdCodec::load));
                 } catch (IOException e) {
                     throw new IOException(directory.name + " is not a snapshot part: " + e.getMessage(), e);
                 }

@@ -2038,7 +2038,7 @@ paths:
     post:
       tags: [operations]
       operationId: compact
-      summary: Starts a task that flushes the index and reclaims dead space.
+      summary: Starts a task that flushes the index, reclaims dead space and packs the log.
       responses: {"202": {$ref: "#/components/responses/Accepted"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples:
         - {path: /v1/admin/compact, status: 202}

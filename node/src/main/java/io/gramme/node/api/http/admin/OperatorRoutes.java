@@ -101,9 +101,12 @@ public final class OperatorRoutes implements AdminRoutes {
         }
         Task task = beginTask("compact", "");
         if (task != null) {
-            engine.compactThoroughly((segments, bytes) -> ports.control()
-                    .execute(() ->
-                            task.markDone("the log has " + segments + " sealed segments of " + bytes + " bytes")));
+            engine.compactThoroughly((segments, bytes) -> {
+                String obstacle = engine.packingObstacle();
+                String detail = "the log has " + segments + " sealed segments of " + bytes + " bytes"
+                        + (obstacle == null ? "" : "; segments are not being packed, because " + obstacle);
+                ports.control().execute(() -> task.markDone(detail));
+            });
         }
         TaskRoutes.respondAccepted(exchange, task);
     }

@@ -16,13 +16,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>After every sealed segment and manifest write, it surveys the shards' live bytes. Segments without any are dropped
  * unread, and the {@link CompactionBacklog} sets the pace of compaction and of writers. Surveys continue during a
- * relocation, because a throttled one can take longer than clients need to fill the disk.
+ * relocation, because a throttled one can take longer than clients need to fill the disk. The same surveys drive the
+ * {@link Packer}.
  *
  * <p>Confined to the background executor. Relocates one segment at a time.
  */
 final class Compactor {
     private final EngineContext context;
     private final List<ShardCompactor> shardCompactors;
+    private final Packer packer;
     private final List<Request> requests = new ArrayList<>();
     private @Nullable Relocation relocation;
     private boolean surveying;
@@ -33,6 +35,11 @@ final class Compactor {
     Compactor(EngineContext context, List<ShardCompactor> shardCompactors) {
         this.context = context;
         this.shardCompactors = shardCompactors;
+        this.packer = new Packer(context, shardCompactors, this::checkForWork);
+    }
+
+    Packer packer() {
+        return packer;
     }
 
     /** Deletes obsolete segments and looks for the next one to relocate. Called after any relevant change. */
@@ -59,21 +66,26 @@ final class Compactor {
     private void onSurveyed(SegmentSelector selector) {
         surveying = false;
         dropDeadSegments(selector);
-        applyBackpressure(selector);
-        SegmentSelector.Selection chosen = relocation == null ? selector.choose() : null;
+        Packer.Plan packing = packer.plan(selector, requestedPackingPosition());
+        applyBackpressure(selector, packing);
+        SegmentSelector.Selection chosen = relocation == null ? selector.choose(packing::allowsRelocation) : null;
         if (chosen != null) {
+            chosen.segment().busy = true;
             chosen.segment().movedBytes = selector.liveBytes(chosen.segment());
             relocation = new Relocation(context, shardCompactors, chosen, () -> onRelocationEnded(chosen.segment()));
         }
         context.diskPressure().tight = selector.isDiskTight();
-        context.diskPressure().reclaiming = relocation != null || selector.isFreeingSpace();
+        context.diskPressure().reclaiming = relocation != null || selector.isFreeingSpace() || packing.isPressing();
+        context.diskPressure().diskShare = selector.diskShare();
+        boolean isIdle = relocation == null && !selector.isFreeingSpace() && !packing.delaysRequests();
+        packing.execute(relocation != null);
         if (relocation != null) {
             relocation.proceed();
         }
         if (surveyAgain) {
             surveyAgain = false;
             checkForWork();
-        } else if (relocation == null && !selector.isFreeingSpace()) {
+        } else if (isIdle) {
             completeRequests();
         }
     }
@@ -91,10 +103,10 @@ final class Compactor {
         }
     }
 
-    private void applyBackpressure(SegmentSelector selector) {
-        CompactionBacklog backlog = selector.backlog();
+    private void applyBackpressure(SegmentSelector selector, Packer.Plan packing) {
+        CompactionBacklog backlog = selector.backlog(packing::pins);
         context.setCompactionUrgent(backlog.isUrgent() || selector.isDiskFull());
-        if (backlog.limitsWriters()) {
+        if (backlog.limitsWriters() || packing.limitsWriters()) {
             context.writeAllowance().startLimiting(context.settings().log().segmentBytes());
         } else {
             context.writeAllowance().stopLimiting();
@@ -106,6 +118,10 @@ final class Compactor {
 
     private void onRelocationEnded(SegmentCatalog.Segment segment) {
         relocation = null;
+        segment.busy = false;
+        if (segment.deletableAfterPosition > 0) {
+            packer.onRelocated(segment);
+        }
         flushTo(segment.deletableAfterPosition);
         checkForWork();
     }
@@ -121,9 +137,20 @@ final class Compactor {
     private double requestedLiveRatio(SegmentCatalog.Segment segment) {
         double ratio = 0;
         for (Request request : requests) {
-            ratio = segment.number < LogPosition.segment(request.position) ? Math.max(ratio, request.liveRatio) : ratio;
+            ratio = segment.number < LogPosition.segment(request.position)
+                    ? Math.max(ratio, request.goal.liveRatio)
+                    : ratio;
         }
         return ratio;
+    }
+
+    /** The position before which a request wants all segments packed. */
+    private long requestedPackingPosition() {
+        return requests.stream()
+                .filter(request -> request.goal == Goal.PACK)
+                .mapToLong(request -> request.position)
+                .max()
+                .orElse(LogPosition.START);
     }
 
     /** Called when compaction is idle. Notifies the requests whose position a durable manifest has reached. */
@@ -135,20 +162,35 @@ final class Compactor {
                 List<SegmentCatalog.Segment> sealed = context.segments().sealedBefore(Long.MAX_VALUE);
                 request.listener.onCompacted(
                         sealed.size(),
-                        sealed.stream().mapToLong(segment -> segment.bytes).sum());
+                        sealed.stream()
+                                .mapToLong(SegmentCatalog.Segment::diskBytes)
+                                .sum());
             }
+        }
+    }
+
+    /** What a request does besides the usual compaction. */
+    enum Goal {
+        RECLAIM(0),
+        REWRITE_MOSTLY_LIVE(SegmentSelector.THOROUGH_LIVE_RATIO),
+        PACK(0);
+
+        private final double liveRatio;
+
+        Goal(double liveRatio) {
+            this.liveRatio = liveRatio;
         }
     }
 
     /** An operator's request to compact everything written so far. Confined to the background executor. */
     final class Request {
         private final Engine.CompactionListener listener;
-        private final double liveRatio;
+        private final Goal goal;
         private int pendingShards;
         private long position = Long.MAX_VALUE;
 
-        Request(int shards, double liveRatio, Engine.CompactionListener listener) {
-            this.liveRatio = liveRatio;
+        Request(int shards, Goal goal, Engine.CompactionListener listener) {
+            this.goal = goal;
             this.listener = listener;
             this.pendingShards = shards;
         }
@@ -158,6 +200,9 @@ final class Compactor {
             position = Math.min(position, end);
             if (--pendingShards == 0) {
                 requests.add(this);
+                if (goal == Goal.PACK) {
+                    packer.forgetFailures();
+                }
                 checkForWork();
             }
         }

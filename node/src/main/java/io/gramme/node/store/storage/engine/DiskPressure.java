@@ -1,5 +1,8 @@
 package io.gramme.node.store.storage.engine;
 
+import io.gramme.node.store.storage.Storage.WriteKind;
+import org.jspecify.annotations.Nullable;
+
 /** What the compactor's last survey found out about the disk. Written by the compactor, and read by all shards. */
 final class DiskPressure {
     /** Whether a second copy of half of the log would not fit below the watermark. */
@@ -7,4 +10,15 @@ final class DiskPressure {
 
     /** Whether compaction is about to free space. */
     volatile boolean reclaiming;
+
+    /** The bytes on disk for each logical byte of the sealed segments. */
+    volatile double diskShare = 1;
+
+    /** The failure after which packing pauses, or {@code null}. */
+    volatile @Nullable String packingFailure;
+
+    /** A record that replaces a value of twice its size frees nothing if that value was packed to less than half. */
+    WriteKind kindOnDisk(WriteKind kind, int payloadBytes) {
+        return kind == WriteKind.RECLAIM && payloadBytes > 0 && diskShare < 0.5 ? WriteKind.RELIEF : kind;
+    }
 }

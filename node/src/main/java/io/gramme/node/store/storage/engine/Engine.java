@@ -15,7 +15,6 @@ import io.gramme.node.store.storage.log.SegmentReader;
 import io.gramme.node.store.storage.log.ShardLog;
 import io.gramme.node.store.storage.log.SyncMode;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -34,7 +33,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Engine {
     private static final String LOCK = "LOCK";
-    private static final String CLEAN = "CLEAN";
 
     private final EngineSettings settings;
     private final EnginePorts ports;
@@ -86,11 +84,12 @@ public final class Engine {
         AutoCloseable lock = files.lock(LOCK);
         try {
             boolean restored = Restore.isRestored(files);
-            boolean clean = consumeCleanMarker(files);
+            boolean clean = CleanMarker.consume(files);
             Recovery recovery = new Recovery(settings, ports, cell(files, Manifest.NAME));
             Engine engine = new Engine(settings, ports, lock, recovery.recover(clean));
             engine.restored = restored;
             engine.context.writer().start();
+            engine.compactor.packer().startTicks();
             return engine;
         } catch (IOException | RuntimeException e) {
             closeQuietly(lock);
@@ -117,22 +116,6 @@ public final class Engine {
         }
         files.forceDirectory("index");
         files.forceDirectory("");
-    }
-
-    /** Returns whether the last process stopped cleanly, and deletes the marker. */
-    private static boolean consumeCleanMarker(Files files) throws IOException {
-        if (!files.exists(CLEAN)) {
-            return false;
-        }
-        boolean clean;
-        try {
-            clean = cell(files, CLEAN).read().isPresent();
-        } catch (DurableCell.DamagedCell e) {
-            clean = false;
-        }
-        files.delete(CLEAN);
-        files.forceDirectory("");
-        return clean;
     }
 
     private ShardCompactor createShard(int shard) {
@@ -290,7 +273,7 @@ public final class Engine {
     /** Notified on the background executor when a compaction has finished. */
     @FunctionalInterface
     public interface CompactionListener {
-        /** Reports the number and total size of the log's segments, excluding the active one. */
+        /** Reports the number of the log's segments and their size on disk, excluding the active one. */
         void onCompacted(int segments, long bytes);
     }
 
@@ -299,15 +282,33 @@ public final class Engine {
      * lets the compactor reclaim the segments that are dead enough. Callable from any thread.
      */
     public void compact(CompactionListener listener) {
-        compact(compactor.new Request(settings.shards(), 0, listener));
+        compact(Compactor.Goal.RECLAIM, listener);
     }
 
-    /** Like {@link #compact}, and also rewrites the segments that are mostly live. */
+    /** Like {@link #compact}, and also rewrites the segments that are mostly live, and then packs all segments. */
     public void compactThoroughly(CompactionListener listener) {
-        compact(compactor.new Request(settings.shards(), SegmentSelector.THOROUGH_LIVE_RATIO, listener));
+        compact(Compactor.Goal.REWRITE_MOSTLY_LIVE, (segments, bytes) -> {
+            if (ports.compression().obstacle() == null) {
+                compact(Compactor.Goal.PACK, listener);
+            } else {
+                listener.onCompacted(segments, bytes);
+            }
+        });
     }
 
-    private void compact(Compactor.Request request) {
+    /** Why this node does not pack segments, or {@code null} if it does. Callable from any thread. */
+    public @Nullable String packingObstacle() {
+        String obstacle = ports.compression().obstacle();
+        return obstacle != null ? obstacle : context.diskPressure().packingFailure;
+    }
+
+    /** The expected bytes on disk for each logical byte that this node stores, 0..1. Callable from any thread. */
+    public double diskShare() {
+        return ports.compression().obstacle() == null ? context.diskPressure().diskShare : 1;
+    }
+
+    private void compact(Compactor.Goal goal, CompactionListener listener) {
+        Compactor.Request request = compactor.new Request(settings.shards(), goal, listener);
         context.writer().seal(() -> {
             for (int shard = 0; shard < settings.shards(); shard++) {
                 List<GroupMaintenance> shardMaintenance = maintenance.get(shard);
@@ -395,12 +396,12 @@ public final class Engine {
     private void onLogClosed(long end, Runnable onClosed) {
         ports.background().execute(() -> {
             context.manifest().stop();
+            compactor.packer().stop();
             try {
                 for (SegmentCatalog.Segment segment : context.segments().all()) {
                     segment.file.close();
                 }
-                cell(ports.files(), CLEAN)
-                        .write(ByteBuffer.allocate(Long.BYTES).putLong(end).array());
+                CleanMarker.write(ports.files(), end);
                 lock.close();
             } catch (Exception e) {
                 ports.fatal().onFatal("the data directory could not be marked as cleanly closed", e);

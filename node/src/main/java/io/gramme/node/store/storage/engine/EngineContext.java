@@ -4,6 +4,7 @@ import io.gramme.node.base.metrics.StorageMetrics;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.store.storage.IndexDamage;
+import io.gramme.node.store.storage.log.DiskSpaceState;
 import io.gramme.node.store.storage.log.LogWriter;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -140,6 +141,16 @@ final class EngineContext {
         }
     }
 
+    /** The free space that no write to the log may use. */
+    long floorBytes(Files.Space space) {
+        return DiskSpaceState.compactionFloorBytes(settings.log().disk().reserveBytes(space.totalBytes()));
+    }
+
+    /** Packing may borrow half of the floor, so that it can still free a disk on which compaction has stopped. */
+    long roomForPacking(Files.Space space) {
+        return space.totalBytes() == 0 ? Long.MAX_VALUE : space.bytesForNewFiles() - floorBytes(space) / 2;
+    }
+
     /** Runs the next step immediately, because it frees heap. Its bytes are charged, which delays other work. */
     void runUnthrottled(long bytes, Runnable step) {
         ports.throttle().charge(bytes);
@@ -173,7 +184,11 @@ final class EngineContext {
 
     /** Runs a task on the background executor after a second's delay. */
     void runAfterDelay(Runnable task) {
-        ports.writerTimers().schedule(DELAY_MILLIS, () -> ports.background().execute(task));
+        runAfterDelay(DELAY_MILLIS, task);
+    }
+
+    void runAfterDelay(long delayMillis, Runnable task) {
+        ports.writerTimers().schedule(delayMillis, () -> ports.background().execute(task));
     }
 
     void stopNode(String description, IOException cause) {

@@ -22,7 +22,8 @@ import java.util.function.Function;
  * @param events receives reports of damage and disk space
  * @param fatal stops the node
  * @param meter receives metrics
- * @param readers the threads that read uncached data for the event loops
+ * @param readers the threads that read uncached data for the event loops, and train dictionaries
+ * @param compression reads and writes packed segments
  */
 public record EnginePorts(
         Files files,
@@ -35,12 +36,13 @@ public record EnginePorts(
         EngineEvents events,
         FatalHandler fatal,
         EngineMeter meter,
-        Executor readers) {
+        Executor readers,
+        Compression compression) {
     public EnginePorts {
         shardLoops = List.copyOf(shardLoops);
     }
 
-    /** Creates ports without metrics and reader threads. */
+    /** Creates ports without metrics, reader threads and compression. */
     public EnginePorts(
             Files files,
             List<SerialExecutor> shardLoops,
@@ -62,6 +64,23 @@ public record EnginePorts(
                 events,
                 fatal,
                 EngineMeter.NONE,
-                Runnable::run);
+                Runnable::run,
+                Compression.NONE);
+    }
+
+    EnginePorts with(Compression newCompression) {
+        return new EnginePorts(
+                files,
+                shardLoops,
+                writer,
+                writerTimers,
+                background,
+                runStores,
+                throttle,
+                events,
+                fatal,
+                meter,
+                readers,
+                newCompression);
     }
 }

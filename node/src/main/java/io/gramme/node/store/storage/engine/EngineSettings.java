@@ -17,6 +17,7 @@ import io.gramme.ring.Partitions;
  * @param maxUnflushedLogBytes the log growth after which a group is flushed even if its delta is small
  * @param stepEntries the number of index entries processed per background step
  * @param liveRatio the fraction of live bytes below which a sealed segment is compacted, 0..1
+ * @param packAfterMillis the age at which a sealed segment is packed
  */
 public record EngineSettings(
         Partitions partitions,
@@ -27,7 +28,8 @@ public record EngineSettings(
         long deltaBytes,
         long maxUnflushedLogBytes,
         int stepEntries,
-        double liveRatio) {
+        double liveRatio,
+        long packAfterMillis) {
     private static final long MIN_DELTA_BYTES = 64 << 10;
 
     public EngineSettings {
@@ -51,7 +53,8 @@ public record EngineSettings(
                 8L << 20,
                 256L << 20,
                 2_000,
-                0.5);
+                0.5,
+                600_000);
     }
 
     /**
@@ -71,7 +74,8 @@ public record EngineSettings(
                 scaledDeltaBytes,
                 scaledAgeBytes,
                 stepEntries,
-                liveRatio);
+                liveRatio,
+                packAfterMillis);
     }
 
     /**
@@ -91,6 +95,11 @@ public record EngineSettings(
         return deltaBytes / 8;
     }
 
+    /** The number of dictionaries to cache. It shrinks with the heap, as the deltas do, and is 512 at most by default. */
+    public int maxDecoders() {
+        return (int) Math.max(1, deltaBytes / (16 << 10));
+    }
+
     public EngineSettings withLog(LogSettings settings) {
         return new EngineSettings(
                 partitions,
@@ -101,11 +110,35 @@ public record EngineSettings(
                 deltaBytes,
                 maxUnflushedLogBytes,
                 stepEntries,
-                liveRatio);
+                liveRatio,
+                packAfterMillis);
     }
 
     public EngineSettings withFlush(long newDeltaBytes, long newFlushAgeBytes) {
         return new EngineSettings(
-                partitions, treeKey, shards, log, mergePolicy, newDeltaBytes, newFlushAgeBytes, stepEntries, liveRatio);
+                partitions,
+                treeKey,
+                shards,
+                log,
+                mergePolicy,
+                newDeltaBytes,
+                newFlushAgeBytes,
+                stepEntries,
+                liveRatio,
+                packAfterMillis);
+    }
+
+    public EngineSettings withPackAfter(long millis) {
+        return new EngineSettings(
+                partitions,
+                treeKey,
+                shards,
+                log,
+                mergePolicy,
+                deltaBytes,
+                maxUnflushedLogBytes,
+                stepEntries,
+                liveRatio,
+                millis);
     }
 }

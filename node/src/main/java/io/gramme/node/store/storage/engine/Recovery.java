@@ -7,6 +7,7 @@ import io.gramme.node.store.storage.IndexDamage;
 import io.gramme.node.store.storage.IndexGroup;
 import io.gramme.node.store.storage.log.LogDamage;
 import io.gramme.node.store.storage.log.LogPosition;
+import io.gramme.node.store.storage.log.PackedSegment;
 import io.gramme.node.store.storage.log.SegmentFile;
 import io.gramme.node.store.storage.log.SegmentWalk;
 import java.io.IOException;
@@ -49,6 +50,10 @@ final class Recovery {
     /** @param clean whether the last shutdown was clean, in which case the last segment is sealed too */
     Recovered recover(boolean clean) throws IOException {
         List<Integer> segments = SegmentFile.segments(ports.files().list(SegmentFile.DIRECTORY));
+        Packing.deleteTemporaryFile(ports.files());
+        for (int segment : segments) {
+            catalog.onOpened(segment, PackedSegment.open(ports.files(), segment, ports.compression()::decoders));
+        }
         readManifest(!segments.isEmpty());
         // Segments are numbered from 1, and compaction deletes them in any order.
         openGroups(segments.isEmpty() || segments.get(segments.size() - 1) == segments.size());
@@ -143,9 +148,6 @@ final class Recovery {
     }
 
     private long replay(List<Integer> segments, boolean clean) throws IOException {
-        for (int segment : segments) {
-            catalog.onOpened(segment, ports.files().open(SegmentFile.path(segment)));
-        }
         LogReplay replay = new LogReplay(settings, manifest, groups, rebuiltGroups, catalog);
         int first = LogPosition.segment(replay.startPosition());
         reportGaps(segments, first);
@@ -158,9 +160,12 @@ final class Recovery {
                         .onRecovery(new RecoveryProgress(rebuiltGroups.size(), done++, total, replay.spillFailure()));
             }
             boolean last = segment == segments.get(segments.size() - 1);
-            int bytes = segment < first
-                    ? endOfSkippedSegment(segment)
-                    : replaySegment(segment, replay, last && !clean && !truncations.containsKey(segment));
+            // A restored snapshot can end with a packed segment, which was complete when it was packed.
+            boolean mayBeTorn = last
+                    && !clean
+                    && !truncations.containsKey(segment)
+                    && !catalog.get(segment).isPacked();
+            int bytes = segment < first ? endOfSkippedSegment(segment) : replaySegment(segment, replay, mayBeTorn);
             catalog.onSealed(segment, Math.max(1, bytes));
             end = Math.max(end, LogPosition.of(segment, bytes));
         }

@@ -1,5 +1,6 @@
 package io.gramme.node.store.storage.engine;
 
+import io.gramme.node.base.runtime.Files;
 import io.gramme.node.store.storage.IndexDamage;
 import io.gramme.node.store.storage.RunScrub;
 import io.gramme.node.store.storage.engine.SegmentCatalog.Segment;
@@ -26,6 +27,7 @@ final class Scrub {
     private final Deque<GroupStore> groups;
     private final Runnable onEnd;
     private final Deque<Integer> segments = new ArrayDeque<>();
+    private Files.@Nullable ReadFile scannedFile;
 
     /** @param groups all of the engine's groups */
     Scrub(EngineContext context, List<GroupStore> groups, Runnable onEnd) {
@@ -84,6 +86,7 @@ final class Scrub {
             return;
         }
         try {
+            scannedFile = segment.file;
             verifyFrames(segment, new SegmentScan(segment.file, number, 0));
         } catch (IOException e) {
             onDamage(segment, 0, String.valueOf(e.getMessage()));
@@ -111,6 +114,12 @@ final class Scrub {
 
     private void resume(Segment segment, SegmentScan scan) {
         if (context.isHalted() || find(segment.number) == null) {
+            nextSegment();
+            return;
+        }
+        if (!segment.file.equals(scannedFile)) {
+            // The segment has been packed meanwhile.
+            segments.addFirst(segment.number);
             nextSegment();
             return;
         }

@@ -3,6 +3,7 @@ package io.gramme.node.store.storage.engine;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.store.storage.log.LogPosition;
+import io.gramme.node.store.storage.log.PackedSegment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,8 +18,9 @@ final class SegmentCatalog {
     /** An existing segment. */
     static final class Segment {
         final int number;
-        final Files.ReadFile file;
-        /** The segment's length once it is sealed; 0 while it is active. */
+        /** Replaced when the segment is packed. The old file is then closed, so a scan of it must start again. */
+        Files.ReadFile file;
+        /** The segment's logical length once it is sealed; 0 while it is active. */
         int bytes;
         /** The part of its length that a rewrite would need again; 0 if an earlier process wrote it. */
         int framingBytes;
@@ -31,6 +33,16 @@ final class SegmentCatalog {
         long deletableAfterPosition;
         /** The live bytes when its relocation began, which its deletion does not free. */
         long movedBytes;
+        /** Whether it is being relocated or packed, which exclude each other. */
+        boolean busy;
+
+        /** The {@link Packer}'s ticks since it was sealed or the engine was opened. */
+        int ageTicks;
+        /** The room that packing it needs; 0 before the first attempt. */
+        long packedBytesEstimate;
+
+        boolean incompressible;
+        int packingFailures;
 
         private Segment(int number, Files.ReadFile file) {
             this.number = number;
@@ -39,6 +51,15 @@ final class SegmentCatalog {
 
         boolean isSealed() {
             return bytes > 0;
+        }
+
+        boolean isPacked() {
+            return file instanceof PackedSegment;
+        }
+
+        /** The length of its file once it is sealed; 0 while it is active. */
+        long diskBytes() {
+            return file instanceof PackedSegment packed ? packed.diskBytes() : bytes;
         }
     }
 

@@ -2,12 +2,12 @@ package io.gramme.node.store.storage.engine;
 
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.store.storage.RunRemovals;
-import io.gramme.node.store.storage.log.DiskSpaceState;
 import io.gramme.node.store.storage.log.LogPosition;
 import io.gramme.node.store.storage.log.SegmentFile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -117,8 +117,11 @@ final class SegmentSelector {
                 .toList();
     }
 
-    /** Measures the space that compaction has yet to free. Damaged segments do not count, as it cannot free them. */
-    CompactionBacklog backlog() {
+    /**
+     * Measures the logical bytes that compaction has yet to free. Damaged and pinned segments do not count, as it cannot
+     * free them.
+     */
+    CompactionBacklog backlog(Predicate<SegmentCatalog.Segment> isPinned) {
         int firstUnflushed = LogPosition.segment(context.manifest().current().minPosition());
         long bytes = 0;
         long unflushedBytes = 0;
@@ -129,7 +132,8 @@ final class SegmentSelector {
             if (segment.deletableAfterPosition > 0) {
                 bytes += segment.bytes;
             } else if (!segment.damaged
-                    && segmentLiveBytes < segment.bytes * context.settings().liveRatio()) {
+                    && segmentLiveBytes < segment.bytes * context.settings().liveRatio()
+                    && !isPinned.test(segment)) {
                 bytes += segment.bytes - segmentLiveBytes;
                 unflushedBytes += segment.number >= firstUnflushed ? segment.bytes - segmentLiveBytes : 0;
             }
@@ -150,8 +154,30 @@ final class SegmentSelector {
         return headroomBytes() < FULL_DISK_HEADROOM * requiredBytes;
     }
 
+    /** Whether unpacked data may fill the disk before it has aged. */
+    boolean isNearWatermark() {
+        return headroomBytes() < packingMarginBytes();
+    }
+
+    boolean isVeryNearWatermark() {
+        return headroomBytes() < packingMarginBytes() / 2;
+    }
+
+    private long packingMarginBytes() {
+        return Math.max(space.totalBytes() / 10, 4L * context.settings().log().segmentBytes());
+    }
+
+    /** Compares the log's logical size, because retirement copies records uncompressed. */
     boolean isDiskTight() {
         return headroomBytes() < Math.min(space.totalBytes() / 4, logBytes() / 2);
+    }
+
+    /** The bytes on disk for each logical byte of the sealed segments. */
+    double diskShare() {
+        long diskBytes = context.segments().all().stream()
+                .mapToLong(SegmentCatalog.Segment::diskBytes)
+                .sum();
+        return diskBytes == 0 ? 1 : Math.min(1, (double) diskBytes / logBytes());
     }
 
     private long logBytes() {
@@ -171,13 +197,18 @@ final class SegmentSelector {
 
     /** The next segment and action, or {@code null} if there is nothing to do. */
     @Nullable
-    Selection choose() {
+    Selection choose(Predicate<SegmentCatalog.Segment> isAllowed) {
         SegmentCatalog.Segment oldest = oldestIfEligible(flushed);
         if (oldest != null && !oldest.removalsReleased && removalsIn(oldest.number) > 0) {
             return new Selection(oldest, Action.RELEASE_REMOVALS, committedEnd);
         }
-        SegmentCatalog.Segment candidate = bestCandidate(flushed);
-        if (candidate == null && oldest != null && hasRemovalBacklog(oldest) && liveBytes(oldest) <= movableBytes()) {
+        SegmentCatalog.Segment candidate =
+                bestCandidate(flushed.stream().filter(isAllowed).toList());
+        if (candidate == null
+                && oldest != null
+                && hasRemovalBacklog(oldest)
+                && isAllowed.test(oldest)
+                && roomToRelocate(oldest) <= movableBytes()) {
             candidate = oldest;
         }
         return candidate == null ? null : new Selection(candidate, Action.RELOCATE, committedEnd);
@@ -189,8 +220,10 @@ final class SegmentSelector {
             return null;
         }
         SegmentCatalog.Segment first = sealed.get(0);
-        boolean eligible =
-                first.number == context.segments().oldest() && !first.damaged && first.deletableAfterPosition == 0;
+        boolean eligible = first.number == context.segments().oldest()
+                && !first.damaged
+                && !first.busy
+                && first.deletableAfterPosition == 0;
         return eligible ? first : null;
     }
 
@@ -214,7 +247,10 @@ final class SegmentSelector {
         for (SegmentCatalog.Segment segment : sealed) {
             long liveBytes = liveBytes(segment);
             double ratio = (double) liveBytes / segment.bytes;
-            boolean eligible = segment.deletableAfterPosition == 0 && !segment.damaged && liveBytes <= movableBytes;
+            boolean eligible = segment.deletableAfterPosition == 0
+                    && !segment.damaged
+                    && !segment.busy
+                    && roomToRelocate(segment) <= movableBytes;
             if (!eligible || ratio >= bestRatio) {
                 continue;
             }
@@ -247,10 +283,29 @@ final class SegmentSelector {
         if (space.totalBytes() == 0) {
             return Long.MAX_VALUE;
         }
-        long usableBytes = space.freeBytes()
-                - DiskSpaceState.compactionFloorBytes(
-                        context.settings().log().disk().reserveBytes(space.totalBytes()));
+        long usableBytes = space.freeBytes() - context.floorBytes(space);
         return (long) (usableBytes / (1 + Math.min(1, (double) indexBytes / Math.max(1, logBytes()))));
+    }
+
+    /** The room that a relocation needs. One that expands the data must leave enough to pack it again. */
+    private long roomToRelocate(SegmentCatalog.Segment segment) {
+        return liveBytes(segment) + (expansionBytes(segment) > 0 ? segment.diskBytes() : 0);
+    }
+
+    /** How much more the relocation of a segment would write than it frees, which only a packed one can. */
+    long expansionBytes(SegmentCatalog.Segment segment) {
+        return segment.isPacked() ? Math.max(0, liveBytes(segment) - segment.diskBytes()) : 0;
+    }
+
+    long roomForPacking() {
+        return context.roomForPacking(space);
+    }
+
+    /** Whether packing a segment would free space that compaction is not about to free. A snapshot's link keeps it. */
+    boolean staysInLog(SegmentCatalog.Segment segment) {
+        long liveBytes = liveBytes(segment);
+        boolean isMostlyLive = liveBytes >= segment.bytes * context.settings().liveRatio();
+        return (isMostlyLive || liveBytes > Math.max(0, movableBytes())) && !isLinked(segment);
     }
 
     private boolean isLinked(SegmentCatalog.Segment segment) {

@@ -1,5 +1,6 @@
 package io.gramme.node.store.storage.engine;
 
+import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.store.storage.IndexEntry;
 import io.gramme.node.store.storage.IndexKey;
@@ -90,6 +91,13 @@ final class ShardCompactor {
     void dropSegment(int segment, Runnable reply) {
         runOnLoop(() -> {
             storage.segmentReader().drop(segment);
+            context.background().execute(reply);
+        });
+    }
+
+    void replaceSegment(int segment, Files.ReadFile file, Runnable reply) {
+        runOnLoop(() -> {
+            storage.segmentReader().add(segment, file);
             context.background().execute(reply);
         });
     }

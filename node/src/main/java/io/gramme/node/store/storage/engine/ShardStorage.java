@@ -349,7 +349,7 @@ final class ShardStorage implements Storage, MerkleTrees {
         }
         boolean waitsForCompaction = kind == WriteKind.ORDINARY
                 ? !allowance.tryAcquire(payloadBytes + TYPICAL_FRAME_OVERHEAD_BYTES)
-                : log.diskSpace().yieldsToCompaction(kind) && pressure.reclaiming;
+                : log.diskSpace().yieldsToCompaction(pressure.kindOnDisk(kind, payloadBytes)) && pressure.reclaiming;
         if (waitsForCompaction) {
             metrics.refused(StorageMetrics.RefusalReason.COMPACTION_BEHIND);
             return new Refused(RefusalReason.OVERLOADED);

@@ -172,7 +172,8 @@ final class Snapshot {
             files.forceDirectory(path);
         }
         files.forceDirectory("");
-        SnapshotFile.writeList(files, directory, capturedFiles);
+        SnapshotFile.writeList(
+                files, directory, capturedFiles, context.ports().compression().isLevelReached());
         release();
         listener.onTaken(directory);
     }

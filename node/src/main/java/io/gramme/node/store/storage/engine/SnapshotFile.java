@@ -24,6 +24,9 @@ record SnapshotFile(String path, long bytes, int checksum) {
     /** The name of the file list, whose presence marks a directory as a snapshot. */
     static final String LIST_FILE = "SNAPSHOT";
 
+    /** The same list as in format 1. The number keeps a release that cannot read packed segments from using it. */
+    private static final int PACKED_FORMAT = 2;
+
     private static final int BLOCK_BYTES = 1 << 20;
 
     /** Receives a file's content in blocks. */
@@ -48,10 +51,11 @@ record SnapshotFile(String path, long bytes, int checksum) {
         return new SnapshotFile(path, position, (int) crc.getValue());
     }
 
-    static void writeList(Files files, String directory, List<SnapshotFile> list) throws IOException {
+    static void writeList(Files files, String directory, List<SnapshotFile> list, boolean mayBePacked)
+            throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
-            out.writeInt(Manifest.FORMAT);
+            out.writeInt(mayBePacked ? PACKED_FORMAT : Manifest.FORMAT);
             out.writeInt(list.size());
             for (SnapshotFile file : list) {
                 out.writeUTF(file.path);
@@ -71,7 +75,7 @@ record SnapshotFile(String path, long bytes, int checksum) {
                         + " holds no complete snapshot; name the directory of one node's part"));
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(payload));
         int format = in.readInt();
-        if (format != Manifest.FORMAT) {
+        if (format != Manifest.FORMAT && format != PACKED_FORMAT) {
             throw new Manifest.NewerFormat(format);
         }
         List<SnapshotFile> list = new ArrayList<>();

@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the records of a snapshot in place, without modifying it. Blocks on disk I/O; not thread-safe. */
 public final class SnapshotReader implements AutoCloseable {
+    /** An export reads the parts of all nodes at once. */
+    private static final int MAX_DECODERS = 128;
+
     private final Partitions partitions;
     private final Recovery.Recovered recovered;
     private final SegmentReader segmentReader = new SegmentReader();
@@ -38,9 +41,11 @@ public final class SnapshotReader implements AutoCloseable {
      *
      * @param dir the snapshot's directory
      * @param runStores opens the store of a directory's sorted runs
+     * @param codec loads the codec of packed segments
      * @throws IOException if the directory holds no complete snapshot, or the disk fails
      */
-    public static SnapshotReader open(Files dir, BiFunction<Files, String, RunStore> runStores) throws IOException {
+    public static SnapshotReader open(
+            Files dir, BiFunction<Files, String, RunStore> runStores, Compression.Loader codec) throws IOException {
         SnapshotFile.readList(dir, "");
         Files files = new ReadOnlyFiles(dir);
         DurableCell cell = new DurableCell(files, "", Manifest.NAME);
@@ -60,15 +65,16 @@ public final class SnapshotReader implements AutoCloseable {
             }
         };
         EnginePorts ports = new EnginePorts(
-                files,
-                List.of(),
-                task -> {},
-                (delay, task) -> () -> {},
-                task -> {},
-                directory -> runStores.apply(files, directory),
-                BackgroundThrottle.UNLIMITED,
-                events,
-                (message, cause) -> {});
+                        files,
+                        List.of(),
+                        task -> {},
+                        (delay, task) -> () -> {},
+                        task -> {},
+                        directory -> runStores.apply(files, directory),
+                        BackgroundThrottle.UNLIMITED,
+                        events,
+                        (message, cause) -> {})
+                .with(Compression.load(codec, false, () -> false, MAX_DECODERS));
         // Nothing can be written here, so the replayed entries stay on the heap.
         EngineSettings settings =
                 EngineSettings.of(partitions, new TreeKey(0, 0), 1).withFlush(Long.MAX_VALUE, Long.MAX_VALUE);

@@ -98,6 +98,13 @@ final class FrameFormat {
         finish(buffer, start, crc);
     }
 
+    /** Whether the bytes begin with the first frame of this segment. */
+    static boolean isSegmentFrame(ByteBuffer bytes, int segment) {
+        ByteBuffer expected = ByteBuffer.allocate(SEGMENT_FRAME_BYTES);
+        putSegmentFrame(expected, segment, new CRC32C());
+        return bytes.limit() >= SEGMENT_FRAME_BYTES && expected.flip().equals(bytes.slice(0, SEGMENT_FRAME_BYTES));
+    }
+
     static void putSealFrame(ByteBuffer buffer, int segment, int offset, CRC32C crc) {
         int start = begin(buffer, FrameType.SEAL, 0);
         buffer.putInt(segment).putInt(offset);

@@ -31,7 +31,7 @@ public final class SegmentReader {
     private int firstSegment = 1;
     private LoadedRanges loadedRanges = LoadedRanges.NONE;
 
-    /** Makes a segment available for reading. */
+    /** Makes a segment available for reading, or replaces its file. */
     public void add(int segment, Files.ReadFile file) {
         int index = segment - firstSegment;
         if (index >= files.length) {
@@ -84,7 +84,8 @@ public final class SegmentReader {
                 buffer.flip();
             }
         } catch (IOException e) {
-            return unreadable(entry, String.valueOf(e.getMessage()));
+            return new Unreadable(
+                    describe(entry, String.valueOf(e.getMessage())), e instanceof PackedSegment.CorruptException);
         }
         if (!Frame.isValid(buffer, 0, crc)) {
             return new Unreadable(describe(entry, "the checksum is wrong"), true);

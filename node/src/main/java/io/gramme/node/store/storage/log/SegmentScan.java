@@ -31,7 +31,7 @@ public final class SegmentScan {
 
     private static final int WINDOW_BYTES = 1 << 20;
     private static final int SMALL_WINDOW_BYTES = 64 << 10;
-    private static final int SECTOR_BYTES = 4096;
+    private static final int SECTOR_BYTES = PackedLayout.BLOCK_BYTES;
     /** With more unreadable sectors the disk is considered failed, and the scan throws instead of skipping them. */
     private static final int MAX_BAD_SECTORS = 64;
 
@@ -158,7 +158,8 @@ public final class SegmentScan {
             try {
                 file.read((long) from + into.position(), sector);
             } catch (IOException sectorFailure) {
-                if (++badSectors > MAX_BAD_SECTORS) {
+                // Like wrong bytes in any other segment, corrupt blocks do not indicate a failed disk.
+                if (!(sectorFailure instanceof PackedSegment.CorruptException) && ++badSectors > MAX_BAD_SECTORS) {
                     throw sectorFailure;
                 }
                 sector.clear().limit(bytes).put(new byte[bytes]);

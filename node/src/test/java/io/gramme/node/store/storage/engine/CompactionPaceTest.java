@@ -59,7 +59,8 @@ class CompactionPaceTest {
                 settings.deltaBytes(),
                 4L * SEGMENT_BYTES,
                 settings.stepEntries(),
-                0.5);
+                0.5,
+                600_000);
         return new EngineFixture(
                 files, 1, halfLiveSettings, throttle, new EngineMeter(EngineMeter.NONE.clock(), () -> metrics));
     }

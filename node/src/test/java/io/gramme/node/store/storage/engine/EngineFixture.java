@@ -17,6 +17,7 @@ import io.gramme.node.store.storage.log.LogDamage;
 import io.gramme.node.store.storage.log.LogSettings;
 import io.gramme.node.store.storage.log.SyncMode;
 import io.gramme.node.store.storage.mapdb.MapDbRuns;
+import io.gramme.node.store.storage.zstd.ZstdCodec;
 import io.gramme.node.store.tree.TreeKey;
 import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
@@ -40,6 +41,9 @@ final class EngineFixture {
     /** The disk reads that wait for a reader thread. The test runs them. */
     final List<Runnable> pendingReads = new ArrayList<>();
 
+    /** Whether the work of reader threads waits in {@link #pendingReads}, instead of running at once. */
+    boolean holdsReads = true;
+
     private final int shards;
     private long lastVersion;
 
@@ -56,6 +60,17 @@ final class EngineFixture {
     }
 
     EngineFixture(SimFiles files, long seed, EngineSettings settings, BackgroundThrottle throttle, EngineMeter meter) {
+        this(
+                files,
+                seed,
+                settings,
+                new Services(throttle, meter, Compression.load(ZstdCodec::load, false, () -> false, 2)));
+    }
+
+    /** The ports that tests vary. */
+    record Services(BackgroundThrottle throttle, EngineMeter meter, Compression compression) {}
+
+    EngineFixture(SimFiles files, long seed, EngineSettings settings, Services services) {
         this.files = files;
         this.shards = settings.shards();
         Randomness randomness = new SeededRandomness(seed);
@@ -88,11 +103,18 @@ final class EngineFixture {
                 loops.timers(writer),
                 loops.executor(),
                 directory -> new MapDbRuns(files, directory),
-                throttle,
+                services.throttle(),
                 events,
                 (message, cause) -> fatalErrors.add(message + ": " + cause),
-                meter,
-                pendingReads::add);
+                services.meter(),
+                read -> {
+                    if (holdsReads) {
+                        pendingReads.add(read);
+                    } else {
+                        read.run();
+                    }
+                },
+                services.compression());
         try {
             this.engine = Engine.open(settings, ports);
         } catch (IOException e) {
@@ -104,7 +126,7 @@ final class EngineFixture {
         LogSettings log = new LogSettings(
                 SyncMode.GROUP, 8 << 10, 2 << 10, 1 << 20, 64 << 10, 10, shards == 1, new LogSettings.DiskLimits(0, 0));
         return new EngineSettings(
-                PARTITIONS, new TreeKey(1, 2), shards, log, new MergePolicy(3), 4 << 10, 24 << 10, 16, 0.6);
+                PARTITIONS, new TreeKey(1, 2), shards, log, new MergePolicy(3), 4 << 10, 24 << 10, 16, 0.6, 600_000);
     }
 
     Storage storage(Key key) {

@@ -203,7 +203,8 @@ class EngineLimitsTest {
                         64 << 20,
                         64 << 20,
                         16,
-                        0.6));
+                        0.6,
+                        600_000));
         Random random = new Random(1);
         for (int stored = 0; stored < 4_000; ) {
             String name = random.ints(1_000, '!', '~')
@@ -417,7 +418,8 @@ class EngineLimitsTest {
                 1,
                 1,
                 1,
-                0);
+                0,
+                600_000);
         assertThatThrownBy(() -> new EngineFixture(files.crashImage(Crash.everything()), 2, other))
                 .hasMessageContaining("32 partitions, but the configuration has 64");
         new DurableCell(files, "", "MANIFEST")

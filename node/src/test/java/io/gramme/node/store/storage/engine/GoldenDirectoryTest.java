@@ -13,8 +13,11 @@ import io.gramme.node.store.causality.DocumentEntry;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.TermIndex;
+import io.gramme.node.store.storage.sim.CompressibleText;
+import io.gramme.node.store.storage.sim.LogFiles;
 import io.gramme.node.store.terms.IndexSpec;
 import io.gramme.ring.Key;
+import io.gramme.ring.Partitions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -34,7 +37,8 @@ import org.junit.jupiter.api.Test;
  * A data directory of each format version that was ever released opens with its original contents. {@code
  * -Dgolden.write=FILE} writes the engine's directory of the current version first, {@code -Dgolden.strong=FILE} that of
  * a node with strong keys, {@code -Dgolden.documents=FILE} that of a node with documents,
- * {@code -Dgolden.indexes=FILE} that of an engine with secondary indexes, and
+ * {@code -Dgolden.indexes=FILE} that of an engine with secondary indexes,
+ * {@code -Dgolden.packed=FILE} that of a node with packed segments, and
  * {@code -Dgolden.regions=DIRECTORY} those of two regions.
  */
 class GoldenDirectoryTest {
@@ -46,6 +50,8 @@ class GoldenDirectoryTest {
     private static final String INDEXES = "/golden/engine-indexes.zip";
     private static final String STRONG_KEYS = "/golden/node-strong-keys.zip";
     private static final String DOCUMENTS = "/golden/node-documents.zip";
+    private static final String PACKED = "/golden/node-level-6.zip";
+    private static final int PACKED_KEYS = 90;
     private static final Map<String, String> SETTINGS = Map.of("repair.purgeAfter", "1m");
     private static final Map<String, String> GOLDEN_ADD = Map.of("Idempotency-Key", "golden", "Gramme-Fence", "7");
     private static final List<String> REGIONS = List.of("node-region-eu.zip", "node-region-us.zip");
@@ -228,6 +234,40 @@ class GoldenDirectoryTest {
         cluster.nodes().stepClock(0, Duration.ofHours(2));
         assertThat(Stream.of("folded", "deleted", "expiring").map(data::read))
                 .containsExactly("41", "1", "key-not-found");
+    }
+
+    /** A whole node: a packed segment with a dictionary, one without, short index entries, and a replayed tail. */
+    private static SimFiles directoryWithPackedSegments() {
+        SimHttpCluster cluster = SimHttpCluster.start(1, SETTINGS);
+        for (int key = 0; key < PACKED_KEYS; key++) {
+            cluster.data(0).send("PUT", "/v1/kv/b/k" + key, CompressibleText.TENFOLD.of(key, 1_000));
+            if (key == PACKED_KEYS - 10 || key == PACKED_KEYS - 2) {
+                cluster.admin(0).send("POST", "/v1/admin/compact", "");
+                cluster.run(Duration.ofSeconds(5));
+            }
+        }
+        cluster.nodes().kill(0);
+        return cluster.nodes().disk(0);
+    }
+
+    @Test
+    void opensADirectoryWithPackedSegments() throws IOException {
+        String outputPath = System.getProperty("golden.packed");
+        if (outputPath != null) {
+            writeZipEntry(directoryWithPackedSegments(), Path.of(outputPath));
+        }
+        assertThat(LogFiles.packed(loadFiles(PACKED))).hasSize(2);
+        PackingFixture engine = new PackingFixture();
+        engine.settings = EngineSettings.of(new Partitions(16), engine.settings.treeKey(), 1);
+        engine.open(loadFiles(PACKED)).store.engine.scrub(() -> {});
+        engine.store.loops.settle();
+        engine.assertIntact();
+        SimHttpCluster cluster = startNodeOn(PACKED);
+
+        for (int key = 0; key < PACKED_KEYS; key++) {
+            assertThat(cluster.data(0).get("/v1/kv/b/k" + key).text())
+                    .isEqualTo(CompressibleText.TENFOLD.of(key, 1_000));
+        }
     }
 
     private static RegionFixture twoRegions() {

@@ -34,7 +34,8 @@ class GroupCommitTest {
                 EngineEvents.NONE,
                 (message, cause) -> events.add(message),
                 EngineMeter.NONE,
-                Runnable::run);
+                Runnable::run,
+                Compression.NONE);
         return Engine.open(EngineFixture.settings(1), ports).storage(0);
     }
 

@@ -41,7 +41,8 @@ class SmallCacheTest {
                         8 << 20,
                         64 << 20,
                         4_096,
-                        0.6));
+                        0.6,
+                        600_000));
     }
 
     private void restartWithSmallCache() {

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class SnapshotTest {
-    private static List<String> takeSnapshot(EngineFixture fixture, String name) {
+    static List<String> takeSnapshot(EngineFixture fixture, String name) {
         List<String> results = new ArrayList<>();
         fixture.engine.snapshot(name, List.of(), new Engine.SnapshotListener() {
             @Override
