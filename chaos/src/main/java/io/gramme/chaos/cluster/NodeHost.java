@@ -27,6 +27,10 @@ final class NodeHost implements NodeProgram<RunningNode> {
     private static final int PORT = 7072;
 
     private static final long RESERVE_BYTES = 32 << 10;
+    /** Segments of up to this size age within a short run. */
+    private static final int SMALL_SEGMENT_BYTES = 128 << 10;
+
+    private static final long PACK_AFTER_MILLIS = 5_000;
 
     private static final FeatureLevel NEWEST_LEVEL = new FeatureLevel(FeatureLevel.NEWEST, "simulated");
 
@@ -134,6 +138,7 @@ final class NodeHost implements NodeProgram<RunningNode> {
                 shape.flags().containsKey("storage.highWatermark")
                         ? log.disk()
                         : new LogSettings.DiskLimits(log.disk().ordinaryFreeFraction(), RESERVE_BYTES));
-        return production.withLog(small).withFlush(shape.deltaBytes(), 4L * shape.segmentBytes());
+        EngineSettings scaled = production.withLog(small).withFlush(shape.deltaBytes(), 4L * shape.segmentBytes());
+        return shape.segmentBytes() <= SMALL_SEGMENT_BYTES ? scaled.withPackAfter(PACK_AFTER_MILLIS) : scaled;
     }
 }

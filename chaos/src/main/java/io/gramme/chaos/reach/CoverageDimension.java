@@ -34,6 +34,7 @@ public enum CoverageDimension {
     PURGES(CoverageEvent.PURGE_COMPLETED),
     FORGOTTEN_PURGES(CoverageEvent.LEDGER_ENTRY_EXPIRED),
     REGIONS(CoverageEvent.MULTI_REGION_WRITE, CoverageEvent.MULTI_REGION_READ),
+    PACKING(CoverageEvent.SEGMENT_PACKED),
     INTERVAL_FSYNC,
     UPGRADE(CoverageEvent.LEVEL_RAISED),
     MOVES(CoverageEvent.PARTITION_SWITCHED),

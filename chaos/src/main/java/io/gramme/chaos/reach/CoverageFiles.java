@@ -3,7 +3,9 @@ package io.gramme.chaos.reach;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.store.storage.log.SegmentFile;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /** Wraps a disk to count coverage events in the storage engine's file operations. */
 final class CoverageFiles implements Files {
@@ -12,6 +14,7 @@ final class CoverageFiles implements Files {
 
     private final Files disk;
     private final CoverageCounts coverage;
+    private final Set<String> packedSegments = new HashSet<>();
     private boolean starting = true;
 
     CoverageFiles(Files disk, CoverageCounts coverage) {
@@ -42,7 +45,14 @@ final class CoverageFiles implements Files {
         disk.rename(from, to);
         if (to.startsWith(INDEX_PREFIX) && isSortedRun(to)) {
             coverage.count(CoverageEvent.SORTED_RUN_BUILT);
+        } else if (isSegment(to)) {
+            packedSegments.add(to);
+            coverage.count(CoverageEvent.SEGMENT_PACKED);
         }
+    }
+
+    private static boolean isSegment(String path) {
+        return path.endsWith(".seg");
     }
 
     private static boolean isSortedRun(String path) {
@@ -57,7 +67,10 @@ final class CoverageFiles implements Files {
     @Override
     public void delete(String path) throws IOException {
         disk.delete(path);
-        if (path.startsWith(LOG_PREFIX)) {
+        if (packedSegments.remove(path)) {
+            coverage.count(CoverageEvent.PACKED_SEGMENT_DELETED);
+        }
+        if (isSegment(path)) {
             coverage.count(CoverageEvent.SEGMENT_DELETED);
         } else if (path.startsWith(INDEX_PREFIX) && isSortedRun(path)) {
             coverage.count(CoverageEvent.SORTED_RUNS_MERGED);

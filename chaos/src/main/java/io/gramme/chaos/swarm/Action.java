@@ -45,6 +45,8 @@ public enum Action {
     START_FEED_CONSUMER(false),
     /** Changes one to three settings of a bucket. */
     BUCKET_CHANGE(false),
+    /** An operator compacts and packs the log of a node. */
+    COMPACT(false),
     /** Starts a continuous backup, which runs until the end. */
     START_BACKUP(false),
     /** Kills, stops or pauses a backup agent, or makes its store fail or hang. */
@@ -217,6 +219,7 @@ public enum Action {
                 && this != STRONG_OPERATION
                 && this != START_FEED_CONSUMER
                 && this != BUCKET_CHANGE
+                && this != COMPACT
                 && this != START_BACKUP
                 && this != DISTURB_BACKUP
                 && !isIndexOperation()

@@ -19,6 +19,8 @@ import io.gramme.node.store.causality.DocumentEntry;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.Sibling;
 import io.gramme.node.store.storage.engine.Restore;
+import io.gramme.node.store.storage.log.SegmentFile;
+import io.gramme.node.store.storage.sim.LogFiles;
 import io.gramme.ring.Key;
 import io.gramme.ring.Member;
 import io.gramme.ring.NodeId;
@@ -211,7 +213,9 @@ final class DiskFaultInjector {
         byte[] value = pickLiveValue(machine, random);
         try {
             if (value != null) {
-                damageValue(machine, cluster.machine(machine).disk().crashImage(Crash.syncedOnly()), value);
+                SimFiles synced = cluster.machine(machine).disk().crashImage(Crash.syncedOnly());
+                damageValue(machine, synced, value);
+                damagePackedSegment(machine, synced, random.fork("packed"));
             }
         } catch (IOException e) {
             throw new IllegalStateException("cannot inspect a simulated disk", e);
@@ -259,15 +263,30 @@ final class DiskFaultInjector {
 
     private void damageValue(int machine, SimFiles synced, byte[] value) throws IOException {
         SimFiles disk = cluster.machine(machine).disk();
-        for (String name : synced.list("log")) {
-            byte[] content = readFile(synced, "log/" + name);
+        for (int segment : LogFiles.all(synced)) {
+            String path = SegmentFile.path(segment);
+            byte[] content = readFile(synced, path);
             for (int offset = 0; offset + value.length <= content.length; offset++) {
                 if (Arrays.equals(content, offset, offset + value.length, value, 0, value.length)
-                        && disk.exists("log/" + name)) {
-                    disk.flipBit("log/" + name, offset, 0);
+                        && disk.exists(path)
+                        && offset < disk.syncedSize(path)) {
+                    disk.flipBit(path, offset, 0);
                     damaged.set(machine);
                 }
             }
+        }
+    }
+
+    /** A value cannot be located in a packed segment, so any of its bytes is damaged instead. */
+    private void damagePackedSegment(int machine, SimFiles synced, Randomness random) throws IOException {
+        SimFiles disk = cluster.machine(machine).disk();
+        List<Integer> packed = LogFiles.packed(synced).stream()
+                .filter(LogFiles.packed(disk)::contains)
+                .toList();
+        if (!packed.isEmpty() && random.nextInt(2) == 0) {
+            String path = SegmentFile.path(packed.get(random.nextInt(packed.size())));
+            disk.flipBit(path, random.nextInt((int) disk.syncedSize(path)), random.nextInt(8));
+            damaged.set(machine);
         }
     }
 

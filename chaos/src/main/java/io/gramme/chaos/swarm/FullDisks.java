@@ -6,31 +6,34 @@ import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.oracle.ReplicaInspector;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.chaos.sim.SimNode;
-import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.cluster.membership.WriteBlock;
 import io.gramme.node.cluster.topology.PlanEdit;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.storage.KeySpace;
+import io.gramme.node.store.storage.sim.CompressibleText;
+import io.gramme.node.store.storage.sim.LogFiles;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Fills all disks with ordinary keys, and checks after healing that no disk stays full of data that is not needed:
- * partitions that have moved away, and keys that have been deleted.
+ * partitions that have moved away, and keys that have been deleted. In half of the runs, the values compress tenfold, so that the disks
+ * are full of packed data, which expands whenever it is moved.
  */
 final class FullDisks {
     private static final long CAPACITY_BYTES = 10 << 20;
     private static final int WATERMARK_PERCENT = 50;
     private static final int SEGMENT_BYTES = 128 << 10;
     private static final int MAX_KEYS = 200;
+    private static final int MAX_PACKED_KEYS = 300;
+    private static final long PACKED_ROOM_BYTES = 1 << 20;
     private static final int MAX_KEYS_AFTER_HEALING = 100;
     private static final long WRITE_INTERVAL_NANOS = 10_000_000;
     private static final int REFILL_ROUNDS = 3;
@@ -41,6 +44,8 @@ final class FullDisks {
     private final RunContext run;
     private final Cluster cluster;
     private final List<Key> keys = new ArrayList<>();
+    private CompressibleText text = CompressibleText.INCOMPRESSIBLE;
+    private int maxKeys = MAX_KEYS;
     private long capacityBytes;
     private int nextKey;
     private boolean stopped;
@@ -63,12 +68,23 @@ final class FullDisks {
                     .forEach(machine ->
                             capacityBytes = Math.max(capacityBytes, FaultInjector.usedBytes(machine) * 3 / 2));
             run.faults.limitDisks(capacityBytes);
+            if (random.fork("text").nextInt(2) == 0) {
+                text = CompressibleText.TENFOLD;
+                maxKeys = MAX_PACKED_KEYS;
+                cluster.machines().forEach(this::leaveLittleRoom);
+            }
         }
         writeNext(random);
     }
 
+    /** Other files take most of the disk, because ten times as many values would slow down the run. */
+    private void leaveLittleRoom(SimNode<RunningNode> machine) {
+        long usableBytes = capacityBytes * WATERMARK_PERCENT / 100 - FaultInjector.usedBytes(machine);
+        machine.disk().setOtherUsageBytes(Math.max(0, usableBytes - PACKED_ROOM_BYTES));
+    }
+
     private void writeNext(Randomness random) {
-        if (!stopped && nextKey < MAX_KEYS && writeUnlessFull(random)) {
+        if (!stopped && nextKey < maxKeys && writeUnlessFull(random)) {
             run.loop.schedule(WRITE_INTERVAL_NANOS, "client", () -> writeNext(random));
         }
     }
@@ -86,7 +102,10 @@ final class FullDisks {
         }
         Key key = Key.of("kv", "z" + nextKey++);
         keys.add(key);
-        run.workload.put(machines.get(random.nextInt(machines.size())), key, 10_000 + random.nextInt(45_000));
+        run.workload.put(
+                machines.get(random.nextInt(machines.size())),
+                key,
+                "-" + text.of(nextKey, 10_000 + random.nextInt(45_000)));
         return true;
     }
 
@@ -124,7 +143,10 @@ final class FullDisks {
             if (awaitNoWaste("after the deletes")
                     && wasFull
                     && cluster.running().stream().noneMatch(FullDisks::isFull)) {
-                run.coverage.count(CoverageEvent.FULL_DISKS_RECOVERED);
+                run.coverage.count(
+                        text == CompressibleText.TENFOLD
+                                ? CoverageEvent.PACKED_DISKS_RECOVERED
+                                : CoverageEvent.FULL_DISKS_RECOVERED);
             }
         }
         run.faults.limitDisks(Long.MAX_VALUE);
@@ -133,7 +155,7 @@ final class FullDisks {
     /** A full node first frees what it can, so it takes several rounds until it stays full. */
     private void refill(Randomness random) {
         for (int round = 0; round < REFILL_ROUNDS; round++) {
-            while (nextKey < MAX_KEYS + MAX_KEYS_AFTER_HEALING && writeUnlessFull(random)) {
+            while (nextKey < maxKeys + MAX_KEYS_AFTER_HEALING && writeUnlessFull(random)) {
                 cluster.run(Duration.ofNanos(WRITE_INTERVAL_NANOS));
             }
             cluster.run(Duration.ofSeconds(3));
@@ -176,7 +198,7 @@ final class FullDisks {
     }
 
     private static String describeDisk(SimNode<RunningNode> machine) {
-        return machine.name() + " has a log of " + logBytes(machine.disk()) + " bytes and "
+        return machine.name() + " has a log of " + LogFiles.bytes(machine.disk()) + " bytes and "
                 + machine.disk().space();
     }
 
@@ -219,7 +241,7 @@ final class FullDisks {
         return node.node().publisher().writeBlocks().contains(WriteBlock.DISK_FULL);
     }
 
-    /** Returns an empty string unless the machine's disk is full and holds moved partitions or much garbage. */
+    /** Returns an empty string unless the machine's disk is full and holds moved partitions, much garbage or data to pack. */
     private String describeWaste(int machine) {
         RunningNode node = cluster.node(machine);
         Ring ring = node.ring();
@@ -229,15 +251,21 @@ final class FullDisks {
         int self = node.node().views(0).current().selfIndex();
         boolean canHandOff = hasIntactOwners() && !ring.members().hasDeparted(node.id());
         long usedBytes = FaultInjector.usedBytes(cluster.machine(machine));
+        List<Integer> unpacked =
+                PackedLogs.compressibleSegments(cluster.machine(machine).disk());
+        if (unpacked.size() > 1 && new PackedLogs(run).mustPack(machine)) {
+            return node.machine() + " has not packed the segments " + unpacked;
+        }
+        double diskShare = Objects.requireNonNull(node.inspector().engine()).diskShare();
         long movedBytes = 0;
-        long neededBytes = usedBytes - logBytes(cluster.machine(machine).disk());
+        long neededBytes = usedBytes - LogFiles.bytes(cluster.machine(machine).disk());
         for (int partition = 0; partition < ring.shape().partitions().count(); partition++) {
             for (KeySpace space : KeySpace.values()) {
                 boolean hasMoved =
                         space == KeySpace.RETIRED || (space == KeySpace.LIVE && !ring.isOwnerOrTarget(partition, self));
                 long bytes = node.inspector().logBytes(space, partition);
                 movedBytes += hasMoved && canHandOff ? bytes : 0;
-                neededBytes += hasMoved && canHandOff ? 0 : bytes;
+                neededBytes += hasMoved && canHandOff ? 0 : (long) (bytes * diskShare);
             }
         }
         // A full disk must free a tenth more than its limit. Compaction leaves a little in each segment, and the last.
@@ -246,17 +274,5 @@ final class FullDisks {
                 ? node.machine() + " uses " + usedBytes + " bytes and needs " + neededBytes + ", with "
                         + node.node().rebalancer().transfers()
                 : "";
-    }
-
-    private static long logBytes(Files disk) {
-        try {
-            long bytes = 0;
-            for (String segment : disk.list("log")) {
-                bytes += disk.size("log/" + segment);
-            }
-            return bytes;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

@@ -72,7 +72,7 @@ public record SwarmPlan(
         }
         plan = SettingSteps.maybeAddTo(plan);
         plan = plan.isShort() ? BackupSteps.maybeAddTo(plan) : plan;
-        return Spares.maybeAddTo(LimitSteps.maybeAddTo(IndexSteps.maybeAddTo(plan)));
+        return PackedLogs.maybeAddTo(Spares.maybeAddTo(LimitSteps.maybeAddTo(IndexSteps.maybeAddTo(plan))));
     }
 
     /** Consumers need a region that survives. */

@@ -42,9 +42,11 @@ final class SwarmRun {
         LateFaults lateFaults = new LateFaults(run);
         LivenessCheck liveness = new LivenessCheck(run);
 
+        PackedLogs packedLogs = new PackedLogs(run);
         safety.startCluster();
         runIf(plan.keyMix() == SwarmPlan.KeyMix.CROWDED, () -> run.workload.writeCrowd(run.simulation.fork("crowd")));
         safety.runSteps();
+        runStage(packedLogs::checkFeatureLevel);
         if (!plan.hasNoLocalFaults() || run.deadMachine() >= 0 || plan.losesNodes()) {
             // Healing restarts machines, and the later phases add faults.
             plan.shape().topology().regions().forEach(run.regionOracles::onFaultIn);
@@ -55,6 +57,7 @@ final class SwarmRun {
         runStage(healing::heal);
         runIf(hasDeadMachine && plan.purges(), lateFaults::deleteAndPurge);
         runIf(plan.hasBitRot(), lateFaults::corruptAtRest);
+        runIf(plan.has(Action.COMPACT), packedLogs::compactAll);
         runStage(convergence::converge);
         runIf(hasDeadMachine, healing::restartDeadMachine);
         runIf(hasDeadMachine, convergence::converge);

@@ -200,7 +200,11 @@ final class Workload {
     }
 
     Call<WriteResult> put(int machine, Key key, int paddingBytes) {
-        ValueBytes value = keys.value("w" + oracle.nextNumber() + "-".repeat(paddingBytes), false);
+        return put(machine, key, "-".repeat(paddingBytes));
+    }
+
+    Call<WriteResult> put(int machine, Key key, String padding) {
+        ValueBytes value = keys.value("w" + oracle.nextNumber() + padding, false);
         return put(
                 machine,
                 key,
