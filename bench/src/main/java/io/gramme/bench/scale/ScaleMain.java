@@ -43,6 +43,7 @@ public final class ScaleMain {
                     "latest",
                     "keys=1000 items=200 value-bytes=100 warm=100 rounds=6 seconds=8",
                     LatestItemsScenario::run),
+            new Scenario("space", SpaceScenario.DEFAULTS, SpaceScenario::run),
             new Scenario("tail", TailScenario.DEFAULTS, TailScenario::run),
             new Scenario("strong", StrongScenario.DEFAULTS, StrongScenario::run),
             new Scenario("locks", LocksScenario.DEFAULTS, LocksScenario::run),
