@@ -13,6 +13,9 @@ import java.util.stream.Collectors;
  * Runs nginx and HAProxy on their own host, in front of all nodes. HAProxy polls {@code /health/ready}. The free
  * edition of nginx has no active health checks, so it retries a failed request on the next node. Unlike the manual's
  * settings, these resend changes too, which tests that the nodes recognise the copies.
+ *
+ * <p>TCP repeats a lost SYN after a second. With shorter connect timeouts, or if one failure excluded a node, packet loss
+ * would leave nginx without any node.
  */
 final class Proxies {
     static final int NGINX_PORT = 8080;
@@ -78,7 +81,7 @@ final class Proxies {
 
     private String nginxConfig(List<Host> nodes) {
         String servers = nodes.stream()
-                .map(node -> "    server " + node.name + ":7070 max_fails=1 fail_timeout=2s;\n")
+                .map(node -> "    server " + node.name + ":7070 max_fails=10 fail_timeout=2s;\n")
                 .collect(Collectors.joining());
         return """
                 daemon off;
@@ -106,7 +109,7 @@ final class Proxies {
                       proxy_pass https://gramme;
                       proxy_http_version 1.1;
                       proxy_set_header Connection "";
-                      proxy_connect_timeout 1s;
+                      proxy_connect_timeout 4s;
                       proxy_read_timeout 3s;
                       proxy_next_upstream error timeout http_503 http_504;
                     }
@@ -124,7 +127,7 @@ final class Proxies {
         return """
                 defaults
                   mode http
-                  timeout connect 1s
+                  timeout connect 4s
                   timeout client 30s
                   timeout server 3s
                   option redispatch 1

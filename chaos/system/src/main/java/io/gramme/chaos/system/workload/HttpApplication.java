@@ -33,9 +33,7 @@ public record HttpApplication(Sender sender) implements Client {
      */
     public static HttpApplication roundRobin(
             HttpClient.Builder builder, List<URI> addresses, Map<String, String> headers) {
-        HttpClient client = builder.version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(Duration.ofSeconds(2))
-                .build();
+        HttpClient client = builder.version(HttpClient.Version.HTTP_1_1).build();
         AtomicInteger sent = new AtomicInteger();
         return new HttpApplication((key, rawRequest) -> {
             URI address = addresses.get(Math.floorMod(sent.getAndIncrement(), addresses.size()));
