@@ -45,6 +45,8 @@ class LimitsSimTest {
     private void start(int number, long diskBytes) throws Exception {
         SimCluster.Spec spec = new SimCluster.Spec("n" + number, 6972 + 100 * number, RingChangeFixture.PORTS);
         spec.files.setCapacity(diskBytes);
+        // The values would compress so well that no disk would become full.
+        spec.with("storage.compression", "false");
         nodes.add(cluster.start(spec.with("repair.interval", "10s")));
     }
 
