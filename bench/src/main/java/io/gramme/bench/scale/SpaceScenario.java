@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /** Compares the disk space that orders take in Gramme and in Cassandra, and measures the cost of compression. */
 final class SpaceScenario {
-    static final String DEFAULTS = "scenes=disk,speed against=cassandra sizes=270,1000,10000 keys=300000 max-mb=300"
+    static final String DEFAULTS = "scenes=disk,speed against=cassandra sizes=270,1000,10000 keys=300000,1000000,30000"
             + " trial-keys=50000 warm=60 rounds=6";
 
     private static final int VERIFIED_KEYS = 1_000;
@@ -33,14 +33,23 @@ final class SpaceScenario {
 
     private SpaceScenario(BenchmarkRun run) {
         this.run = run;
-        for (String size : run.options.list("sizes")) {
-            if (!size.matches("[1-9][0-9]{0,5}")) {
-                throw new IllegalArgumentException("--sizes takes numbers from 1 to 999999, not '" + size + "'");
-            }
-            int bytes = Integer.parseInt(size);
-            int count = (int) Math.min(run.intOption("keys"), run.intOption("max-mb") * BenchmarkRun.MB / bytes);
-            orderSets.add(new Orders(size + " B", new OrderGenerator(bytes), Math.max(1, count)));
+        List<String> sizes = run.options.list("sizes");
+        List<String> counts = run.options.list("keys");
+        if (sizes.size() != counts.size()) {
+            throw new IllegalArgumentException("--keys needs one number for each of the " + sizes.size() + " --sizes");
         }
+        for (int i = 0; i < sizes.size(); i++) {
+            OrderGenerator generator = new OrderGenerator(positive("sizes", sizes.get(i)));
+            orderSets.add(new Orders(sizes.get(i) + " B", generator, positive("keys", counts.get(i))));
+        }
+    }
+
+    private static int positive(String option, String number) {
+        if (!number.matches("[1-9][0-9]{0,7}")) {
+            throw new IllegalArgumentException(
+                    "--" + option + " takes numbers from 1 to 99999999, not '" + number + "'");
+        }
+        return Integer.parseInt(number);
     }
 
     static void run(BenchmarkRun run) throws IOException, InterruptedException, ReflectiveOperationException {
@@ -54,12 +63,12 @@ final class SpaceScenario {
     }
 
     private void measureDisks() throws IOException, InterruptedException, ReflectiveOperationException {
-        NodeUsage.requireDiskSpace((long) (3 * orderSets.size() * run.intOption("max-mb") * BenchmarkRun.MB));
         for (Orders orders : orderSets) {
             run.report.add(orders.column, "keys", orders.count);
             long bytes = IntStream.range(0, orders.count)
                     .mapToLong(i -> orders.generator.of(i).length)
                     .sum();
+            NodeUsage.requireDiskSpace(4 * bytes);
             reportPerKey(orders, "JSON", bytes);
         }
         if (!run.namesOrNone("against", List.of("cassandra")).isEmpty()) {
