@@ -118,6 +118,7 @@ interface PlanDocument {
   edits: string[];
   moves: number;
   bytes: number;
+  diskBytes?: number;
   seconds: number;
   needsAllowFewer: boolean;
   warnings: string[];

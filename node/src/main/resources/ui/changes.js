@@ -84,6 +84,7 @@ const discard = (node) => async () => {
 /** @param {string} node @param {PlanDocument} staged */
 function planSection(node, staged) {
   const admin = hasPermission("admin");
+  const onDisk = staged.diskBytes ? ` (${formatBytes(staged.diskBytes)} on disk)` : "";
   return section(
     node === localNodeName() ? "Staged, not yet committed" : `Staged on ${node}, not yet committed`,
     h(
@@ -100,7 +101,7 @@ function planSection(node, staged) {
             h("b", null, `${formatCount(staged.moves, "partition replica")} will move`),
             staged.bytes === 0
               ? ", with no data yet."
-              : `: ${formatBytes(staged.bytes)}, about ${formatDuration(staged.seconds)}.`,
+              : `: ${formatBytes(staged.bytes)}${onDisk}, about ${formatDuration(staged.seconds)}.`,
           ],
     ),
     staged.warnings.map((warning) => h("p", {key: warning, class: "remark"}, renderText(warning))),

@@ -47,6 +47,7 @@ const GAUGES = new Map([
   ["gramme_inflight", "inflight"],
   ["gramme_http_connections", "connections"],
   ["gramme_storage_bytes", "disk"],
+  ["gramme_storage_logical_bytes", "logical"],
   ["jvm_memory_used_bytes", "memory"],
 ]);
 

@@ -35,6 +35,12 @@ function stateBadge(member) {
   return h("span", {class: `state ${colorClass}`}, text);
 }
 
+/** Nodes before release 0.6 report no logical size, and do not compress. @param {Record<string, number>} gauges */
+function liveRecords(gauges) {
+  const onDisk = gauges["disk.log_live"] ?? 0;
+  return `${formatBytes(gauges.logical ?? onDisk)}, stored in ${formatBytes(onDisk)}`;
+}
+
 /** @param {Record<string, number>} gauges */
 function diskUsage(gauges) {
   const used = gauges["disk.log_live"] + gauges["disk.log_dead"] + gauges["disk.index"];
@@ -163,6 +169,7 @@ function nodeDetails(member) {
       ["Release", scrape.version],
       ["Uptime", formatDuration(scrape.uptime)],
       ["Disk", diskUsage(scrape.gauges)],
+      ["Live records", liveRecords(scrape.gauges)],
       ["Memory", formatBytes(scrape.gauges["memory.heap"] ?? 0)],
       ["Clock skew", formatLatency(Math.abs(scrape.gauges.skew ?? 0))],
       ["Connections", formatNumber(scrape.gauges.connections ?? 0)],

@@ -25,6 +25,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "node", description = "Inspects and controls a single node.")
 public final class NodeCommand {
     private static final String STORAGE_METRIC = "gramme_storage_bytes";
+    private static final String COMPRESSION_METRIC = "gramme_storage_compression";
     private static final String NODE_HELP = "The node's name (default: the node that responds).";
 
     private final CliContext cli;
@@ -59,6 +60,10 @@ public final class NodeCommand {
             double freeBytes = metrics.sum(STORAGE_METRIC, "kind=\"free\"");
             document.put("storageBytes", Math.round(metrics.sum(STORAGE_METRIC) - freeBytes));
             document.put("freeBytes", Math.round(freeBytes));
+        }
+        putMetric(document, "logicalBytes", metrics, "gramme_storage_logical_bytes");
+        if (metrics.has(COMPRESSION_METRIC)) {
+            document.put("compression", metrics.sum(COMPRESSION_METRIC) > 0);
         }
         putMetric(document, "hintsPending", metrics, "gramme_hints_pending");
         putMetric(document, "inFlight", metrics, "gramme_inflight");

@@ -176,7 +176,7 @@ public final class PlanCommand {
                 .append(plan.has("region") ? " in region " + plan.path("region").asText() : "")
                 .append(", about ")
                 .append(plan.path("bytes").asText())
-                .append(" bytes, ")
+                .append(plan.has("diskBytes") ? " bytes (" + plan.path("diskBytes") + " on disk), " : " bytes, ")
                 .append(plan.path("seconds").asText())
                 .append(" s at the current load\n");
         TextTable table = new TextTable("NODE", "BEFORE", "AFTER", "FAIR SHARE");

@@ -136,7 +136,7 @@ public final class Node {
                 config,
                 ports,
                 new RebalancerWiring.Dependencies(
-                        parts, membership, rings, transport, hooks.budget(), disk.savedRoles(), audit),
+                        parts, membership, rings, transport, hooks.budget(), disk.savedRoles(), audit, this::engine),
                 shards.all());
         this.regions = RegionWiring.node(config, this, shared, disk.lagReports());
         connectListeners();

@@ -19,12 +19,15 @@ import io.gramme.node.replication.rebalance.Rebalancer;
 import io.gramme.node.replication.rebalance.Rebalancer.SavedOwnerships;
 import io.gramme.node.replication.rebalance.ShardRebalancePorts;
 import io.gramme.node.replication.strong.HandoverMonitor;
+import io.gramme.node.store.storage.engine.Engine;
 import io.gramme.ring.Ring;
 import io.gramme.ring.change.HomeChanges;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Assembles a node's rebalancer. */
 final class RebalancerWiring {
@@ -40,7 +43,8 @@ final class RebalancerWiring {
             NodeTransport transport,
             BackgroundBudget budget,
             SavedOwnerships savedRoles,
-            AuditLog audit) {}
+            AuditLog audit,
+            Supplier<@Nullable Engine> engine) {}
 
     /** Creates the rebalancer and registers its handlers. */
     static Rebalancer create(GrammeConfig config, NodePorts ports, Dependencies dependencies, List<NodeShard> shards) {
@@ -58,7 +62,8 @@ final class RebalancerWiring {
                     } else {
                         queryFreeBytes(config, ports, onBytes);
                     }
-                });
+                },
+                () -> diskShare(dependencies.engine().get()));
         Rebalancer.Dependencies parts = new Rebalancer.Dependencies(
                 dependencies.rings(),
                 dependencies.parts().identity(),
@@ -91,6 +96,10 @@ final class RebalancerWiring {
         }
         monitorHandovers(ports, dependencies, shards);
         return rebalancer;
+    }
+
+    private static double diskShare(@Nullable Engine engine) {
+        return engine == null ? 1 : engine.diskShare();
     }
 
     private static void monitorHandovers(NodePorts ports, Dependencies dependencies, List<NodeShard> shards) {

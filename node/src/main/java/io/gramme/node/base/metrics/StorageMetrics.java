@@ -42,6 +42,12 @@ public interface StorageMetrics {
     /** Sets the current disk usage of one kind. */
     default void diskUsage(Kind kind, long bytes) {}
 
+    /** Sets the size of the log's live records before compression. */
+    default void logicalBytes(long bytes) {}
+
+    /** Sets whether this node packs its segments. */
+    default void compression(boolean active) {}
+
     /** Sets the current number of keys in the index. */
     default void keys(long keys) {}
 

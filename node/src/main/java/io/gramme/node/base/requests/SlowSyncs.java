@@ -98,6 +98,16 @@ public final class SlowSyncs {
         }
 
         @Override
+        public void logicalBytes(long bytes) {
+            metrics.logicalBytes(bytes);
+        }
+
+        @Override
+        public void compression(boolean active) {
+            metrics.compression(active);
+        }
+
+        @Override
         public void nameIndexPending(long partitions) {
             metrics.nameIndexPending(partitions);
         }

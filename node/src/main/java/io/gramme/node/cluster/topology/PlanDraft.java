@@ -66,7 +66,15 @@ sealed interface PlanDraft {
             if (!cost.loads().isEmpty()) {
                 warnings.addAll(warnings(cost, sizes));
             }
-            return new PlanView(etag, plan.base().epoch(), regionName(), edits, cost, warnings, needsAllowFewer);
+            return new PlanView(
+                    etag,
+                    plan.base().epoch(),
+                    regionName(),
+                    edits,
+                    cost,
+                    sizes.diskBytes(cost.bytes()),
+                    warnings,
+                    needsAllowFewer);
         }
 
         private String regionName() {
@@ -103,7 +111,7 @@ sealed interface PlanDraft {
                         .filter(pair -> pair.to() == load.node())
                         .mapToLong(PlanCost.PairMoves::bytes)
                         .sum();
-                long neededBytes = (long) (incomingBytes * sizes.diskFactor());
+                long neededBytes = sizes.diskBytes(incomingBytes);
                 long free = sizes.freeBytes().getOrDefault(load.node(), -1L);
                 if (neededBytes > Math.max(0, free)) {
                     warnings.add(load.name() + " would need about " + neededBytes + " bytes of disk space, but "

@@ -13,6 +13,7 @@ import java.util.List;
  * @param region the name of the region that the plan changes; empty if the cluster has and keeps only one
  * @param edits the requested edits, as text
  * @param cost the resulting moves; bytes and seconds are estimated from this node's partitions
+ * @param diskBytes the estimated space that the moved records and their index entries take after compression
  * @param warnings issues to review before committing
  * @param needsAllowFewer whether replica sets would have fewer than N owners
  */
@@ -22,12 +23,13 @@ public record PlanView(
         String region,
         List<String> edits,
         PlanCost cost,
+        long diskBytes,
         List<String> warnings,
         boolean needsAllowFewer) {
     /** Returns a copy with additional warnings. */
     PlanView withWarnings(List<String> additional) {
         List<String> all = new ArrayList<>(warnings);
         all.addAll(additional);
-        return new PlanView(etag, base, region, edits, cost, List.copyOf(all), needsAllowFewer);
+        return new PlanView(etag, base, region, edits, cost, diskBytes, List.copyOf(all), needsAllowFewer);
     }
 }

@@ -8,6 +8,7 @@ import io.gramme.node.cluster.membership.Membership;
 import io.gramme.node.cluster.transport.Transport;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.DoubleSupplier;
 import java.util.function.LongConsumer;
 
 /**
@@ -15,6 +16,7 @@ import java.util.function.LongConsumer;
  *
  * @param loops the shards' event loops
  * @param freeBytes passes the free space below the watermark on in the control loop; negative if unknown
+ * @param diskShare returns the bytes on disk for each logical byte of this node's log
  */
 public record RebalancePorts(
         Clock clock,
@@ -24,4 +26,5 @@ public record RebalancePorts(
         Membership membership,
         ClusterViewPublisher publisher,
         List<SerialExecutor> loops,
-        Consumer<LongConsumer> freeBytes) {}
+        Consumer<LongConsumer> freeBytes,
+        DoubleSupplier diskShare) {}

@@ -4,6 +4,7 @@ import io.gramme.node.base.background.BudgetState;
 import io.gramme.node.base.runtime.ScatterGather;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.topology.SizeEstimates;
+import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
 import java.util.ArrayList;
@@ -18,8 +19,12 @@ import java.util.function.Supplier;
  * Collects partition sizes and the nodes' free disk space, to estimate a plan's cost. Confined to the control loop.
  */
 final class SizeCollector {
-    /** The disk space that a typical key needs beyond its record, in the log and in both indexes. */
-    private static final int BYTES_PER_KEY = 160;
+    /** The bytes that a typical key needs in the log beyond its record, before compression. */
+    private static final int LOG_BYTES_PER_KEY = 45;
+    /** The bytes that it needs in both indexes, below and from the feature level of compression. */
+    private static final int PLAIN_INDEX_BYTES_PER_KEY = 115;
+
+    private static final int MASKED_INDEX_BYTES_PER_KEY = 70;
 
     private final RebalancePorts ports;
     private final LocalShards localShards;
@@ -43,13 +48,21 @@ final class SizeCollector {
                     bytes.values().stream().mapToLong(Long::longValue).sum();
             TransferRate.Stored stored = new TransferRate.Stored(ports.loops().size(), bytes.size(), keys, storedBytes);
             long rate = TransferRate.predictBytesPerSecond(budget.get(), stored);
-            double diskFactor = 1 + (double) keys * BYTES_PER_KEY / Math.max(1, storedBytes);
+            double diskFactor = diskFactor((double) keys / Math.max(1, storedBytes));
             ports.freeBytes()
                     .accept(localBytes -> pollFreeBytes(
                             joining,
                             localBytes,
                             freeBytes -> onSizes.accept(new SizeEstimates(bytes, freeBytes, rate, diskFactor))));
         }));
+    }
+
+    /** Assumes that the receivers compress as well as this node does. */
+    private double diskFactor(double keysPerByte) {
+        Ring ring = ports.publisher().current().ring();
+        boolean isMasked = ring != null && ring.level().allows(FeatureLevel.COMPRESSION);
+        return ports.diskShare().getAsDouble() * (1 + keysPerByte * LOG_BYTES_PER_KEY)
+                + keysPerByte * (isMasked ? MASKED_INDEX_BYTES_PER_KEY : PLAIN_INDEX_BYTES_PER_KEY);
     }
 
     private void pollFreeBytes(List<Member> joining, long localBytes, Consumer<Map<Integer, Long>> onFreeBytes) {

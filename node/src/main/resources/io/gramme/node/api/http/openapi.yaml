@@ -2917,6 +2917,8 @@ components:
         region: {type: string, description: The region that the plan changes; absent if the cluster has and keeps only one.}
         edits: {type: array, items: {type: string}}
         moves: {type: integer}
+        bytes: {type: integer, description: "The estimated size of the records that move, which are sent uncompressed."}
+        diskBytes: {type: integer, description: "The estimated disk space that they take, with their index entries, if they compress as they do on the responding node."}
         nodes: {type: array, items: {type: object}}
     PlannedNode:
       type: object

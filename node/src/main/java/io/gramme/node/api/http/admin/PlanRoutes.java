@@ -283,6 +283,7 @@ public final class PlanRoutes implements AdminRoutes {
         plan.edits().forEach(edits::add);
         json.put("moves", plan.cost().moves());
         json.put("bytes", plan.cost().bytes());
+        json.put("diskBytes", plan.diskBytes());
         json.put("seconds", Math.round(plan.cost().seconds() * 10) / 10.0);
         json.put("needsAllowFewer", plan.needsAllowFewer());
         ArrayNode warnings = json.putArray("warnings");

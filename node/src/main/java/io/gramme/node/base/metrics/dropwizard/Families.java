@@ -144,7 +144,13 @@ final class Families {
     static final Family STORAGE_FULL =
             Family.gauge("gramme_storage_full", "1 while the disk is too full for new values, otherwise 0.");
 
-    static final Family STORAGE_BYTES = Family.gauge("gramme_storage_bytes", "Disk space by kind.", "kind");
+    static final Family STORAGE_BYTES =
+            Family.gauge("gramme_storage_bytes", "Disk space by kind, after compression.", "kind");
+    static final Family STORAGE_LOGICAL_BYTES =
+            Family.gauge("gramme_storage_logical_bytes", "Size of the log's live records before compression.");
+    static final Family STORAGE_COMPRESSION = Family.gauge(
+            "gramme_storage_compression",
+            "1 if the node compresses its log; 0 if that is off, unavailable or awaits feature level 6.");
     static final Family STORAGE_KEYS = Family.gauge("gramme_storage_keys", "Keys in the index.");
     static final Family NAME_INDEX_PENDING =
             Family.gauge("gramme_name_index_pending_partitions", "Partitions whose name index has yet to be filled.");
@@ -356,6 +362,8 @@ final class Families {
             PREFETCHES,
             STORAGE_REFUSED,
             STORAGE_BYTES,
+            STORAGE_LOGICAL_BYTES,
+            STORAGE_COMPRESSION,
             STORAGE_FULL,
             STORAGE_KEYS,
             NAME_INDEX_PENDING,

@@ -18,6 +18,8 @@ final class StorageRecorder implements StorageMetrics {
     private final LabeledMetrics<RefusalReason, Counter> refused;
     private final LabeledMetrics<Kind, Instruments.SettableGauge> usedBytes;
     private final Instruments.SettableGauge full;
+    private final Instruments.SettableGauge logicalBytes;
+    private final Instruments.SettableGauge compression;
     private final Instruments.SettableGauge keys;
     private final Instruments.SettableGauge nameIndexPending;
     private final Instruments.SettableGauge indexesBuilding;
@@ -36,6 +38,8 @@ final class StorageRecorder implements StorageMetrics {
         this.refused = instruments.counters(Families.STORAGE_REFUSED, RefusalReason.class);
         this.usedBytes = instruments.settableGauges(Families.STORAGE_BYTES, Kind.class);
         this.full = instruments.settableGauge(Families.STORAGE_FULL);
+        this.logicalBytes = instruments.settableGauge(Families.STORAGE_LOGICAL_BYTES);
+        this.compression = instruments.settableGauge(Families.STORAGE_COMPRESSION);
         this.keys = instruments.settableGauge(Families.STORAGE_KEYS);
         this.nameIndexPending = instruments.settableGauge(Families.NAME_INDEX_PENDING);
         this.indexesBuilding = instruments.settableGauge(Families.INDEXES_BUILDING);
@@ -88,6 +92,16 @@ final class StorageRecorder implements StorageMetrics {
     @Override
     public void diskUsage(Kind kind, long bytes) {
         usedBytes.of(kind).set(bytes);
+    }
+
+    @Override
+    public void logicalBytes(long bytes) {
+        logicalBytes.set(bytes);
+    }
+
+    @Override
+    public void compression(boolean active) {
+        compression.set(active ? 1 : 0);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.gramme.node.base.metrics.StorageMetrics.Kind;
 import io.gramme.node.store.storage.TermIndex;
 import io.gramme.node.store.storage.log.LogPosition;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -17,8 +18,8 @@ final class StorageSizeCollector {
     private final EngineContext context;
     private final StorageMetrics metrics;
     private final Set<Long> unbuiltIndexes = new HashSet<>();
+    private final List<LiveBytes> liveBytesOfGroups = new ArrayList<>();
     private int pendingReplies;
-    private long liveBytes;
     private long indexBytes;
     private long keys;
     private long unfilledPartitions;
@@ -41,11 +42,12 @@ final class StorageSizeCollector {
 
     /** Runs on the shard's loop. */
     private void measure(ShardStorage storage) {
-        long[] sizes = new long[4];
+        long[] sizes = new long[3];
+        List<LiveBytes> liveBytes = new ArrayList<>();
         Set<Long> unbuilt = new HashSet<>();
         for (GroupStore group : storage.ownedGroups()) {
-            group.liveBytes().forEach((segment, bytes) -> sizes[0] += bytes);
-            sizes[1] += group.index().runBytes();
+            liveBytes.add(group.liveBytes().copy());
+            sizes[0] += group.index().runBytes();
             for (TermIndex index : group.terms().all()) {
                 if (index.state() != TermIndex.State.READY && index.state() != TermIndex.State.DROPPING) {
                     unbuilt.add(index.spec().id());
@@ -55,33 +57,48 @@ final class StorageSizeCollector {
                     partition < storage.partitions().count();
                     partition += IndexGroups.COUNT) {
                 var tree = group.trees().tree(partition);
-                sizes[2] += tree == null ? 0 : tree.keyCount();
-                sizes[3] += group.names().isComplete() ? 0 : 1;
+                sizes[1] += tree == null ? 0 : tree.keyCount();
+                sizes[2] += group.names().isComplete() ? 0 : 1;
             }
         }
         long committedEnd = storage.log().committedEnd();
-        context.background().execute(() -> onMeasured(sizes, unbuilt, committedEnd));
+        context.background().execute(() -> onMeasured(sizes, liveBytes, unbuilt, committedEnd));
     }
 
-    private void onMeasured(long[] sizes, Set<Long> unbuilt, long committedEnd) {
+    private void onMeasured(long[] sizes, List<LiveBytes> liveBytes, Set<Long> unbuilt, long committedEnd) {
         unbuiltIndexes.addAll(unbuilt);
-        liveBytes += sizes[0];
-        indexBytes += sizes[1];
-        keys += sizes[2];
-        unfilledPartitions += sizes[3];
+        liveBytesOfGroups.addAll(liveBytes);
+        indexBytes += sizes[0];
+        keys += sizes[1];
+        unfilledPartitions += sizes[2];
         end = Math.max(end, committedEnd);
         if (--pendingReplies == 0 && !context.isHalted()) {
             report();
         }
     }
 
-    private void report() {
-        long logBytes = LogPosition.offset(end);
+    /** Assumes that the live and the dead frames of a packed segment compress equally well. */
+    private void reportLog() {
+        long logicalBytes = 0;
+        long liveBytes = 0;
+        long logBytes = 0;
         for (SegmentCatalog.Segment segment : context.segments().all()) {
-            logBytes += segment.number == LogPosition.segment(end) ? 0 : segment.bytes;
+            long live = liveBytesOfGroups.stream()
+                    .mapToLong(group -> group.of(segment.number))
+                    .sum();
+            logicalBytes += live;
+            liveBytes += segment.isPacked() ? live * segment.diskBytes() / segment.bytes : live;
+            boolean isActive = !segment.isSealed() && segment.number == LogPosition.segment(end);
+            logBytes += isActive ? LogPosition.offset(end) : segment.diskBytes();
         }
+        metrics.logicalBytes(logicalBytes);
         metrics.diskUsage(Kind.LOG_LIVE, liveBytes);
         metrics.diskUsage(Kind.LOG_DEAD, Math.max(0, logBytes - liveBytes));
+    }
+
+    private void report() {
+        reportLog();
+        metrics.compression(context.ports().compression().obstacle() == null);
         metrics.diskUsage(Kind.INDEX, indexBytes);
         metrics.keys(keys);
         metrics.nameIndexPending(unfilledPartitions);

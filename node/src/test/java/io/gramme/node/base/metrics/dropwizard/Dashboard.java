@@ -314,6 +314,12 @@ final class Dashboard {
                 "bytes",
                 new PanelQuery("{{instance}} {{kind}}", selector(Families.STORAGE_BYTES, "kind!=\"free\"")));
         panel(
+                Families.STORAGE_LOGICAL_BYTES,
+                "Live records before and after compression",
+                "bytes",
+                new PanelQuery("{{instance}} logical", selector(Families.STORAGE_LOGICAL_BYTES)),
+                new PanelQuery("{{instance}} on disk", selector(Families.STORAGE_BYTES, "kind=\"log_live\"")));
+        panel(
                 Families.JVM_MEMORY_USED,
                 "Heap in use",
                 "percentunit",
