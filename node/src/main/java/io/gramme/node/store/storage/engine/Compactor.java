@@ -106,6 +106,7 @@ final class Compactor {
     private void applyBackpressure(SegmentSelector selector, Packer.Plan packing) {
         CompactionBacklog backlog = selector.backlog(packing::pins);
         context.setCompactionUrgent(backlog.isUrgent() || selector.isDiskFull());
+        context.diskPressure().packingBehind = packing.limitsWriters();
         if (backlog.limitsWriters() || packing.limitsWriters()) {
             context.writeAllowance().startLimiting(context.settings().log().segmentBytes());
         } else {

@@ -17,6 +17,14 @@ final class DiskPressure {
     /** The failure after which packing pauses, or {@code null}. */
     volatile @Nullable String packingFailure;
 
+    /** Whether unpacked segments are about to take the disk beyond its watermark. */
+    volatile boolean packingBehind;
+
+    /** Repair normally ignores the {@link WriteAllowance}, but it would fill the disk with data that packing shrinks. */
+    boolean needsAllowance(WriteKind kind) {
+        return kind == WriteKind.ORDINARY || (kind == WriteKind.REPAIR && packingBehind);
+    }
+
     /** A record that replaces a value of twice its size frees nothing if that value was packed to less than half. */
     WriteKind kindOnDisk(WriteKind kind, int payloadBytes) {
         return kind == WriteKind.RECLAIM && payloadBytes > 0 && diskShare < 0.5 ? WriteKind.RELIEF : kind;

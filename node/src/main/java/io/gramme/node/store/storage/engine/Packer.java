@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>Near the watermark, packing ignores the age and the background budget, and writers wait if it falls behind.
- *       That covers clients, hints and transfers. Repair is not slowed, but stops above the reserve.
+ *       That covers clients, hints, transfers, repair and retirement.
  *   <li>Relocating a packed segment can write more than it frees. Near the watermark, or once this expansion amounts to
  *       a segment, packing goes first. On a full disk, the active segment is sealed so that it can be packed too.
  *   <li>A node that does not pack makes no such relocation near the watermark.

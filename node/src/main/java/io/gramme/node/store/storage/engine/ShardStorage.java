@@ -347,7 +347,7 @@ final class ShardStorage implements Storage, MerkleTrees {
             countRefusal(RefusalReason.OVERLOADED);
             return new Refused(RefusalReason.OVERLOADED);
         }
-        boolean waitsForCompaction = kind == WriteKind.ORDINARY
+        boolean waitsForCompaction = pressure.needsAllowance(kind)
                 ? !allowance.tryAcquire(payloadBytes + TYPICAL_FRAME_OVERHEAD_BYTES)
                 : log.diskSpace().yieldsToCompaction(pressure.kindOnDisk(kind, payloadBytes)) && pressure.reclaiming;
         if (waitsForCompaction) {

@@ -22,7 +22,10 @@ public final class PackedWriter {
     private static final int VERIFY_STEP_BYTES = 4 * STEP_BYTES;
 
     private static final int PROBE_BLOCKS = 32;
-    private static final int TRAINING_BLOCKS = 1024;
+    private static final int MAX_TRAINING_BLOCKS = 1024;
+    /** Training on a block takes as long as compressing sixteen, so it reads only this part of a small segment. */
+    private static final int TRAINING_DIVISOR = 8;
+
     private static final int MAX_DICTIONARY_BYTES = 112 << 10;
     private static final int MIN_DICTIONARY_BYTES = 1 << 10;
     /** The dictionary is stored twice, so it may be only a small part of its segment. */
@@ -50,26 +53,39 @@ public final class PackedWriter {
 
     /** Estimates the length of the packed file from a few blocks. Cheap, compared with {@link #train}. */
     public long estimateBytes() throws IOException {
-        List<byte[]> samples = sample(PROBE_BLOCKS);
+        List<byte[]> samples = sample(PROBE_BLOCKS, 3);
         double share = (double) totalBytes(compress(samples)) / totalBytes(samples);
         return (long) (share * layout.logicalBytes()) + layout.overheadBytes();
     }
 
-    /** Trains a dictionary, unless the segment is too small for one. Takes up to half a second. */
+    /** Trains a dictionary, and keeps it if it saves more than it takes. Takes up to half a second. */
     public void train() throws IOException {
         int maxBytes = Math.min(MAX_DICTIONARY_BYTES, layout.logicalBytes() / DICTIONARY_DIVISOR);
         if (maxBytes >= MIN_DICTIONARY_BYTES) {
-            dictionary = decoders.codec().train(sample(TRAINING_BLOCKS), maxBytes);
-            layout = PackedLayout.of(layout.segment(), layout.logicalBytes(), dictionary);
+            long bytesWithout = estimateBytes();
+            int blocks = Math.min(MAX_TRAINING_BLOCKS, Math.max(PROBE_BLOCKS, layout.blocks() / TRAINING_DIVISOR));
+            use(decoders.codec().train(sample(blocks, 0), maxBytes));
+            if (estimateBytes() >= bytesWithout) {
+                use(new byte[0]);
+            }
         }
     }
 
-    /** Takes the middle block of each of a number of equal stretches. */
-    private List<byte[]> sample(int maxBlocks) throws IOException {
+    private void use(byte[] newDictionary) {
+        dictionary = newDictionary;
+        layout = PackedLayout.of(layout.segment(), layout.logicalBytes(), dictionary);
+    }
+
+    /**
+     * Takes one block from each of a number of equal stretches.
+     *
+     * @param shift the distance from a stretch's start, so that an estimate can avoid the blocks of the training
+     */
+    private List<byte[]> sample(int maxBlocks, int shift) throws IOException {
         List<byte[]> samples = new ArrayList<>();
         int count = Math.min(maxBlocks, layout.blocks());
         for (long i = 0; i < count; i++) {
-            samples.addAll(readBlocks((int) ((2 * i + 1) * layout.blocks() / (2L * count)), 1));
+            samples.addAll(readBlocks((int) ((i * layout.blocks() / count + shift) % layout.blocks()), 1));
         }
         return samples;
     }

@@ -212,22 +212,22 @@ class ExpansionTest {
         fixture.assertIntact();
     }
 
-    /** Repair and retirement may pass the watermark and are not slowed, so they retry until packing has caught up. */
+    /** Retirement writes like repair. */
     @Test
-    void repairRefillsAnEmptyDiskWithAllThatFitsPacked() {
+    void repairRefillsAnEmptyDiskWithoutReachingTheWatermark() {
         SimFiles files = SimFiles.empty();
         files.setCapacity(VOLUME_BYTES);
         files.setOtherUsageBytes(OTHER_BYTES);
         fixture.throttle = (bytes, onAllowed) -> {};
         open(files);
 
-        IntStream.range(0, keys).forEach(number -> {
-            for (int attempt = 0; write(WriteKind.REPAIR, number, value(number)) != null; attempt++) {
-                assertThat(attempt).isLessThan(5);
-                fixture.store.loops.advance(1_000);
-            }
+        for (int number = 0; number < keys * 4 / 5; number++) {
+            assertThat(write(WriteKind.REPAIR, number, value(number))).isNull();
+            assertThat(fixture.store.engine.storage(0).isDiskFull())
+                    .as("key %s", number)
+                    .isFalse();
             fixture.values.put(NAMES.get(number), value(number));
-        });
+        }
 
         fixture.store.loops.settle();
         fixture.assertIntact();

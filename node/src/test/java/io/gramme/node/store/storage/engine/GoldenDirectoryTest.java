@@ -236,7 +236,7 @@ class GoldenDirectoryTest {
                 .containsExactly("41", "1", "key-not-found");
     }
 
-    /** A whole node: a packed segment with a dictionary, one without, short index entries, and a replayed tail. */
+    /** A whole node: two packed segments, short index entries, and a replayed tail. */
     private static SimFiles directoryWithPackedSegments() {
         SimHttpCluster cluster = SimHttpCluster.start(1, SETTINGS);
         for (int key = 0; key < PACKED_KEYS; key++) {
@@ -250,6 +250,7 @@ class GoldenDirectoryTest {
         return cluster.nodes().disk(0);
     }
 
+    /** The first packed segment has a dictionary, and the second has none. */
     @Test
     void opensADirectoryWithPackedSegments() throws IOException {
         String outputPath = System.getProperty("golden.packed");

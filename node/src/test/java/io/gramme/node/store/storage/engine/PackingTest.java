@@ -89,6 +89,18 @@ class PackingTest {
     }
 
     @Test
+    void storesNoDictionaryThatTakesMoreThanItSaves() {
+        fixture.settings = EngineSettings.of(EngineFixture.PARTITIONS, fixture.settings.treeKey(), 1);
+        fixture.open(files).put("unique", CompressibleText.TENFOLD.of(1, 1_000_000));
+
+        fixture.compact();
+
+        int dictionaryBytes = LogFiles.read(files, 1, 18).getInt(14);
+        assertThat(LogFiles.packed(files)).containsExactly(1);
+        assertThat(dictionaryBytes).isZero();
+    }
+
+    @Test
     void leavesSegmentsThatSaveLessThanAFifth() {
         fixture.open(files);
         for (int i = 0; i < 10; i++) {

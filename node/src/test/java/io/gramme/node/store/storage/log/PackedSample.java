@@ -22,6 +22,10 @@ record PackedSample(byte[] original, byte[] packed, PackedLayout layout) {
         byte[] original = CompressibleText.TENFOLD
                 .of(blocks, blocks * PackedLayout.BLOCK_BYTES - 1_000)
                 .getBytes(StandardCharsets.US_ASCII);
+        byte[] phrase = CompressibleText.INCOMPRESSIBLE.of(0, 1_000).getBytes(StandardCharsets.US_ASCII);
+        for (int offset = 200; offset < original.length; offset += PackedLayout.BLOCK_BYTES) {
+            ByteBuffer.wrap(original).put(offset, phrase);
+        }
         byte[] noise = new byte[2 * PackedLayout.BLOCK_BYTES];
         new Random(1).nextBytes(noise);
         ByteBuffer.wrap(original).put(3 * PackedLayout.BLOCK_BYTES, noise);

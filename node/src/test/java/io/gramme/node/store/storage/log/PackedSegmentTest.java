@@ -66,7 +66,7 @@ class PackedSegmentTest {
         PackedSample large = PackedSample.of(150);
         Random random = new Random(1);
         try (Files.ReadFile file = PackedSample.open(large.packed(), decoders)) {
-            assertThat(large.packed().length).isLessThan(large.original().length / 5);
+            assertThat(large.packed().length).isLessThan(large.original().length / 4);
             assertThat(file.size()).isEqualTo(large.original().length);
             for (int i = 0; i < 300; i++) {
                 int position = random.nextInt(large.original().length);
