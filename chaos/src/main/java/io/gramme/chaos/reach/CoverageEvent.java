@@ -25,7 +25,6 @@ public enum CoverageEvent {
     SEGMENT_DELETED("compaction deleted a segment"),
     SEGMENT_PACKED("a segment was packed"),
     PACKED_SEGMENT_DELETED("compaction deleted a packed segment"),
-    PACKED_DISKS_RECOVERED("deletes made a cluster writable again that was full of packed data"),
     RELOCATION_REPLAYED("recovery replayed a frame that compaction had moved"),
     SORTED_RUN_BUILT("a delta was flushed to a sorted run"),
     SORTED_RUNS_MERGED("sorted runs were merged"),

@@ -143,10 +143,7 @@ final class FullDisks {
             if (awaitNoWaste("after the deletes")
                     && wasFull
                     && cluster.running().stream().noneMatch(FullDisks::isFull)) {
-                run.coverage.count(
-                        text == CompressibleText.TENFOLD
-                                ? CoverageEvent.PACKED_DISKS_RECOVERED
-                                : CoverageEvent.FULL_DISKS_RECOVERED);
+                run.coverage.count(CoverageEvent.FULL_DISKS_RECOVERED);
             }
         }
         run.faults.limitDisks(Long.MAX_VALUE);

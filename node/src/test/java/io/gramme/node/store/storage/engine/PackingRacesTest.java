@@ -88,6 +88,41 @@ class PackingRacesTest {
         }
     }
 
+    /** The segment is larger than what a scan reads ahead. */
+    @Test
+    void aScrubContinuesOnTheNewFile() {
+        LogSettings log = fixture.settings.log();
+        fixture.settings = fixture.settings.withLog(
+                new LogSettings(log.sync(), 4 << 20, log.batchBytes(), 1 << 20, 1 << 20, 10, false, log.disk()));
+        boolean[] holdsSteps = {false};
+        fixture.throttle = (bytes, step) -> {
+            if (holdsSteps[0]) {
+                waitingSteps.add(step);
+            } else {
+                step.run();
+            }
+        };
+        fixture.open(SimFiles.empty());
+        for (int key = 0; key < 30; key++) {
+            fixture.put("k" + key, CompressibleText.TENFOLD.of(key, 50_000));
+        }
+        fixture.store.engine.compact((segments, bytes) -> {});
+        fixture.store.loops.settle();
+        holdsSteps[0] = true;
+        boolean[] ended = {false};
+        fixture.store.engine.scrub(() -> ended[0] = true);
+        fixture.store.loops.settle();
+        holdsSteps[0] = false;
+
+        fixture.store.loops.advance(AGE_MILLIS);
+        assertThat(LogFiles.packed(fixture.store.files)).containsExactly(1);
+        waitingSteps.remove(0).run();
+        fixture.store.loops.settle();
+
+        assertThat(ended[0]).isTrue();
+        fixture.assertIntact();
+    }
+
     @Test
     void aPrefetchOfTheReplacedFileIsRepeatedOnTheNewOne() {
         SimFiles files = fixture.open(SimFiles.empty()).fill(20).store.files.crash(Crash.everything());
