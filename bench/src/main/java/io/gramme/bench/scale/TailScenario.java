@@ -62,10 +62,7 @@ final class TailScenario {
         TailClient client = store.client();
         PacedLoad.fill(client, keys);
         PacedLoad.capacity(client, keys, run.intOption("warm"));
-        double capacity = 0;
-        for (int i = 0; i < CAPACITY_SAMPLES; i++) {
-            capacity = Math.max(capacity, PacedLoad.capacity(client, keys, Math.max(1, run.intOption("seconds") / 5)));
-        }
+        double capacity = capacityOf(client, keys);
         Map<String, TailLoad> loads = store.startLoads(keys, (int) (capacity * run.intOption("load") / 100));
         // The JIT compilers of all nodes share the cores, and the first faults keep them busy.
         runRound(store.victimPid());
@@ -87,6 +84,15 @@ final class TailScenario {
             report(name, latencies, rounds, replacement);
             chart.add(name, latencies, rounds.stream().map(Round::paused).toList());
         });
+    }
+
+    /** Returns the best of several samples, because a compaction can halve one. */
+    private double capacityOf(TailClient client, TailLoad.Keys keys) throws InterruptedException {
+        double capacity = 0;
+        for (int i = 0; i < CAPACITY_SAMPLES; i++) {
+            capacity = Math.max(capacity, PacedLoad.capacity(client, keys, Math.max(1, run.intOption("seconds") / 5)));
+        }
+        return capacity;
     }
 
     private Round runRound(long pid) throws IOException, InterruptedException {
