@@ -105,6 +105,10 @@ public final class LogWriter {
         return syncedEnd;
     }
 
+    Clock clock() {
+        return clock;
+    }
+
     void submit(ShardLog shard, ShardBatch batch) {
         executor.execute(() -> onSubmitted(new Submission(shard, batch)));
     }

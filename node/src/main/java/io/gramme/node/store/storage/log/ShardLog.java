@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One shard's side of the log. It encodes frames into its own buffer and submits the buffer to the writer.
  *
- * <p>While one batch is in flight, new frames accumulate in the next, which is submitted when the first commits or when
- * it is full. A busy shard therefore needs one fsync and one round trip to the writer's thread for all writes that
+ * <p>While one batch is in flight, new frames accumulate in the next, which is submitted when it is full, or when the
+ * first has committed and the loop is {@linkplain IdleWait idle}. A busy shard therefore needs one fsync and one round trip to the writer's thread for all writes that
  * arrived during the previous fsync, and an idle shard adds no delay.
  *
  * <p>Confined to the shard's event loop.
@@ -33,8 +33,8 @@ public final class ShardLog {
     private final LogWriter writer;
     private final CRC32C crc = new CRC32C();
     private final ArrayDeque<ShardBatch> spareBatches = new ArrayDeque<>();
+    private final IdleWait idleWait;
     private ShardBatch currentBatch = new ShardBatch();
-    private boolean submitQueued;
     private int inFlight;
     private long outstandingBytes;
 
@@ -57,6 +57,7 @@ public final class ShardLog {
         this.loop = loop;
         this.writer = writer;
         this.committedEnd = startPosition;
+        this.idleWait = new IdleWait(loop, writer.clock(), this::submitBatch);
     }
 
     /** Sets the task that runs after all callbacks of a commit have been called. */
@@ -175,17 +176,15 @@ public final class ShardLog {
         FrameFormat.finish(buffer, start, crc);
         unusedBytes -= reservedBytes(reservation.payloadBytes());
         currentBatch.add(start, reservedBytes(reservation.payloadBytes()), reservation.callback());
-        if (isFull()) {
-            submitBatch();
-        } else if (!submitQueued && inFlight == 0) {
-            submitQueued = true;
-            loop.execute(this::onSubmitDue);
-        }
+        submitSoon();
     }
 
-    private void onSubmitDue() {
-        submitQueued = false;
-        submitBatch();
+    private void submitSoon() {
+        if (isFull()) {
+            submitBatch();
+        } else if (inFlight == 0 && !currentBatch.isEmpty()) {
+            idleWait.start();
+        }
     }
 
     private boolean isFull() {
@@ -239,7 +238,7 @@ public final class ShardLog {
             return;
         }
         inFlight--;
-        submitBatch();
+        submitSoon();
         outstandingBytes -= batch.reservedBytes();
         completingBatch = batch;
         for (int i = 0; i < batch.frameCount(); i++) {
@@ -249,7 +248,6 @@ public final class ShardLog {
         committedEnd = basePosition + batch.bytes();
         batch.clear();
         spareBatches.add(batch);
-        submitBatch();
         afterCommit.run();
         notifyIfEmpty();
     }
