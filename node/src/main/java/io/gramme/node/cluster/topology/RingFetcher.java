@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.topology;
 
+import io.gramme.gossip.LinkState;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.KnownRing;
@@ -110,7 +111,20 @@ final class RingFetcher {
         if (!holders.isEmpty()) {
             Membership.RingHolder holder = holders.get(randomness.nextInt(holders.size()));
             fetchIfNewer(holder.epoch(), holder.node());
+        } else {
+            pollMemberWithoutDatagrams();
         }
         timers.schedule(TICK_MILLIS, this::tick);
+    }
+
+    /** Members send no gossip to a node that they have removed, but still respond on its open connections. */
+    private void pollMemberWithoutDatagrams() {
+        List<NodeId> silent = membership.members().stream()
+                .filter(member -> member.link() == LinkState.TCP_ONLY)
+                .map(Membership::idOf)
+                .toList();
+        if (!silent.isEmpty() && fetchesInFlight.isEmpty()) {
+            fetch(silent.get(randomness.nextInt(silent.size())), ringStore.epoch());
+        }
     }
 }
