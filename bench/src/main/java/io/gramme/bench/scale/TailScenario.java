@@ -14,8 +14,9 @@ import java.util.concurrent.TimeUnit;
 /** Measures the tail latency at a share of a store's capacity, while one of its nodes has one fault after another. */
 final class TailScenario {
     static final String DEFAULTS =
-            "stores=gramme,cassandra keys=150000 value-bytes=1000 warm=60 load=20 rounds=3 seconds=20 chart=";
+            "stores=gramme,cassandra keys=150000 value-bytes=1000 warm=60 rate=0 rounds=3 seconds=20 chart=";
 
+    private static final int CAPACITY_DIVISOR = 5;
     private static final int CAPACITY_SAMPLES = 3;
     private static final long EDGE_MICROS = 5_000_000;
 
@@ -63,7 +64,8 @@ final class TailScenario {
         PacedLoad.fill(client, keys);
         PacedLoad.capacity(client, keys, run.intOption("warm"));
         double capacity = capacityOf(client, keys);
-        Map<String, TailLoad> loads = store.startLoads(keys, (int) (capacity * run.intOption("load") / 100));
+        int rate = run.intOption("rate") > 0 ? run.intOption("rate") : (int) (capacity / CAPACITY_DIVISOR);
+        Map<String, TailLoad> loads = store.startLoads(keys, rate);
         // The JIT compilers of all nodes share the cores, and the first faults keep them busy.
         runRound(store.victimPid());
         List<Round> rounds = new ArrayList<>();
@@ -81,6 +83,7 @@ final class TailScenario {
         }
         results.forEach((name, latencies) -> {
             run.report.add(name, "capacity of the store, op/s", capacity);
+            run.report.add(name, "rate of all clients, op/s", rate);
             report(name, latencies, rounds, replacement);
             chart.add(name, latencies, rounds.stream().map(Round::paused).toList());
         });
