@@ -160,10 +160,10 @@ public final class PackedSegment implements Files.ReadFile {
             int length = offsets[i + 1] - offsets[i] - CHECKSUM_BYTES;
             int blockBytes = layout.blockBytes(first + i);
             if (stored.getInt(start - CHECKSUM_BYTES)
-                    != layout.blockChecksum(first + i, stored.array(), start, length)) {
+                    != layout.blockChecksum(first + i, stored.array(), stored.arrayOffset() + start, length)) {
                 throw corrupt("block " + (first + i) + " has a wrong checksum");
             } else if (length == blockBytes) {
-                System.arraycopy(stored.array(), start, bytes, i * BLOCK_BYTES, length);
+                stored.get(start, bytes, i * BLOCK_BYTES, length);
             } else if (!decoder.decode(
                     stored.slice(start, length), ByteBuffer.wrap(bytes, i * BLOCK_BYTES, blockBytes))) {
                 throw corrupt("block " + (first + i) + " cannot be decompressed");
