@@ -7,6 +7,7 @@ import io.gramme.node.replication.coordinator.WriteResult;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 
 /** Scenarios in which a node stalls too briefly for any failure detector, while writes of an LWW key are hedged. */
 final class StallScenarios {
@@ -56,8 +57,7 @@ final class StallScenarios {
                 fixture.put(fixture.fallback(0), "second").w(1).send();
         fixture.cluster().run(Duration.ofMillis(50));
         fixture.machine(fixture.owner(0)).resume();
-        fixture.eventually("the write ends", Duration.ofSeconds(5), write::isDone);
-        fixture.check(write.result() instanceof WriteResult.Written, "the write failed: %s", write.result());
+        awaitSuccess(fixture, write);
     }
 
     /** A forwarded write may still start after its connection has failed, so the next attempt must wait. */
@@ -71,8 +71,13 @@ final class StallScenarios {
         fixture.machine(fixture.owner(0)).endProcess();
         fixture.cluster().run(Duration.ofMillis(17));
         fixture.check(!write.isDone(), "the write was repeated before its start time");
+        awaitSuccess(fixture, write);
+    }
+
+    private static void awaitSuccess(ScenarioFixture fixture, Call<WriteResult> write) {
         fixture.eventually("the write ends", Duration.ofSeconds(1), write::isDone);
-        fixture.check(write.result() instanceof WriteResult.Written, "the write failed: %s", write.result());
+        WriteResult result = Objects.requireNonNull(write.result());
+        fixture.check(result instanceof WriteResult.Written, "the write failed: %s", result);
     }
 
     private static void overwriteAndResume(ScenarioFixture fixture, int paused, int firstId) throws IOException {

@@ -152,8 +152,8 @@ public final class FullDisksMain {
         }
         log(
                 "%d MiB of values fill %d %% of %d MiB",
-                (long) keys * VALUE_BYTES >> 20, usedPercent(cluster.node(3)), VOLUME_MIB);
-        assertThat((long) keys * VALUE_BYTES >> 20).isGreaterThan(5L * VOLUME_MIB);
+                ((long) keys * VALUE_BYTES) >> 20, usedPercent(cluster.node(3)), VOLUME_MIB);
+        assertThat(((long) keys * VALUE_BYTES) >> 20).isGreaterThan(5L * VOLUME_MIB);
     }
 
     private void replace(RealNode member, RealNode replacement) {
