@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.membership;
 
+import io.gramme.gossip.LinkState;
 import io.gramme.gossip.Address;
 import io.gramme.gossip.MemberFlag;
 import io.gramme.gossip.MemberMetadata;
@@ -88,6 +89,14 @@ final class GossipConversions {
                         member.state() == MemberState.ALIVE && member.meta().has(flag))
                 .map(flagged -> flagged.meta().name())
                 .sorted()
+                .toList();
+    }
+
+    /** Returns the members that respond only over TCP. */
+    static List<NodeId> withoutDatagrams(List<MemberView> members) {
+        return members.stream()
+                .filter(member -> member.link() == LinkState.TCP_ONLY)
+                .map(Membership::idOf)
                 .toList();
     }
 }

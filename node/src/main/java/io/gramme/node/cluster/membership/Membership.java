@@ -303,6 +303,10 @@ public final class Membership {
                 .toList();
     }
 
+    public List<NodeId> membersWithoutDatagrams() {
+        return GossipConversions.withoutDatagrams(members());
+    }
+
     /** Returns the addresses that the live members advertise. */
     public Map<NodeId, Addresses> addresses() {
         return GossipConversions.addresses(members());

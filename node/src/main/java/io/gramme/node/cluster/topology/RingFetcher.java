@@ -1,6 +1,5 @@
 package io.gramme.node.cluster.topology;
 
-import io.gramme.gossip.LinkState;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.KnownRing;
@@ -119,10 +118,7 @@ final class RingFetcher {
 
     /** Members send no gossip to a node that they have removed, but still respond on its open connections. */
     private void pollMemberWithoutDatagrams() {
-        List<NodeId> silent = membership.members().stream()
-                .filter(member -> member.link() == LinkState.TCP_ONLY)
-                .map(Membership::idOf)
-                .toList();
+        List<NodeId> silent = membership.membersWithoutDatagrams();
         if (!silent.isEmpty() && fetchesInFlight.isEmpty()) {
             fetch(silent.get(randomness.nextInt(silent.size())), ringStore.epoch());
         }
