@@ -1,7 +1,7 @@
 package io.gramme.node.cluster.membership;
 
-import io.gramme.gossip.LinkState;
 import io.gramme.gossip.Address;
+import io.gramme.gossip.LinkState;
 import io.gramme.gossip.MemberFlag;
 import io.gramme.gossip.MemberMetadata;
 import io.gramme.gossip.MemberState;
