@@ -23,7 +23,11 @@ check("write", written.status_code, 204)
 read = values.get_with_http_info("files", "a/b café")
 check("the value read", bytes(read.data), value)
 check("its type", read.headers["Content-Type"], "application/octet-stream")
-check("the list", [entry.key for entry in values.list("files").keys], ["a/b café"])
+# A node that has just started can run out of time for a page, and return only a cursor.
+pages = [values.list("files")]
+while pages[-1].next:
+    pages.append(values.list("files", cursor=pages[-1].next))
+check("the list", [entry.key for page in pages for entry in page.keys], ["a/b café"])
 
 context = read.headers["Gramme-Context"]
 values.put("files", "a/b café", b"second", gramme_context=context, _content_type="text/plain")
