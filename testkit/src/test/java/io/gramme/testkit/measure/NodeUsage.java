@@ -3,6 +3,7 @@ package io.gramme.testkit.measure;
 import io.gramme.testkit.RealNode;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,9 @@ import java.util.regex.Pattern;
 
 /** Measures a node's resource use from outside its process, so that it works for any release. */
 public final class NodeUsage {
+    public static final String GC_LOG = "gc.log";
+    public static final String GC_LOG_OPTION = "-Xlog:gc:file=" + GC_LOG + "::filecount=0";
+
     private static final long MIB = 1 << 20;
     private static final Pattern GC_PAUSE = Pattern.compile("Pause .* (\\d+)M->(\\d+)M\\(");
 
@@ -36,13 +40,45 @@ public final class NodeUsage {
 
     /** Makes a node run a distribution and write the log that {@link #collectGarbage} reads. Call before its start. */
     public static RealNode prepare(RealNode node, Path distribution) {
-        return node.release(distribution).environment("JDK_JAVA_OPTIONS", "-Xlog:gc:file=gc.log::filecount=0");
+        return node.release(distribution).environment("JDK_JAVA_OPTIONS", GC_LOG_OPTION);
     }
 
     /** Forces a full garbage collection. */
     public static Heap collectGarbage(RealNode node) throws IOException, InterruptedException {
-        run(Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(), Long.toString(node.pid()), "GC.run");
-        return Heap.of(Files.readAllLines(node.log().resolveSibling("gc.log")));
+        return collectGarbage(node.pid(), node.log().resolveSibling(GC_LOG));
+    }
+
+    public static Heap collectGarbage(long pid, Path gcLog) throws IOException, InterruptedException {
+        run(Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(), Long.toString(pid), "GC.run");
+        return Heap.of(Files.readAllLines(gcLog));
+    }
+
+    /** Returns the resident anonymous memory outside a heap of up to 2 GiB, which HotSpot maps below 4 GiB. */
+    public static long nativeBytes(long pid) throws IOException {
+        long kibibytes = 0;
+        boolean isHeap = false;
+        for (String line : Files.readAllLines(Path.of("/proc/" + pid + "/smaps"))) {
+            if (line.matches("\\p{XDigit}+-.*")) {
+                isHeap = line.matches("\\p{XDigit}{8}-.*");
+            } else if (!isHeap && line.startsWith("Anonymous:")) {
+                kibibytes += Long.parseLong(line.replaceAll("\\D", ""));
+            }
+        }
+        return kibibytes * 1024;
+    }
+
+    public static boolean hasPackedSegment(RealNode node) {
+        File[] segments = node.dataDirectory().resolve("log").toFile().listFiles((log, name) -> name.endsWith(".seg"));
+        return segments != null && Arrays.stream(segments).anyMatch(NodeUsage::isPacked);
+    }
+
+    private static boolean isPacked(File segment) {
+        try (InputStream in = Files.newInputStream(segment.toPath())) {
+            return new String(in.readNBytes(4), StandardCharsets.US_ASCII).equals("GRMP");
+        } catch (IOException e) {
+            // Compaction may delete a segment at any time.
+            return false;
+        }
     }
 
     /** Runs a command and returns its output. Throws if the command fails. */
@@ -58,7 +94,7 @@ public final class NodeUsage {
     /** Returns the size of the data directory, including deleted files that the node still has open. */
     public static long diskBytes(RealNode node) {
         long bytes = sizeBytes(node.dataDirectory().toFile());
-        for (File descriptor : descriptors(node)) {
+        for (File descriptor : descriptors(node.pid())) {
             bytes += isDeleted(descriptor) ? descriptor.length() : 0;
         }
         return bytes;
@@ -81,14 +117,14 @@ public final class NodeUsage {
     }
 
     /** Returns the number of open files and sockets. */
-    public static int openFileCount(RealNode node) {
-        return descriptors(node).length;
+    public static int openFileCount(long pid) {
+        return descriptors(pid).length;
     }
 
-    private static File[] descriptors(RealNode node) {
-        File[] entries = new File("/proc/" + node.pid() + "/fd").listFiles();
+    private static File[] descriptors(long pid) {
+        File[] entries = new File("/proc/" + pid + "/fd").listFiles();
         if (entries == null) {
-            throw new IllegalStateException("cannot list the open files of " + node.name() + "; this needs Linux");
+            throw new IllegalStateException("cannot list the open files of process " + pid + "; this needs Linux");
         }
         return entries;
     }

@@ -5,32 +5,39 @@ import io.gramme.client.AsyncBucket;
 import io.gramme.client.Codec;
 import io.gramme.client.Context;
 import io.gramme.client.GrammeClient;
+import io.gramme.client.Match;
 import io.gramme.client.ReadOptions;
+import io.gramme.client.Sibling;
 import io.gramme.client.Siblings;
 import io.gramme.client.WriteOptions;
 import io.gramme.client.WriteResult;
+import io.gramme.testkit.load.BulkRunner;
 import io.gramme.testkit.load.Load;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
 /**
- * Overwrites and deletes a fixed set of keys, and keeps writing new keys with a TTL. Each overwrite or delete first
- * reads and checks its key, so that it cannot hide a lost write. Each key with a TTL is checked halfway through its
- * life.
+ * Overwrites and deletes the even keys of a fixed set, only reads the odd ones, and keeps writing new keys with a TTL.
+ * Each overwrite or delete first reads and checks its key, so that it cannot hide a lost write. Each key with a TTL is
+ * checked halfway through its life. Every write changes its key's terms in two indexes.
  */
 final class SoakWorkload implements Load.Workload {
     private static final int TTL_PERCENT = 25;
     private static final int DELETE_PERCENT = 15;
+    private static final int FIND_PERCENT = 1;
+    private static final int CONCURRENCY = 32;
+    private static final List<String> INDEXED_FIELDS = List.of("name", "tags");
 
-    private final AsyncBucket<String, byte[]> readBucket;
-    private final AsyncBucket<String, byte[]> writeBucket;
+    private final AsyncBucket<String, Value> readBucket;
+    private final AsyncBucket<String, Value> writeBucket;
     private final WriteTracker values;
     private final Duration ttl;
     private final List<KeyState> states;
@@ -40,18 +47,36 @@ final class SoakWorkload implements Load.Workload {
     private final LongAdder checkCount = new LongAdder();
     private int nextExpiringKey;
 
+    /** @param name identifies the write, and is also one of the tags */
+    record Value(int number, String name, List<String> tags, String padding) {}
+
     private record ExpiringKey(int key, long sentNanos) {}
 
     /** @param writer a client that does not retry, because a retry on another node can store a second version */
     SoakWorkload(GrammeClient reader, GrammeClient writer, WriteTracker values, Duration ttl) {
-        this.readBucket =
-                reader.bucket(values.bucket(), Codec.utf8(), Codec.bytes()).async();
-        this.writeBucket =
-                writer.bucket(values.bucket(), Codec.utf8(), Codec.bytes()).async();
+        this.readBucket = reader.bucket(values.bucket(), Codec.utf8(), Codec.json(Value.class))
+                .async();
+        this.writeBucket = writer.bucket(values.bucket(), Codec.utf8(), Codec.json(Value.class))
+                .async();
         this.values = values;
         this.ttl = ttl;
         this.states = Stream.generate(KeyState::new).limit(values.keyCount()).toList();
         this.nextExpiringKey = values.keyCount();
+    }
+
+    /** Creates the indexes, and writes each key of the fixed set. */
+    void prepare() {
+        INDEXED_FIELDS.forEach(
+                field -> readBucket.index(field).create("/" + field).join());
+        INDEXED_FIELDS.forEach(field ->
+                readBucket.index(field).awaitReady(Duration.ofMinutes(2)).join());
+        BulkRunner.fill(values.keyCount(), CONCURRENCY, key -> put(key, Context.none()));
+    }
+
+    private Value value(int key, int number) {
+        String name = key + "/" + number;
+        String padding = new String(values.value(key, number), StandardCharsets.US_ASCII);
+        return new Value(number, name, List.of(name, "group-" + number % 10), padding);
     }
 
     @Override
@@ -65,9 +90,15 @@ final class SoakWorkload implements Load.Workload {
             return putExpiring(nextExpiringKey++);
         }
         boolean delete = random.nextInt(100) < DELETE_PERCENT;
+        boolean find = random.nextInt(100) < FIND_PERCENT;
         return check(key, ReadOptions.defaults())
-                .thenCompose(
-                        found -> delete && !found.isEmpty() ? delete(key, found.context()) : put(key, found.context()))
+                .thenCompose(found -> {
+                    if (key % 2 == 1) {
+                        return find ? checkFind(key, found) : CompletableFuture.completedFuture(null);
+                    }
+                    return CompletableFuture.allOf(
+                            delete && !found.isEmpty() ? delete(key, found.context()) : put(key, found.context()));
+                })
                 .whenComplete((result, failure) -> values.onUnknownOutcome(key));
     }
 
@@ -75,7 +106,7 @@ final class SoakWorkload implements Load.Workload {
         KeyState state = states.get(key);
         int number = state.nextWriteNumber();
         return writeBucket
-                .put(WriteTracker.keyName(key), values.value(key, number), context)
+                .put(WriteTracker.keyName(key), value(key, number), context)
                 .whenComplete((result, failure) -> state.onPut(number, failure == null));
     }
 
@@ -90,7 +121,7 @@ final class SoakWorkload implements Load.Workload {
         return writeBucket
                 .put(
                         WriteTracker.keyName(key),
-                        values.value(key, 1),
+                        value(key, 1),
                         Context.none(),
                         WriteOptions.defaults().withTtl(ttl))
                 .thenRun(() -> uncheckedExpiring.add(expiring));
@@ -107,20 +138,29 @@ final class SoakWorkload implements Load.Workload {
         });
     }
 
-    private CompletableFuture<Siblings<byte[]>> check(int key, ReadOptions options) {
+    private CompletableFuture<Siblings<Value>> check(int key, ReadOptions options) {
         return readBucket.getAll(WriteTracker.keyName(key), options).thenApply(found -> {
             recordCheck(key, states.get(key).violation(writeNumbers(key, found)));
             return found;
         });
     }
 
+    /** Checks that an index returns exactly this key for its latest value. */
+    private CompletableFuture<Void> checkFind(int key, Siblings<Value> found) {
+        int number = writeNumbers(key, found).stream().max(Integer::compare).orElse(1);
+        List<String> expected = found.isEmpty() ? List.of() : List.of(WriteTracker.keyName(key));
+        List<String> rows = new CopyOnWriteArrayList<>();
+        return readBucket
+                .index(INDEXED_FIELDS.get(key / 2 % INDEXED_FIELDS.size()))
+                .forEach(Match.equalTo(value(key, number).name), row -> rows.add(row.key()))
+                .thenRun(() -> recordCheck(key, rows.equals(expected) ? "" : "a find returned " + rows));
+    }
+
     /** Returns the write number of each sibling, or -1 for a corrupt one. */
-    private List<Integer> writeNumbers(int key, Siblings<byte[]> found) {
+    private List<Integer> writeNumbers(int key, Siblings<Value> found) {
         return found.all().stream()
-                .map(sibling -> {
-                    int number = WriteTracker.parseWriteNumber(key, sibling.value());
-                    return Arrays.equals(sibling.value(), values.value(key, number)) ? number : -1;
-                })
+                .map(Sibling::value)
+                .map(stored -> stored.equals(value(key, stored.number)) ? stored.number : -1)
                 .toList();
     }
 
@@ -131,11 +171,12 @@ final class SoakWorkload implements Load.Workload {
         }
     }
 
-    /** Checks every key without a TTL on all three replicas. Call after the load has ended. */
+    /** Checks every key without a TTL on all three replicas and in an index. Call after the load has ended. */
     void checkAll() {
-        for (int key = 0; key < values.keyCount(); key++) {
-            check(key, ReadOptions.defaults().withR(3)).join();
-        }
+        BulkRunner.run(
+                values.keyCount(),
+                CONCURRENCY,
+                key -> check(key, ReadOptions.defaults().withR(3)).thenCompose(found -> checkFind(key, found)));
     }
 
     long checkCount() {
