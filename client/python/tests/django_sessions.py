@@ -89,6 +89,14 @@ class EngineTests(SessionTestsMixin, TestCase):
         self.assertEqual((response.status_code, dict(response.cookies)), (500, {}))
         self.assertEqual(SessionStore(key)["user"], "ann")
 
+    def test_logout_on_full_disks_deletes_the_session(self):
+        key = stored(user="ann")
+        with mock.patch.object(gramme.Bucket, "put", side_effect=gramme.UnavailableError("no space", "disk-full")):
+            self.assertRaises(gramme.UnavailableError, saving(loaded(key), a=1))
+            self.assertEqual(SessionStore(key).load(), {"user": "ann"})
+            self.assertRaises(gramme.UnavailableError, loaded(key).flush)
+        self.assertEqual(SessionStore(key).load(), {})
+
     def test_only_owners_can_report_that_a_session_is_absent(self):
         key, get = stored(user="ann"), gramme.Bucket.get
 

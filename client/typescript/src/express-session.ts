@@ -207,6 +207,10 @@ export class GrammeStore extends Store {
         await this.#bucket.put(key, version, {...condition, context, ttlMs: version.longestMs + TTL_MARGIN_MS});
         written = isAnnouncement ? undefined : next;
       } catch (error) {
+        if (expected(error).type === "disk-full" && next.isEnded && stored && !stored.isEnded) {
+          // Full disks accept deletes. The error stays, because a request in flight could undo this logout.
+          await this.#bucket.delete(key, {context}).catch(expected);
+        }
         if (!["too-many-siblings", "precondition-failed"].includes(expected(error).type)) {
           throw error;
         }

@@ -20,7 +20,10 @@ async function setUp(t, options) {
   const bucket = randomUUID();
   const cluster = {intercept() {}, puts: []};
   const send = async (url, init) => {
-    await cluster.intercept(init);
+    const response = await cluster.intercept(init);
+    if (response instanceof Response) {
+      return response;
+    }
     if (init.method === "PUT") {
       cluster.puts.push({...JSON.parse(Buffer.from(init.body)), ttlMs: parseInt(new URL(url).searchParams.get("ttl"))});
     }
@@ -76,6 +79,17 @@ test("an outage is an error, and the session survives it", async (t) => {
   assert.deepEqual(await visit(logOut), [500, "transport"]);
   cluster.intercept = () => {};
   assert.deepEqual(await visit(), [200, {user: "ann"}]);
+});
+
+test("a logout on full disks deletes the session", async (t) => {
+  const {visit, cluster} = await setUp(t);
+  const headers = {"Content-Type": "application/problem+json", "Gramme-Api": "1", "Gramme-Request-Id": "1"};
+  const problem = JSON.stringify({type: "x/disk-full", status: 507, outcome: "none"});
+  cluster.intercept = ({method}) => method === "PUT" && new Response(problem, {status: 507, headers});
+  assert.deepEqual(await visit((session) => call(Object.assign(session, {a: 1}), "save")), [500, "disk-full"]);
+  assert.deepEqual(await visit(), [200, {user: "ann"}]);
+  assert.deepEqual(await visit(logOut), [500, "disk-full"]);
+  assert.deepEqual(await visit(), [200, {}]);
 });
 
 for (const pause of ["slow", "held"]) {

@@ -98,6 +98,12 @@ class _Key:
             self._bucket.put(self._name, record, context=read.context, ttl=ttl, if_match=if_match)
         except (ConflictError, PreconditionFailedError):
             return False
+        except UnavailableError as error:
+            if error.type == "disk-full" and record.ended and read.value and not read.value.ended:
+                # Full disks accept deletes. The error stays, because a request in flight could undo this logout.
+                with suppress(GrammeError):
+                    self._bucket.delete(self._name, context=read.context)
+            raise
         return True
 
     def confirm(self, written: Record) -> Record:

@@ -5,6 +5,7 @@ import io.gramme.client.ConflictException;
 import io.gramme.client.Context;
 import io.gramme.client.InvalidRequestException;
 import io.gramme.client.Siblings;
+import io.gramme.client.UnavailableException;
 import io.gramme.client.WriteOptions;
 import java.time.Duration;
 import java.util.Comparator;
@@ -41,6 +42,21 @@ interface SessionStore {
                     return Optional.empty();
                 } catch (InvalidRequestException e) {
                     throw e.failure().status() == 413 ? tooLarge(name, session, e) : e;
+                } catch (UnavailableException e) {
+                    // Full disks accept deletes. The error stays, because a request in flight could undo this logout.
+                    if (session.over() && e.failure().status() == 507) {
+                        deleteUnlessEnded(key);
+                    }
+                    throw e;
+                }
+            }
+
+            private void deleteUnlessEnded(String key) {
+                Siblings<StoredSession> stored = read(key);
+                if (!stored.isEmpty()
+                        && stored.all().stream()
+                                .noneMatch(version -> version.value().over())) {
+                    bucket.delete(key, stored.context());
                 }
             }
         };
