@@ -13,12 +13,10 @@ import io.gramme.cli.output.Json;
 import io.gramme.cli.output.ProgressBar;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -90,6 +88,7 @@ public final class ExportCommand implements Callable<Integer> {
     /** Only an export to a file has a checkpoint, unless it writes bare records. */
     private @Nullable ResumeCheckpoint checkpoint;
 
+    private @Nullable Path partialFile;
     private long keys;
     private long items;
     private long strongKeys;
@@ -121,12 +120,18 @@ public final class ExportCommand implements Callable<Integer> {
         }
         boolean compress = name.endsWith(".gz");
         checkpoint = isResumable ? checkpointFor(file, compress) : null;
+        return exportTo(ExportFile.of(file), compress);
+    }
+
+    private int exportTo(ExportFile output, boolean compress) throws IOException {
+        partialFile = output.partial();
         Properties saved = checkpoint == null ? new Properties() : checkpoint.load();
-        if (!Files.exists(file)
-                || !ResumeCheckpoint.tailHash(file, countIn(saved, "bytes")).equals(saved.getProperty("end"))) {
+        if (!Files.exists(partialFile)
+                || !ResumeCheckpoint.tailHash(partialFile, countIn(saved, "bytes"))
+                        .equals(saved.getProperty("end"))) {
             saved.clear();
         }
-        if (saved.isEmpty() && Files.exists(file) && !cli.yes) {
+        if (Files.exists(output.target()) && !cli.yes) {
             throw new CommandFailure(ExitCodes.ERROR, file + " already exists", "use -y to overwrite it");
         }
         inspectBucket();
@@ -136,13 +141,15 @@ public final class ExportCommand implements Callable<Integer> {
                             + " items");
             saved.clear();
         }
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-            channel.truncate(countIn(saved, "bytes"));
-        }
-        try (OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
+        try (OutputStream out = output.openAt(countIn(saved, "bytes"))) {
             OutputStream encoded = compress ? new GzipMembers(out) : out;
             export(encoded, saved);
             encoded.flush();
+        }
+        if (!fullCoverage && output.hasPrevious()) {
+            cli.console().warn(file + " is unchanged; the incomplete export is in " + output.partial());
+        } else {
+            output.complete();
         }
         if (checkpoint != null) {
             checkpoint.delete();
@@ -194,10 +201,10 @@ public final class ExportCommand implements Callable<Integer> {
 
     /** Saves the valid length of the file, and the cursor to continue from. */
     private void saveCheckpoint(Pager.Scope scope, @Nullable String cursor) throws IOException {
-        if (checkpoint == null || file == null || cursor == null) {
+        if (checkpoint == null || partialFile == null || cursor == null) {
             return;
         }
-        long length = Files.size(file);
+        long length = Files.size(partialFile);
         Properties properties = new Properties();
         properties.setProperty(cursorProperty(scope), cursor);
         properties.setProperty("keys", Long.toString(keys));
@@ -206,7 +213,7 @@ public final class ExportCommand implements Callable<Integer> {
         properties.setProperty("withItems", Boolean.toString(withItems));
         properties.setProperty("full", Boolean.toString(fullCoverage));
         properties.setProperty("bytes", Long.toString(length));
-        properties.setProperty("end", ResumeCheckpoint.tailHash(file, length));
+        properties.setProperty("end", ResumeCheckpoint.tailHash(partialFile, length));
         checkpoint.save(properties);
     }
 

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests exports of bare records and compressed exports. In the samples, ` stands for ". */
 class RecordExportIT {
@@ -174,6 +177,29 @@ class RecordExportIT {
         givenKeys();
         export(dir.resolve("empty.gz").toString());
         assertThat(gunzip(dir.resolve("empty.gz"))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"out.csv", "out.ndjson"})
+    void replacesThePreviousFileOnlyWithACompleteExport(String name) throws IOException {
+        Path file = Files.writeString(dir.resolve("previous"), "old");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+        String link = Files.createSymbolicLink(dir.resolve(name), file).toString();
+
+        node.on(LIST, 400, Map.of(), "{}");
+        assertThat(export(link, "-y").code()).isNotZero();
+        assertThat(file).hasContent("old");
+
+        node.on(LIST, 200, Map.of("Gramme-Coverage", "partial"), expand("{`keys`:[]}"));
+        assertThat(export(link, "-y").err()).contains("is unchanged");
+        assertThat(file).hasContent("old");
+
+        givenKeys(entry("a", "4711"));
+        assertThat(export(link, "-y").code()).isZero();
+        assertThat(file).content().contains("4711");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .isEqualTo("rw-------");
+        assertThat(dir.resolve("previous.partial")).doesNotExist();
     }
 
     @Test

@@ -12,6 +12,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -256,7 +257,9 @@ class TransferIT {
         node.enqueue("GET /v1/kv/b", 503, Map.of("Retry-After", "0"), "{\"type\":\"x/overloaded\"}");
         Path file = dir.resolve("out.ndjson");
         assertThat(run("export", "b", file.toString())).isEqualTo(ExitCodes.UNAVAILABLE);
-        Files.writeString(file, Files.readString(file) + "{\"half a li");
+        assertThat(file).doesNotExist();
+        Path partial = dir.resolve("out.ndjson.partial");
+        Files.writeString(partial, Files.readString(partial) + "{\"half a li");
         node.on("GET /v1/kv/b", 200, Map.of(), page.formatted("z", "2", "null"));
         assertThat(run("export", "b", file.toString())).isZero();
         assertThat(Files.readAllLines(file))
@@ -269,7 +272,7 @@ class TransferIT {
                 .extracting(FakeNode.Request::line)
                 .asString()
                 .contains("cursor=C1");
-        assertThat(dir.resolve("out.ndjson.progress")).doesNotExist();
+        assertThat(partial).doesNotExist();
         assertThat(run("export", "b", file.toString())).isEqualTo(ExitCodes.ERROR);
         assertThat(stderr()).contains("exists");
     }
@@ -293,6 +296,10 @@ class TransferIT {
         assertThat(run("export", "b", file.toString())).isEqualTo(ExitCodes.ERROR);
         assertThat(stderr()).contains("exists");
         assertThat(file).hasContent(other);
+
+        Files.move(file, dir.resolve("out.ndjson.partial"), StandardCopyOption.REPLACE_EXISTING);
+        assertThat(run("export", "b", file.toString())).isZero();
+        assertThat(file).isEmptyFile();
     }
 
     @Test
