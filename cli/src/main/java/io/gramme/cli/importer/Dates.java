@@ -41,12 +41,19 @@ record Dates(List<DateTimeFormatter> formats) {
     /** Rejects a pattern that would lose part of a date, such as one with mm for the month or with hh but no a. */
     static Dates of(String pattern) {
         String letters = pattern.replaceAll("'[^']*'", "");
+        if (letters.matches(".*[zvV].*")) {
+            throw CommandFailure.usage(
+                    InputErrors.quote(pattern) + " has the name of a time zone, which is not supported",
+                    "write XXX for an offset such as +01:00, or put a fixed name in single quotes, as in H:mm 'UTC'");
+        }
         try {
             DateTimeFormatter format =
                     build(new DateTimeFormatterBuilder().parseCaseInsensitive().appendPattern(pattern));
             Dates dates = new Dates(List.of(format));
             String start = letters.matches(".*[HhmsS].*") ? "\"2031-12-24T18" : "\"2031-12-24\"";
             if (letters.matches("[yuMdEHhmsSaXxZ\\P{Alpha}]+")
+                    // A single y would read 24 as the year 0024.
+                    && !letters.matches("[^yu]*[yu][^yu]*")
                     && String.valueOf(dates.toJson(format.format(SAMPLE))).startsWith(start)) {
                 return dates;
             }

@@ -134,10 +134,12 @@ final class ImportRequests {
         }
         if (UNFIT_VALUE_STATUSES.contains(response.status())
                 || response.problemType().equals("too-many-siblings")) {
-            String remedy = response.problemType().equals("too-large-to-index")
+            boolean overflowsIndex = response.problemType().equals("too-large-to-index");
+            String remedy = overflowsIndex
                     ? "shrink the value or its indexed arrays, or drop the index"
                     : "correct the line or raise the bucket's maxValueBytes";
-            throw new RejectedRecord(refusal.exitCode(), message, remedy + ", and run the same command again");
+            throw new RejectedRecord(
+                    refusal.exitCode(), message, remedy + ", and run the same command again", overflowsIndex);
         }
         throw refusal;
     }

@@ -333,7 +333,7 @@ final class ImportWrites {
         try {
             response = write.result().get();
         } catch (RejectedRecord rejection) {
-            if (!valueWithId.isMerged()) {
+            if (!valueWithId.isMerged() || rejection.overflowsIndex) {
                 throw rejection;
             }
             try {

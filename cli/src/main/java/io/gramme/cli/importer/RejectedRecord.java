@@ -12,7 +12,15 @@ final class RejectedRecord extends CommandFailure {
     @Serial
     private static final long serialVersionUID = 1;
 
+    /** An oversize put would store such a record, but disable the index. */
+    final boolean overflowsIndex;
+
     RejectedRecord(int exitCode, String message, @Nullable String nextStep) {
+        this(exitCode, message, nextStep, false);
+    }
+
+    RejectedRecord(int exitCode, String message, @Nullable String nextStep, boolean overflowsIndex) {
         super(exitCode, message, nextStep);
+        this.overflowsIndex = overflowsIndex;
     }
 }

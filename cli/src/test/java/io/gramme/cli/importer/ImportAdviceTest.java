@@ -172,6 +172,8 @@ class ImportAdviceTest {
             id¶1 | --row-numbers --key-field id | 2 | pass only one of them
             id¶1 | --null m=NA | 1 | the header has no column `m`
             id¶1 | --type id=date:dd/mm/yyyy | 2 | is not a date format
+            id¶1 | --type id=date:d/M/y | 2 | is not a date format
+            id¶1 | --type 'id=date:d/M/yyyy H:mm z' | 2 | has the name of a time zone
             id¶1 | --type id=date:YYYY-MM-DD | 2 | is not a date format
             id¶1 | --type 'id=date:d/M/yyyy hh:mm' | 2 | is not a date format
             id,n¶a,2.5¶a,10.5 | --sort-field n | 0 | 2.5 and 10.5 are ordered as text

@@ -350,6 +350,17 @@ class ImportOutcomesIT {
     }
 
     @Test
+    void doesNotForceADocumentIntoAnIndexThatItWouldOverflow() throws IOException {
+        setSiblings("merge");
+        refuse("k", 413, "too-large-to-index");
+        node.enqueue("PUT /v1/kv/b/k", 204, Map.of(), "");
+        Result result = importText(json("{'key':'k','document':true,'value':1}"));
+        assertThat(puts()).hasSize(1);
+        assertThat(result.err()).contains("line 1: too-large-to-index");
+        assertThat(result.code()).isNotZero();
+    }
+
+    @Test
     void repeatsARejectedExportedDocumentAsAnOversizePut() throws IOException {
         setSiblings("merge");
         refuse("k", 400, "invalid-patch");
