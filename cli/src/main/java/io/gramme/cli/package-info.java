@@ -6,7 +6,7 @@
  * CommandFailure}; {@code ExitCodes} defines the exit codes. Commands run on the main thread, and classes that use
  * other threads document it.
  *
- * <p>Commands that send a single request use {@code NodeHttp}; commands that send many use the SDK (docs/adr/0018).
+ * <p>Most commands use {@code NodeHttp}; patches and the commands that docs/adr/0018 lists use the SDK.
  * {@code LocalCluster} runs nodes as separate processes. The CLI does not depend on the node's code.
  */
 @NullMarked

@@ -201,7 +201,7 @@ public record CliResponse(URI baseUri, int status, Map<String, String> headers, 
             case "context-required" ->
                 "read the key first and pass --context, or use --force to delete all versions that a read returns";
             case "not-enough-replicas", "quorum-failed", "quorum-timeout", "primaries-unavailable" ->
-                "gramme cluster status; a smaller --r or --w requires fewer replicas";
+                "gramme cluster status; if the command has --r or --w, a smaller value requires fewer replicas";
             case NO_MAJORITY -> "gramme cluster status";
             case "no-plan" ->
                 "gramme plan join NODE, leave NODE, replace OLD NEW, weight NODE WEIGHT or zone NODE ZONE";

@@ -287,6 +287,7 @@ public final class InitCommand implements Callable<Integer> {
         return new CommandFailure(
                 ExitCodes.NOT_FOUND,
                 "no cluster was initialized in " + install.directory,
-                "run this on the machine where gramme init was run, or create a cluster: gramme init HOST HOST HOST");
+                "run this on the machine where gramme init was run; if that is lost, copy its saved ca.key and"
+                        + " machines.properties into this directory of another member; to create a cluster: gramme init HOST HOST HOST");
     }
 }

@@ -141,7 +141,8 @@ final class NodeInstaller {
         }
         String region = node.setting("node", "region").toLowerCase(Locale.ROOT);
         return region.isEmpty() || starter.ringHasRegion(region)
-                ? "gramme plan join " + node.name() + " assigns partitions to it"
+                ? "gramme plan join " + node.name()
+                        + " assigns partitions to it; to replace a dead member, use gramme plan replace instead"
                 : "once all nodes of the new region run, gramme plan region add " + region + " adds it to the ring";
     }
 
