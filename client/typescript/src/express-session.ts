@@ -207,7 +207,7 @@ export class GrammeStore extends Store {
         await this.#bucket.put(key, version, {...condition, context, ttlMs: version.longestMs + TTL_MARGIN_MS});
         written = isAnnouncement ? undefined : next;
       } catch (error) {
-        if (expected(error).type === "disk-full" && next.isEnded && stored && !stored.isEnded) {
+        if (isLogoutOnFullDisks(error, stored, next)) {
           // Full disks accept deletes. The error stays, because a request in flight could undo this logout.
           await this.#bucket.delete(key, {context}).catch(expected);
         }
@@ -260,4 +260,8 @@ function respond<R>(result: Promise<R>, callback: ((error: unknown, result?: R) 
     (value) => process.nextTick(() => callback?.(null, value)),
     (error: unknown) => process.nextTick(() => callback?.(error)),
   );
+}
+
+function isLogoutOnFullDisks(error: unknown, stored: StoredSession | undefined, next: StoredSession): boolean {
+  return expected(error).type === "disk-full" && next.isEnded && stored?.isEnded === false;
 }
