@@ -11,6 +11,7 @@ import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.ProgressBar;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -120,7 +121,11 @@ public final class ExportCommand implements Callable<Integer> {
         }
         boolean compress = name.endsWith(".gz");
         checkpoint = isResumable ? checkpointFor(file, compress) : null;
-        return exportTo(ExportFile.of(file), compress);
+        ExportFile output = ExportFile.of(file);
+        Closeable lock = output.lock();
+        try (lock) {
+            return exportTo(output, compress);
+        }
     }
 
     private int exportTo(ExportFile output, boolean compress) throws IOException {

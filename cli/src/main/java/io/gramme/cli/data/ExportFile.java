@@ -1,8 +1,12 @@
 package io.gramme.cli.data;
 
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -29,6 +33,38 @@ record ExportFile(Path target, Path partial) {
                 && Files.isWritable(file)
                 && Files.isWritable(directory)
                 && Files.getFileStore(file).equals(Files.getFileStore(directory));
+    }
+
+    /**
+     * Excludes other exports to this file until the result is closed. The lock has a file of its own, because closing
+     * any descriptor of a file releases its lock.
+     */
+    Closeable lock() throws IOException {
+        if (partial.equals(target)) {
+            return () -> {};
+        }
+        Path file = Path.of(partial + ".lock");
+        FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        if (isLockedByAnother(channel) || !Files.exists(file)) {
+            channel.close();
+            throw new CommandFailure(
+                    ExitCodes.ERROR, "another export is writing " + target, "wait for it, or choose another file");
+        }
+        return () -> {
+            try (channel) {
+                Files.deleteIfExists(file);
+            }
+        };
+    }
+
+    private static boolean isLockedByAnother(FileChannel channel) {
+        try {
+            return channel.tryLock() == null;
+        } catch (OverlappingFileLockException heldByThisProcess) {
+            return true;
+        } catch (IOException noLocksOnThisFileSystem) {
+            return false;
+        }
     }
 
     boolean hasPrevious() {

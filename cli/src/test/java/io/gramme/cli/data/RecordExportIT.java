@@ -7,6 +7,7 @@ import io.gramme.cli.FakeNode;
 import io.gramme.cli.InProcessCli;
 import io.gramme.cli.InProcessCli.Result;
 import io.gramme.cli.command.ExitCodes;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -200,6 +201,19 @@ class RecordExportIT {
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");
         assertThat(dir.resolve("previous.partial")).doesNotExist();
+    }
+
+    @Test
+    void refusesASecondExportToTheSameFile() throws IOException {
+        Path file = dir.resolve("out.ndjson");
+        givenKeys(entry("a", "1"));
+        Closeable firstExport = ExportFile.of(file).lock();
+        try (firstExport) {
+            assertThat(export(file.toString()).err()).contains("another export is writing");
+            assertThat(file).doesNotExist();
+        }
+        assertThat(export(file.toString()).code()).isZero();
+        assertThat(dir).isDirectoryNotContaining("glob:**.partial*");
     }
 
     @Test
