@@ -2,6 +2,7 @@ package io.gramme.cli;
 
 import static io.gramme.cli.WrittenBackup.value;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.InProcessCli.Result;
@@ -114,6 +115,20 @@ class RestoreIndexesIT {
         assertThat(succeed(inPlace + " -y").err()).contains("index c of people keeps the fields [\"/town\"]");
         assertThat(indexesOf("people")).containsExactly("a/age", "c/town", "new/n");
         assertThat(indexesOf("unselected")).isEmpty();
+    }
+
+    @Test
+    void restoresTheDocumentsAndIndexOfAReleasedBackup(@TempDir Path released) throws IOException {
+        ReleasedBackup.unpack("0.6.0", released);
+        succeed("backup restore orders --latest --into released -y --from %1$s/store --key-file %1$s/backup.key"
+                .formatted(released));
+
+        assertThat(succeed("get released/1").out()).contains("{\"lines\":[{\"item\":\"Pear\"}],\"views\":2}");
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(succeed("find released by-item PEAR --count")
+                                .out()
+                                .strip())
+                        .isEqualTo("1"));
     }
 
     @Test

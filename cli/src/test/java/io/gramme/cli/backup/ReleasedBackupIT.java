@@ -6,33 +6,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gramme.backup.format.Commit;
 import io.gramme.backup.format.Repository;
 import io.gramme.backup.store.DirectoryStore;
+import io.gramme.cli.ReleasedBackup;
 import io.gramme.cli.command.ExitCodes;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A backup that the agent of release 0.5.0 made of a real node, across a rotation of the key. Never regenerate it. */
 @Timeout(120)
 class ReleasedBackupIT {
     @TempDir
     Path dir;
-
-    private void unpack() throws IOException {
-        try (ZipInputStream zip = new ZipInputStream(getClass().getResourceAsStream("/backup-0.5.0.zip"))) {
-            for (ZipEntry file = zip.getNextEntry(); file != null; file = zip.getNextEntry()) {
-                if (file.isDirectory()) {
-                    Files.createDirectories(dir.resolve(file.getName()));
-                } else {
-                    Files.copy(zip, dir.resolve(file.getName()));
-                }
-            }
-        }
-    }
 
     /** Makes the fake node the original one, five seconds after a commit. */
     private static void continueAfter(Commit last, FakeCluster cluster, Path location) {
@@ -54,9 +39,10 @@ class ReleasedBackupIT {
                 """.formatted(state, last.at() + 5_000));
     }
 
-    @Test
-    void restoresAndContinuesInItsGenerationAndUnderItsName() throws Exception {
-        unpack();
+    @ParameterizedTest
+    @ValueSource(strings = {"0.5.0", "0.6.0"})
+    void restoresAndContinuesInItsGenerationAndUnderItsName(String release) throws Exception {
+        ReleasedBackup.unpack(release, dir);
         try (BackupOperator operator = new BackupOperator(dir)) {
             Repository repository =
                     Repository.open(new DirectoryStore(operator.store), KeyFile.read(operator.key), Runnable::run);

@@ -6,6 +6,9 @@ import io.gramme.client.Bucket;
 import io.gramme.client.Codec;
 import io.gramme.client.Context;
 import io.gramme.client.GrammeClient;
+import io.gramme.client.Index;
+import io.gramme.client.Match;
+import io.gramme.client.Row;
 import io.gramme.client.Sibling;
 import io.gramme.client.WriteOptions;
 import io.gramme.client.transport.RawAnswer;
@@ -13,16 +16,17 @@ import io.gramme.client.transport.RawRequest;
 import io.gramme.testkit.Await;
 import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.RealNode;
+import io.gramme.testkit.measure.NodeUsage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -37,6 +41,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ReleasedDataIT {
     private static final Path RELEASED = Path.of("../build/released");
     private static final int KEYS = 50;
+    private static final int ORDERS = 2_000;
     private static final String SETTINGS = "{\"siblings\":\"lww\",\"latency\":\"37ms\"}";
     private static final List<String> RELEASES_WITHOUT_LATENCY = List.of("0.1.0", "0.2.0");
     private static final List<String> RELEASES_WITH_ONLY_PLAIN_KEYS = List.of("0.1.0", "0.2.0", "0.3.0", "0.4.0");
@@ -45,8 +50,13 @@ class ReleasedDataIT {
         return Files.readAllLines(RELEASED.resolve("releases.txt")).stream().map(line -> line.split(" ")[0]);
     }
 
+    /** Includes the current version, whose data and programs are recorded before its release. */
+    static Stream<String> versions() throws IOException {
+        return Stream.concat(releases(), Stream.of("0.6.0")).distinct();
+    }
+
     @ParameterizedTest
-    @MethodSource("releases")
+    @MethodSource("versions")
     void opensTheDataDirectoryOfARelease(String version) throws IOException {
         Path zip = RELEASED.resolve("data-" + version + ".zip");
         String home = System.getProperty("golden." + version);
@@ -56,16 +66,11 @@ class ReleasedDataIT {
         try (RealCluster cluster = createCluster()) {
             RealNode node = cluster.node(1);
             unpack(zip, node.dataDirectory());
+            assertThat(NodeUsage.hasPackedSegment(node)).isEqualTo(hasLevel6(version));
             node.start();
             cluster.awaitReady();
             verifyPlainKeys(cluster);
-            Operator operator = new Operator(cluster);
-            operator.raiseFeatureLevel(node);
-            // The store learns of the new level shortly after the response.
-            Await.until("the log is not packed", Duration.ofMinutes(1), () -> {
-                operator.compact(node);
-                return findPackedSegment(node);
-            });
+            packLog(cluster);
             verifyPlainKeys(cluster);
             RawAnswer settings = cluster.exchange(node, RawRequest.of("GET", "/v1/buckets/last", Map.of()));
             String document = new String(settings.body(), StandardCharsets.UTF_8);
@@ -75,6 +80,9 @@ class ReleasedDataIT {
             }
             if (!RELEASES_WITH_ONLY_PLAIN_KEYS.contains(version)) {
                 new EveryKindOfKey(cluster).verify();
+            }
+            if (hasLevel6(version)) {
+                verifyOrders(cluster.client());
             }
         }
     }
@@ -89,20 +97,46 @@ class ReleasedDataIT {
         assertThat(bucket.get("expires").orElseThrow().expires()).isNotNull();
     }
 
-    /** Returns an empty string if a segment is packed. */
-    private static String findPackedSegment(RealNode node) {
-        try (DirectoryStream<Path> segments =
-                Files.newDirectoryStream(node.dataDirectory().resolve("log"), "*.seg")) {
-            for (Path segment : segments) {
-                if (Files.readString(segment, StandardCharsets.ISO_8859_1).startsWith("GRMP")) {
-                    return "";
-                }
+    private static void packLog(RealCluster cluster) {
+        RealNode node = cluster.node(1);
+        Operator operator = new Operator(cluster);
+        operator.raiseFeatureLevel(node);
+        // The store learns of the new level shortly after the response.
+        Await.until("the log is not packed", Duration.ofMinutes(1), () -> {
+            String result = operator.compact(node);
+            return NodeUsage.hasPackedSegment(node) ? "" : result;
+        });
+    }
+
+    private static boolean hasLevel6(String version) {
+        return !RELEASES_WITH_ONLY_PLAIN_KEYS.contains(version) && !version.equals("0.5.0");
+    }
+
+    /** Writes enough for a dictionary, and leaves the last order in the unpacked tail of the log. */
+    private static void writeOrders(RealCluster cluster) {
+        Bucket<String, String> orders = cluster.client().bucket("orders", Codec.utf8(), Codec.utf8());
+        orders.index("by-item").createIgnoringCase("/lines/item");
+        orders.index("by-item").awaitReady(Duration.ofMinutes(1));
+        for (int i = 0; i < ORDERS; i++) {
+            if (i == ORDERS - 1) {
+                packLog(cluster);
             }
-            return "none is packed";
-        } catch (IOException e) {
-            // Compaction may delete a segment at any time.
-            return e.toString();
+            orders.put("o" + i, order(i), Context.none());
         }
+    }
+
+    private static void verifyOrders(GrammeClient client) {
+        Index<String, String> byItem =
+                client.bucket("orders", Codec.utf8(), Codec.utf8()).index("by-item");
+        byItem.awaitReady(Duration.ofMinutes(1));
+        assertThat(byItem.stream(Match.equalTo("PEAR")).map(Row::value))
+                .containsExactlyInAnyOrderElementsOf(IntStream.range(0, ORDERS)
+                        .mapToObj(ReleasedDataIT::order)
+                        .toList());
+    }
+
+    private static String order(int number) {
+        return "{\"lines\":[{\"item\":\"Pear\"}],\"note\":\"" + ("order " + number + ";").repeat(100) + "\"}";
     }
 
     private static RealCluster createCluster() {
@@ -142,6 +176,9 @@ class ReleasedDataIT {
             assertThat(cluster.exchange(node, settings).status()).isBetween(200, 204);
             if (!RELEASES_WITH_ONLY_PLAIN_KEYS.contains(version)) {
                 new EveryKindOfKey(cluster).write();
+            }
+            if (hasLevel6(version)) {
+                writeOrders(cluster);
             }
             node.kill();
             pack(node.dataDirectory(), zip);

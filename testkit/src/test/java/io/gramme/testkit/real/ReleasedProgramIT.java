@@ -14,6 +14,7 @@ import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -23,12 +24,10 @@ import org.junit.jupiter.api.Test;
 @WithGramme
 class ReleasedProgramIT {
     private static final Path RELEASED = Path.of("../build/released");
-    private static final List<String> PROGRAMS =
-            List.of("program-0.1.0/", "program-0.2.0/", "program-0.3.0/", "program-0.4.0/", "program-0.5.0/");
 
     @Test
     void runsUnchanged(RealCluster cluster) throws Exception {
-        for (String program : PROGRAMS) {
+        for (String program : programs(ReleasedDataIT.versions())) {
             try (URLClassLoader loader = new URLClassLoader(new URL[] {url(program)})) {
                 run(loader, cluster);
             }
@@ -37,13 +36,17 @@ class ReleasedProgramIT {
 
     @Test
     void runsWithTheReleasedSdk(RealCluster cluster) throws Exception {
-        for (String program : PROGRAMS) {
+        for (String program : programs(ReleasedDataIT.releases())) {
             try (ReleasedSdk loader = new ReleasedSdk(Set.of("Program"), url(program), url("sdk.jar"))) {
                 assertThat(loader.usesStreams()).as("before it runs").isFalse();
                 run(loader, cluster);
                 assertThat(loader.usesStreams()).isTrue();
             }
         }
+    }
+
+    private static List<String> programs(Stream<String> versions) {
+        return versions.map(release -> "program-" + release + "/").toList();
     }
 
     private static URL url(String file) throws IOException {
