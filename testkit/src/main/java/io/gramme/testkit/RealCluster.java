@@ -228,6 +228,7 @@ public final class RealCluster implements AutoCloseable {
     public void killAll() {
         sendKillToAll();
         nodes.forEach(RealNode::kill);
+        extraNodes.forEach(RealNode::kill);
     }
 
     private void sendKillToAll() {
