@@ -36,6 +36,9 @@ record Dates(List<DateTimeFormatter> formats) {
     static final Pattern YEAR_LAST =
             Pattern.compile("(\\d\\d?|\\p{L}{3,9})([-./ ])(\\d\\d?|\\p{L}{3,9}),?\\2(\\d\\d|\\d{4})\\b.*");
 
+    /** A y or u outside quotes, which would read 24 as the year 0024 unless it is made to require four digits. */
+    private static final Pattern SINGLE_YEAR_LETTER = Pattern.compile("(?<![yu])[yu](?![yu])(?=([^']*'[^']*')*[^']*$)");
+
     private static final ZonedDateTime SAMPLE = ZonedDateTime.parse("2031-12-24T18:45:30Z");
 
     /** Rejects a pattern that would lose part of a date, such as one with mm for the month or with hh but no a. */
@@ -47,13 +50,12 @@ record Dates(List<DateTimeFormatter> formats) {
                     "write XXX for an offset such as +01:00, or put a fixed name in single quotes, as in H:mm 'UTC'");
         }
         try {
-            DateTimeFormatter format =
-                    build(new DateTimeFormatterBuilder().parseCaseInsensitive().appendPattern(pattern));
+            DateTimeFormatter format = build(new DateTimeFormatterBuilder()
+                    .parseCaseInsensitive()
+                    .appendPattern(SINGLE_YEAR_LETTER.matcher(pattern).replaceAll("$0$0$0$0")));
             Dates dates = new Dates(List.of(format));
             String start = letters.matches(".*[HhmsS].*") ? "\"2031-12-24T18" : "\"2031-12-24\"";
             if (letters.matches("[yuMdEHhmsSaXxZ\\P{Alpha}]+")
-                    // A single y would read 24 as the year 0024.
-                    && !letters.matches("[^yu]*[yu][^yu]*")
                     && String.valueOf(dates.toJson(format.format(SAMPLE))).startsWith(start)) {
                 return dates;
             }

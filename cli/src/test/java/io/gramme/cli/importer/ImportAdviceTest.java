@@ -172,7 +172,6 @@ class ImportAdviceTest {
             id¶1 | --row-numbers --key-field id | 2 | pass only one of them
             id¶1 | --null m=NA | 1 | the header has no column `m`
             id¶1 | --type id=date:dd/mm/yyyy | 2 | is not a date format
-            id¶1 | --type id=date:d/M/y | 2 | is not a date format
             id¶1 | --type 'id=date:d/M/yyyy H:mm z' | 2 | has the name of a time zone
             id¶1 | --type id=date:YYYY-MM-DD | 2 | is not a date format
             id¶1 | --type 'id=date:d/M/yyyy hh:mm' | 2 | is not a date format
@@ -185,6 +184,13 @@ class ImportAdviceTest {
         Result result = dryRun(sample, options);
         assertThat(result.err()).contains(expand(message));
         assertThat(result.code()).isEqualTo(exitCode);
+    }
+
+    @Test
+    void aSingleYearLetterAcceptsOnlyFullYears() {
+        Dates dates = Dates.of("'day' d/M/y");
+        assertThat(dates.toJson("day 1/2/2024")).isEqualTo("\"2024-02-01\"");
+        assertThat(dates.toJson("day 1/2/24")).isNull();
     }
 
     @Test
