@@ -30,7 +30,7 @@ import java.util.concurrent.TimeUnit;
 public final class SoakMain {
     private static final String DEFAULTS =
             "seconds=3600 rate=500 keys=50000 value-bytes=2000 ttl=60 build=dist/target/gramme";
-    private static final int MAX_SAMPLES = 30;
+    private static final int MAX_SAMPLES = 120;
     private static final int MIN_SAMPLES = 6;
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
