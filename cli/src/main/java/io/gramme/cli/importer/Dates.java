@@ -47,7 +47,7 @@ record Dates(List<DateTimeFormatter> formats) {
         if (letters.matches(".*[zvV].*")) {
             throw CommandFailure.usage(
                     InputErrors.quote(pattern) + " has the name of a time zone, which is not supported",
-                    "write XXX for an offset such as +01:00, or put a fixed name in single quotes, as in H:mm 'UTC'");
+                    "write xxx for an offset such as +01:00, or put a fixed name in single quotes, as in H:mm 'UTC'");
         }
         try {
             DateTimeFormatter format = build(new DateTimeFormatterBuilder()
