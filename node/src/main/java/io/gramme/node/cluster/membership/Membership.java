@@ -183,6 +183,7 @@ public final class Membership {
         parts.publisher().setRing(newer.ring());
         if (driver.machine() != null) {
             publishRing();
+            peerStore.saveIdentities();
             if (announced.onRing(newer, nowMillis())) {
                 publishMeta();
             }

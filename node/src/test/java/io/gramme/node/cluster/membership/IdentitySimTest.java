@@ -168,4 +168,26 @@ class IdentitySimTest {
         cluster.runUntil("edited", () -> !results.isEmpty());
         return results.get(0);
     }
+
+    @Test
+    void nodesThatHaveJustJoinedFindEachOtherWithoutTheirSeeds() throws Exception {
+        SimCluster cluster = new SimCluster(31);
+        List<Process> seeds = startThreeNodes(cluster);
+        Process fourth = RingChangeFixture.startJoiningNode(cluster, 4);
+        Process fifth = RingChangeFixture.startJoiningNode(cluster, 5);
+        cluster.run(Duration.ofMillis(3_100));
+        RingChangeFixture.commit(cluster, seeds.get(0), RingChangeFixture.joinPlan(fourth, fifth));
+        cluster.runUntil(
+                "both have the ring",
+                () -> fourth.ring().members().all().size() == 5
+                        && fifth.ring().members().all().size() == 5);
+        cluster.run(Duration.ofMillis(50));
+        List.copyOf(cluster.alive()).forEach(Process::kill);
+
+        Process first = cluster.start(fourth.spec);
+        Process second = cluster.start(fifth.spec);
+        cluster.run(Duration.ofSeconds(20));
+
+        assertThat(liveness(first, second)).isEqualTo(Liveness.ALIVE);
+    }
 }
