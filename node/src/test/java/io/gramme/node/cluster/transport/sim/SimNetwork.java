@@ -11,8 +11,10 @@ import io.gramme.node.cluster.transport.wire.TransportConfig;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,7 @@ public final class SimNetwork {
     private final KeyFaults keyFaults = new KeyFaults();
     private int maxRecordBytes = TransportConfig.DEFAULTS.maxRecordBytes();
     private final Map<String, SimSockets> listening = new TreeMap<>();
+    private final Set<SimPipe> throttled = new LinkedHashSet<>();
     private final TreeSet<String> unpowered = new TreeSet<>();
     private final Map<Direction, Link> links = new TreeMap<>();
     private final Map<String, Long> processDelayNanos = new TreeMap<>();
@@ -218,6 +221,10 @@ public final class SimNetwork {
         return rate == null ? 0 : length * 1_000_000_000L / rate;
     }
 
+    void onThrottled(SimPipe pipe) {
+        throttled.add(pipe);
+    }
+
     // Regions
 
     /** Places a machine in a region. */
@@ -255,9 +262,11 @@ public final class SimNetwork {
         }
     }
 
-    /** Removes all limits on rates. */
+    /** Removes all limits on rates, also for the data that they have delayed. */
     public void removeBandwidthLimits() {
         bytesPerSecond.clear();
+        throttled.forEach(SimPipe::reschedule);
+        throttled.clear();
     }
 
     /** Sets the default link, for directions that {@link #link} has not configured. */

@@ -304,4 +304,20 @@ class SimNetworkTest {
         assertThat(dialer.drainCount).isEqualTo(1);
         assertThat(dialer.pipe.isFull()).isFalse();
     }
+
+    @Test
+    void healingReleasesTheDataBehindABandwidthLimit() {
+        Endpoint dialer = machines.get("a").dial("b");
+        network.limitBandwidth(List.of("a"), List.of("b"), 1);
+        dialer.write("first,");
+        dialer.write("second");
+        run(1_000);
+        assertThat(machines.get("b").accepted.text).isEmpty();
+
+        network.heal();
+        run(10);
+        assertThat(machines.get("b").accepted.text).hasToString("first,second");
+        run(20_000);
+        assertThat(machines.get("b").accepted.text).hasToString("first,second");
+    }
 }

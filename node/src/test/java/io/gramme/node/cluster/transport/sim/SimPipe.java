@@ -32,6 +32,7 @@ final class SimPipe implements Pipe {
     private final byte[] binding;
     private final Deque<Sent> unsent = new ArrayDeque<>();
     private final Deque<byte[]> unread = new ArrayDeque<>();
+    private Deque<Sent> inTransit = new ArrayDeque<>();
     private @Nullable SimPipe peer;
     private @Nullable Events events;
     private long lastArrivalNanos;
@@ -146,9 +147,28 @@ final class SimPipe implements Pipe {
 
     private void deliver(Sent sent) {
         long nowNanos = network.loop().nowNanos();
-        lastArrivalNanos = Math.max(lastArrivalNanos, nowNanos + network.deliveryNanos(direction))
-                + network.transferNanos(direction, sent.length);
-        network.loop().schedule(lastArrivalNanos - nowNanos, direction.to(), sent.arrival);
+        long transferNanos = network.transferNanos(direction, sent.length);
+        if (transferNanos > 0) {
+            network.onThrottled(this);
+        }
+        lastArrivalNanos = Math.max(lastArrivalNanos, nowNanos + network.deliveryNanos(direction)) + transferNanos;
+        Deque<Sent> queue = inTransit;
+        queue.add(sent);
+        network.loop().schedule(lastArrivalNanos - nowNanos, direction.to(), () -> {
+            if (!queue.isEmpty()) {
+                queue.remove().arrival.run();
+            }
+        });
+    }
+
+    /** Delivers the data in transit at the link's current rate. */
+    void reschedule() {
+        Deque<Sent> delayed = inTransit;
+        inTransit = new ArrayDeque<>();
+        lastArrivalNanos = 0;
+        while (!delayed.isEmpty()) {
+            deliver(delayed.remove());
+        }
     }
 
     @Override
