@@ -3,14 +3,17 @@ package io.gramme.chaos.oracle;
 import io.gramme.node.replication.coordinator.AchievedQuorum;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.node.store.causality.RecordCodec;
 import java.util.Objects;
 
 /** Checks that a bucket's settings have their effect on the requests that rely on them. */
 public final class SettingsCheck {
     private final Oracle oracle;
     private final ResponderTracker responderTracker;
+    private final int maxRecordBytes;
 
-    public SettingsCheck(Oracle oracle, ResponderTracker responderTracker) {
+    public SettingsCheck(Oracle oracle, ResponderTracker responderTracker, int maxRecordBytes) {
+        this.maxRecordBytes = maxRecordBytes;
         this.oracle = oracle;
         this.responderTracker = responderTracker;
     }
@@ -34,10 +37,19 @@ public final class SettingsCheck {
                 && (write.context() != null || !settings.any(bucket -> Boolean.TRUE.equals(bucket.requireContext())))) {
             oracle.reportProblem(write + " of " + write.key() + " was refused for lack of a context under " + settings);
         } else if (((RequestFailure) result).reason() == RequestFailure.Reason.VALUE_TOO_LARGE
+                && !mayExceedRecordLimit(write)
                 && settings.all(bucket ->
                         write.content().value().length() <= Objects.requireNonNullElse(bucket.maxValueBytes(), 0))) {
             oracle.reportProblem(write + " of " + write.key() + " was refused as too large under " + settings);
         }
+    }
+
+    /** Whether the key's versions could together fill a record, which no bucket setting overrides. */
+    private boolean mayExceedRecordLimit(LogicalWrite write) {
+        long existingBytes = oracle.history(write.key()).dots().stream()
+                .mapToLong(seen -> RecordCodec.sizeBound(seen.sibling().content()))
+                .sum();
+        return existingBytes + RecordCodec.sizeBound(write.content()) > maxRecordBytes;
     }
 
     private void checkTtl(LogicalWrite write, WriteResult.Written written, BucketHistory.PossibleSettings settings) {

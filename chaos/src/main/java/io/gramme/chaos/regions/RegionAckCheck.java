@@ -86,10 +86,12 @@ final class RegionAckCheck {
     private void checkClaims(
             RunningNode node, @Nullable RegionQuorum quorum, AchievedQuorum achieved, boolean isWrite) {
         Ring ring = responderTracker.ringAt(achieved.epoch());
-        List<String> claimed = ResponderTracker.claimedRegions(node.region(), achieved);
         if (ring == null || !ring.regions().isMultiRegion()) {
             return;
         }
+        // A node whose region is not in the ring coordinates for another one.
+        String local = ring.regions().byName(node.region()).isPresent() ? node.region() : node.effectiveRegion();
+        List<String> claimed = ResponderTracker.claimedRegions(local, achieved);
         List<String> counted = ring.regions().all().stream()
                 .filter(region -> isWrite
                         ? region.isServing() || quorum == RegionQuorum.EACH || hasOpened(region, node, claimed)

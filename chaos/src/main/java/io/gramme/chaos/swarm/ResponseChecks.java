@@ -41,7 +41,8 @@ final class ResponseChecks {
         this.reads = reads;
         this.counts = counts;
         this.acks = new AckCheck(oracle, cluster, !plan.usesIntervalSync());
-        this.settings = new SettingsCheck(oracle, reads.responderTracker());
+        this.settings = new SettingsCheck(
+                oracle, reads.responderTracker(), cluster.simulation().network().maxRecordBytes());
         this.conditions = new ConditionCheck(reads);
     }
 
