@@ -3,6 +3,7 @@ package io.gramme.spring.session;
 import io.gramme.client.Bucket;
 import io.gramme.client.ConflictException;
 import io.gramme.client.Context;
+import io.gramme.client.GrammeException;
 import io.gramme.client.InvalidRequestException;
 import io.gramme.client.Siblings;
 import io.gramme.client.UnavailableException;
@@ -45,7 +46,11 @@ interface SessionStore {
                 } catch (UnavailableException e) {
                     // Full disks accept deletes. The error stays, because a request in flight could undo this logout.
                     if (session.over() && e.failure().status() == 507) {
-                        deleteUnlessEnded(key);
+                        try {
+                            deleteUnlessEnded(key);
+                        } catch (GrammeException deleteFailure) {
+                            e.addSuppressed(deleteFailure);
+                        }
                     }
                     throw e;
                 }
