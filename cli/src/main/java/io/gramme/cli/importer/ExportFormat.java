@@ -45,7 +45,10 @@ final class ExportFormat implements ImportFormat {
 
     @Override
     public void read(String label, Sink sink) throws IOException {
-        try (BoundedReader bounded = text.reader(label, MAX_LINE_CHARS, "put each key on a line of its own");
+        try (BoundedReader bounded = text.reader(
+                        label,
+                        MAX_LINE_CHARS,
+                        "put each key on a line of its own, and remove siblings from a key that is larger");
                 BufferedReader in = new BufferedReader(bounded)) {
             long number = 0;
             boolean first = true;
