@@ -90,6 +90,25 @@ class RestorePlanIT {
     }
 
     @Test
+    void doesNotOverwriteAKeyWithSiblingsThatCannotBeStoredTogether() throws IOException {
+        String onMajority = sibling("a".repeat(4_000), BEFORE) + "," + sibling("b".repeat(4_000), BEFORE);
+        backup.commit(
+                BEFORE,
+                event("b", "large", onMajority + "," + sibling("c".repeat(4_000), BEFORE)),
+                event("b", "small", sibling("a", BEFORE) + "," + sibling("b", BEFORE)));
+        setLiveKeys("{'key':'large','siblings':[" + onMajority + "]},{'key':'small','siblings':[" + onMajority + "]}");
+        on("GET /v1/admin/backup/source", "{'time':" + NOW + ",'maxRecordBytes':11000}");
+        on("POST /v1/batch", "{'results':[{'status':204}]}");
+
+        Result result = restore("b --in-place --no-undo -y -v --at " + BEFORE);
+
+        assertThat(result.err())
+                .contains(
+                        "conflict: b/large: its saved siblings exceed", "replace b/small", "the restore is incomplete")
+                .doesNotContain("replace b/large");
+    }
+
+    @Test
     void sparesKeysThatHaveReturnedToTheirStateAfterTheAccident() throws IOException {
         String junk = sibling("junk", ACCIDENT);
         List<String> keys = List.of("recreated", "coalesced", "repeated", "back", "copied");

@@ -13,6 +13,7 @@ import io.gramme.node.replication.feed.FeedSelection;
 import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LiveView;
+import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.Sibling;
 import io.gramme.node.store.document.DocumentRenderer;
 import io.gramme.ring.Key;
@@ -142,10 +143,21 @@ final class FeedOracle {
                 && view.siblings().stream()
                         .map(Sibling::dot)
                         .anyMatch(dot -> record.context().covers(dot) && record.sibling(dot) == null);
-        if ((hasReplacedVersion || storeSampler.isStillCurrent(state)) && !storeSampler.mayBeLost(state)) {
+        boolean mustMatch = storeSampler.isStillCurrent(state) && !isOversizedMergeOf(view, record);
+        if ((hasReplacedVersion || mustMatch) && !storeSampler.mayBeLost(state)) {
             reportProblem(source + " claims to be complete beyond " + state.sampledNanos() / NANOS_PER_MILLI
                     + " ms, but " + describeDifference(consumer, key, record));
         }
+    }
+
+    /** Siblings that no owner can store together are delivered without a majority, and their holder may be down. */
+    boolean isOversizedMergeOf(@Nullable LiveView view, KeyRecord record) {
+        return view != null
+                && view.context().covers(record.context())
+                && RecordCodec.sizeBound(new KeyRecord(
+                                        view.context(), view.siblings(), record.mode(), record.retiredRequests()))
+                                + RecordCodec.MARKER_BYTES
+                        > cluster.simulation().network().maxRecordBytes();
     }
 
     /** Whether a consumer's copy of a key equals a record, or the consumer need not know the key. */

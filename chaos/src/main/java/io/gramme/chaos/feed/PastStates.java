@@ -98,7 +98,7 @@ public final class PastStates {
     }
 
     private boolean lacks(@Nullable LiveView view, DurableRecord state, long atNanos) {
-        if (oracle.shows(state.key(), view, state.record())) {
+        if (oracle.shows(state.key(), view, state.record()) || oracle.isOversizedMergeOf(view, state.record())) {
             return false;
         } else if (currentUntilNanos.getOrDefault(state, Long.MIN_VALUE) >= atNanos) {
             return true;

@@ -57,6 +57,7 @@ final class LiveCluster {
     private final JsonNode ring;
     private final List<Integer> liveMembers;
     private volatile long clockOffsetMillis;
+    private volatile long maxRecordBytes = 32 << 20;
 
     LiveCluster(CliContext cli) {
         this.cli = cli;
@@ -134,7 +135,14 @@ final class LiveCluster {
 
     /** The cluster's time and the state of its backups. Fails below the feature level that restores need. */
     JsonNode source() {
-        return BackupRoutes.fetch(admin, BackupRoutes.SOURCE);
+        JsonNode source = BackupRoutes.fetch(admin, BackupRoutes.SOURCE);
+        maxRecordBytes = source.path("maxRecordBytes").asLong(maxRecordBytes);
+        return source;
+    }
+
+    /** The size of the largest record, as of the last {@link #source}. */
+    long maxRecordBytes() {
+        return maxRecordBytes;
     }
 
     long timeMillis() {

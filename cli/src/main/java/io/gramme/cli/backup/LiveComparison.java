@@ -35,6 +35,7 @@ final class LiveComparison {
     private static final int CHANGED = 2;
 
     private final List<String> examples = new ArrayList<>();
+    private final long maxRecordBytes;
     private long compared;
     private long skipped;
     private long different;
@@ -59,7 +60,9 @@ final class LiveComparison {
         }
     }
 
-    private LiveComparison() {}
+    private LiveComparison(long maxRecordBytes) {
+        this.maxRecordBytes = maxRecordBytes;
+    }
 
     static Result run(CliContext cli, Repository repository) throws IOException {
         LiveCluster cluster = new LiveCluster(cli);
@@ -88,7 +91,7 @@ final class LiveComparison {
             changes.read(repository, null, entry -> table.put(CHANGED, entry.key(), new byte[0]), bytes -> {});
             SavedSettings settings = SavedSettings.read(repository, after);
             SavedSettings earlier = SavedSettings.read(repository, before);
-            LiveComparison comparison = new LiveComparison();
+            LiveComparison comparison = new LiveComparison(cluster.maxRecordBytes());
             table.drain((key, row) -> {
                 if (row.containsKey(CHANGED) || !settings.siblings(key).equals(earlier.siblings(key))) {
                     comparison.skipped++;
@@ -116,6 +119,11 @@ final class LiveComparison {
                 && !live.isEmpty()
                 && (savedSiblings.size() > 1 || savedSiblings.path(0).has("expires"))) {
             // A merge bucket shows siblings as one value, and a document's fields can expire without an event.
+            skipped++;
+        } else if (StoredValue.mayExceed(saved, maxRecordBytes)
+                && !live.isEmpty()
+                && StoredValue.includes(saved, live)) {
+            // The backup has the siblings of all owners, and a list only those of a majority.
             skipped++;
         } else {
             compared++;

@@ -122,7 +122,8 @@ final class Restore {
                     cluster.timeMillis(),
                     shiftMillis,
                     newFence,
-                    cluster.majority());
+                    cluster.majority(),
+                    cluster.maxRecordBytes());
             try (RestorePlan plan = new RestorePlan(rules, console)) {
                 table.drain((key, row) -> {
                     plan.add(key, row);
@@ -312,13 +313,13 @@ final class Restore {
         if (tokens != null) {
             cluster.mergeTokens(tokens);
         }
-        long written = plan.changedKeys - (conflicts - plan.occupiedKeys);
+        long written = plan.changedKeys - (conflicts - plan.refusedKeys);
         report.put("written", written).put("conflicts", conflicts);
         console.document(report, () -> "keys written: " + written + ", conflicts: " + conflicts + "\n");
         if (conflicts > 0) {
             throw new CommandFailure(
                     ExitCodes.ERROR,
-                    "the restore is incomplete: the keys with a conflict were left as they are",
+                    "the restore is incomplete: the keys with a conflict do not have their saved state",
                     "stop the writers of these keys" + (command.inPlace ? "" : ", delete the keys") + " and run "
                             + resume);
         }
@@ -338,7 +339,7 @@ final class Restore {
             plan.writeTo(writer, () -> cluster.estimateMillis() - note.firstRunMillis);
             writer.finish();
             report.set("conflictingKeys", Json.of(writer.conflicts()));
-            return writer.conflictCount() + plan.occupiedKeys;
+            return writer.conflictCount() + plan.refusedKeys;
         }
     }
 

@@ -48,7 +48,8 @@ final class RestorePlan implements Closeable {
             long nowMillis,
             long shiftMillis,
             long newFence,
-            int majority) {}
+            int majority,
+            long maxRecordBytes) {}
 
     private final Rules rules;
     private final Console console;
@@ -58,8 +59,8 @@ final class RestorePlan implements Closeable {
     long changedKeys;
     long changedStrongKeys;
 
-    /** The keys of a new target that another client has written since an interrupted run. */
-    long occupiedKeys;
+    /** The keys whose conflict is known before any write. */
+    long refusedKeys;
 
     RestorePlan(Rules rules, Console console) {
         this.rules = rules;
@@ -85,6 +86,14 @@ final class RestorePlan implements Closeable {
         RestoreAction action = rules.later == null
                 ? RestoreAction.decide(saved, mayOverwrite ? null : List.of(), live, false)
                 : rules.later.decide(key, row, saved, live, rules);
+        if (action == RestoreAction.REPLACE && StoredValue.mayExceed(saved, rules.maxRecordBytes)) {
+            // The first write would remove live siblings that the later ones cannot write back.
+            refuse(
+                    key,
+                    "its saved siblings exceed the largest record (" + rules.maxRecordBytes
+                            + " bytes), so it is left as it is; read them with gramme backup export, and put one value");
+            return;
+        }
         long fence = savedLine.path("fence").asLong();
         boolean isAbsent = saved.isEmpty() && live.isEmpty();
         if (!isAbsent) {
@@ -121,11 +130,15 @@ final class RestorePlan implements Closeable {
     private void count(KeyId key, RestoreAction action, boolean isSaved) {
         counts.merge(action, 1L, Long::sum);
         if (action == RestoreAction.SPARE && isSaved && !rules.command.inPlace) {
-            occupiedKeys++;
-            console.warn("conflict: " + LiveCluster.describe(targetOf(key)) + ": the key already has another value");
+            refuse(key, "the key already has another value");
         } else if (action != RestoreAction.KEEP && console.isVerbose()) {
             console.detail(action.name().toLowerCase(Locale.ROOT) + " " + LiveCluster.describe(targetOf(key)));
         }
+    }
+
+    private void refuse(KeyId key, String reason) {
+        refusedKeys++;
+        console.warn("conflict: " + LiveCluster.describe(targetOf(key)) + ": " + reason);
     }
 
     private KeyName targetOf(KeyId key) {
@@ -139,7 +152,7 @@ final class RestorePlan implements Closeable {
 
     /** Whether a key of the target differs from its saved state. */
     boolean differs() {
-        return counts.size() > (counts.containsKey(RestoreAction.KEEP) ? 1 : 0);
+        return refusedKeys > 0 || counts.size() > (counts.containsKey(RestoreAction.KEEP) ? 1 : 0);
     }
 
     private ArrayNode operations(KeyId key, List<StoredValue> values, long fence) {

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * @param expiryMillis 0 if it never expires
  */
 record StoredValue(ByteBuffer bytes, String contentType, JsonNode metadata, long expiryMillis) {
+    /** Covers a sibling's version, and its share of the record's context and request ids. */
+    private static final int VERSION_BYTES = 1_024;
+
     /** Reads a sibling of a feed event, a list or a read, or the value of a batch's put. */
     static StoredValue of(JsonNode sibling) {
         return new StoredValue(
@@ -79,6 +82,18 @@ record StoredValue(ByteBuffer bytes, String contentType, JsonNode metadata, long
     static boolean includes(List<StoredValue> all, List<StoredValue> some) {
         List<StoredValue> unmatched = new ArrayList<>(all);
         return some.stream().allMatch(unmatched::remove);
+    }
+
+    /** Whether siblings may be too large to store together, so that each owner held only some of them. */
+    static boolean mayExceed(List<StoredValue> siblings, long maxRecordBytes) {
+        return siblings.size() > 1
+                && siblings.stream().mapToLong(StoredValue::sizeBound).sum() > maxRecordBytes;
+    }
+
+    private long sizeBound() {
+        return VERSION_BYTES
+                + bytes.remaining()
+                + 3L * (contentType.length() + metadata.toString().length());
     }
 
     static List<StoredValue> withoutExpiry(List<StoredValue> values) {

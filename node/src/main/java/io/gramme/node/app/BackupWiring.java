@@ -1,6 +1,7 @@
 package io.gramme.node.app;
 
 import io.gramme.node.api.http.admin.BackupDocuments;
+import io.gramme.node.store.storage.RecordStore;
 
 /** Connects the backup's documents to a node, for the admin routes and for agents in the simulator. */
 public final class BackupWiring {
@@ -17,6 +18,12 @@ public final class BackupWiring {
                         maps.buckets(),
                         node.indexes(0),
                         maps.tokens(),
-                        node::regionStatus));
+                        node::regionStatus,
+                        () -> maxRecordBytes(node)));
+    }
+
+    private static int maxRecordBytes(Node node) {
+        RecordStore records = node.records(0);
+        return records == null ? node.ports.maxRecordBytes() : records.storage().maxRecordBytes();
     }
 }

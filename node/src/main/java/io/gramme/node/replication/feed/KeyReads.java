@@ -32,13 +32,17 @@ import org.jspecify.annotations.Nullable;
  * reads. Repair does not resolve it, so after a few misses the read rewrites the key, which chooses or discards it.
  */
 final class KeyReads {
-    private static final int BUDGET_MILLIS = 2_000;
+    static final int BUDGET_MILLIS = 2_000;
 
     /** Together, the retries take longer than a proposal normally does. */
     private static final int MISSES_BEFORE_SETTLING = 5;
 
+    /** Together, the retries take longer than replication normally does. */
+    private static final int READS_BEFORE_STALLED = 6;
+
     private final FeedPorts ports;
     private final Feed feed;
+    private final PlainReads plainReads;
     private final RecentStates states = new RecentStates();
     private final Map<Key, PendingKey> pendingReads = new HashMap<>();
     private final Deque<PendingKey> queue = new ArrayDeque<>();
@@ -87,11 +91,16 @@ final class KeyReads {
         PendingKey(Key key) {
             this.key = key;
         }
+
+        boolean isStalled() {
+            return claims.stream().anyMatch(claim -> claim.misses + failures >= READS_BEFORE_STALLED);
+        }
     }
 
     KeyReads(FeedPorts ports, Feed feed) {
         this.ports = ports;
         this.feed = feed;
+        this.plainReads = new PlainReads(ports, feed);
     }
 
     /** Delivers the changes behind a member's notices, and then runs the task, possibly at once. */
@@ -180,7 +189,7 @@ final class KeyReads {
     private void execute(PendingKey entry, Consumer<StateRead.Result> onResult) {
         Key key = entry.key;
         if (!key.isStrong()) {
-            ports.coordinator().execute(new StateRead(key, BUDGET_MILLIS, new RequestTimeline()), onResult);
+            plainReads.read(key, entry.isStalled(), onResult);
             return;
         }
         boolean settles = entry.claims.stream().anyMatch(claim -> claim.misses > MISSES_BEFORE_SETTLING);

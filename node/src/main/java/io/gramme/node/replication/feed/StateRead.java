@@ -15,6 +15,7 @@ import io.gramme.node.replication.coordinator.shard.ShardStore;
 import io.gramme.node.store.causality.HybridClock;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LiveView;
+import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.Sibling;
 import io.gramme.ring.Key;
 import java.util.function.Consumer;
@@ -22,12 +23,23 @@ import java.util.function.Consumer;
 /**
  * A feed's read of one key. Its result is on the disks of a majority of the owners, whatever the bucket's settings, so
  * no crash can take back an event and no later read can return an older state.
+ *
+ * @param fromAllOwners whether to merge the fsynced records of all owners instead, without that guarantee
  */
-record StateRead(Key key, int budgetMillis, RequestTimeline timeline) implements KeyRequest<StateRead.Result> {
+record StateRead(Key key, boolean fromAllOwners, int budgetMillis, RequestTimeline timeline)
+        implements KeyRequest<StateRead.Result> {
+    private static final ReadCore.Options WITHOUT_WRITE_BACK =
+            new ReadCore.Options(false, null, true, true, false, null);
+
     /** A state or a failure. */
     sealed interface Result {}
 
-    record Read(Change change, LastReadSummary state) implements Result {}
+    /** @param isOversized whether all owners were read, and their merge is too large to store */
+    record Read(Change change, LastReadSummary state, boolean isOversized) implements Result {
+        Read(Change change, LastReadSummary state) {
+            this(change, state, false);
+        }
+    }
 
     record Failed(RequestFailure failure) implements Result {}
 
@@ -43,7 +55,7 @@ record StateRead(Key key, int budgetMillis, RequestTimeline timeline) implements
 
     @Override
     public StateRead withBudget(int millis) {
-        return new StateRead(key, millis, timeline);
+        return new StateRead(key, fromAllOwners, millis, timeline);
     }
 
     @Override
@@ -58,10 +70,11 @@ record StateRead(Key key, int budgetMillis, RequestTimeline timeline) implements
                     RequestFailure.Reason.STARTING, Outcome.NONE, "this node has not joined the ring yet")));
             return;
         }
-        int majority = route.preferences().current().size() / 2 + 1;
-        ConsistencyLevel level = new ConsistencyLevel(majority, majority, false, true);
-        ReadOperation.Query query =
-                new ReadOperation.Query(key, level, ReadCore.Options.DURABLE, budgetMillis, timeline);
+        int owners = route.preferences().current().size();
+        int quorum = fromAllOwners ? owners : owners / 2 + 1;
+        ConsistencyLevel level = new ConsistencyLevel(quorum, quorum, false, true);
+        ReadCore.Options options = fromAllOwners ? WITHOUT_WRITE_BACK : ReadCore.Options.DURABLE;
+        ReadOperation.Query query = new ReadOperation.Query(key, level, options, budgetMillis, timeline);
         new ReadOperation(shard, route, query, outcome -> onResult.accept(resultOf(outcome, shard, store))).start();
     }
 
@@ -78,7 +91,11 @@ record StateRead(Key key, int budgetMillis, RequestTimeline timeline) implements
         Change change = view.isNotFound()
                 ? new Change(key, null, removalKind(record), false, 0, 0, lastWriteMillis(record))
                 : new Change(key, view, Change.Kind.VALUE, isRendered(view, record), 0, 0, 0);
-        return new Read(change, LastReadSummary.of(store.records().versionHash(record), record, view, nowMillis));
+        boolean isOversized = fromAllOwners
+                && RecordCodec.sizeBound(record) + RecordCodec.MARKER_BYTES
+                        > store.records().storage().maxRecordBytes();
+        return new Read(
+                change, LastReadSummary.of(store.records().versionHash(record), record, view, nowMillis), isOversized);
     }
 
     /** A merge bucket may also return a value that was stored before it became one. That has a dot of the record. */

@@ -3075,6 +3075,7 @@ components:
         home: {type: integer, description: The id of its home region.}
         members: {type: integer, description: The number of members in the home region.}
         partitions: {type: integer}
+        maxRecordBytes: {type: integer, description: The size of the largest record that the node can store.}
         homeUnreachable: {type: boolean, description: "Present if the node is cut off from the home region, so that an agent must use another node."}
         requiredLocation: {type: string, description: "The location that an admin has set. Agents of other locations stay idle, and their reports are ignored."}
         buckets: {type: array, items: {type: object, required: [settings], properties: {bucket: {type: string}, bucketBase64: {type: string}, settings: {type: object}}}}

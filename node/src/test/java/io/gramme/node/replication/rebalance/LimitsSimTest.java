@@ -5,6 +5,7 @@ import static io.gramme.node.app.RingChangeFixture.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.api.http.admin.SimHealth;
+import io.gramme.node.app.FeedConsumer;
 import io.gramme.node.app.Node;
 import io.gramme.node.app.NodeHealth;
 import io.gramme.node.app.NodeInspector;
@@ -22,6 +23,7 @@ import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.node.replication.feed.FeedStart;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.time.Duration;
@@ -68,14 +70,24 @@ class LimitsSimTest {
         RingChangeFixture.commit(cluster, nodes.get(0), RingChangeFixture.joinPlan(nodes.get(3)));
     }
 
-    /** Writes one value to each owner while none can reach another, and returns the keys. */
-    private List<Key> writeSiblings(int valueBytes) {
-        nodes.forEach(node -> cluster.partition(
+    private void isolate(Process node) {
+        cluster.partition(
                 List.of(node.spec.address),
                 nodes.stream()
                         .filter(other -> other != node)
                         .map(other -> other.spec.address)
-                        .toList()));
+                        .toList());
+    }
+
+    private FeedConsumer openFeed(FeedStart start) {
+        return new FeedConsumer(cluster, FeedConsumer.WHOLE_BUCKET)
+                .open(nodes.get(0), start)
+                .awaitCaughtUp();
+    }
+
+    /** Writes one value to each owner while none can reach another, and returns the keys. */
+    private List<Key> writeSiblings(int valueBytes) {
+        nodes.forEach(this::isolate);
         cluster.run(Duration.ofSeconds(20));
         List<Key> keys =
                 IntStream.range(0, 4).mapToObj(i -> Key.of("b", "large" + i)).toList();
@@ -165,6 +177,65 @@ class LimitsSimTest {
 
         nodes.forEach(node -> assertThat(failingKeys(node)).isEmpty());
         keys.forEach(key -> assertThat(get(cluster, nodes.get(1), key, 3)).isInstanceOf(ReadResult.NotFound.class));
+    }
+
+    @Test
+    void aFeedPassesAKeyBeyondTheStorageLimit() throws Exception {
+        cluster.net.limitRecords(MAX_RECORD_BYTES);
+        startThree(Long.MAX_VALUE);
+        FeedConsumer follower = openFeed(FeedStart.Initial.NOW);
+        follower.close();
+        List<Key> keys = writeSiblings(MAX_RECORD_BYTES * 4 / 10);
+        follower.reopen(nodes.get(0)).awaitCaughtUp();
+        FeedConsumer copier = openFeed(FeedStart.Initial.COPY);
+
+        put(cluster, nodes.get(0), Key.of("b", "later"), "v", 2);
+        cluster.run(Duration.ofSeconds(5));
+
+        assertThat(follower.valuesByKey).hasSize(keys.size() + 1);
+        assertThat(copier.valuesByKey).containsOnlyKeys(follower.valuesByKey.keySet());
+        assertThat(follower.valuesByKey.get("large0")).contains("n1", "n2", "n3");
+        for (int attempt = 0; attempt < 2; attempt++) {
+            keys.forEach(this::delete);
+            cluster.run(Duration.ofSeconds(40));
+        }
+        assertThat(follower.valuesByKey).containsOnlyKeys("later");
+    }
+
+    @Test
+    void aFeedDoesNotTakeBackAVersionOfAnOversizedKey() throws Exception {
+        cluster.net.limitRecords(MAX_RECORD_BYTES);
+        startThree(Long.MAX_VALUE);
+        FeedConsumer consumer = openFeed(FeedStart.Initial.NOW);
+        consumer.close();
+        Key key = Key.of("b", "large");
+        String padding = "v".repeat(MAX_RECORD_BYTES * 4 / 10);
+        nodes.forEach(this::isolate);
+        cluster.run(Duration.ofSeconds(20));
+        for (Process node : nodes) {
+            put(cluster, node, key, node.spec.name + padding, 1);
+        }
+        cluster.net.heal();
+        isolate(nodes.get(2));
+        cluster.run(Duration.ofSeconds(60));
+        cluster.net.heal();
+        cluster.run(Duration.ofSeconds(20));
+        consumer.reopen(nodes.get(0));
+        cluster.run(Duration.ofSeconds(10));
+        assertThat(consumer.valuesByKey.get("large")).contains("n3");
+
+        // The delete covers only the values of the majority.
+        isolate(nodes.get(2));
+        cluster.run(Duration.ofSeconds(20));
+        delete(key);
+        cluster.run(Duration.ofSeconds(30));
+        assertThat(consumer.events).doesNotContain("large DELETED");
+        assertThat(consumer.failure.detail()).contains("resume from the last cursor");
+
+        consumer.reopen(nodes.get(0)).awaitCaughtUp();
+        cluster.net.heal();
+        cluster.run(Duration.ofSeconds(40));
+        assertThat(consumer.valuesByKey).containsEntry("large", "n3" + padding);
     }
 
     @Test

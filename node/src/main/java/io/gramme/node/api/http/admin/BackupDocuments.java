@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +53,8 @@ public final class BackupDocuments {
             BucketRegistry buckets,
             ShardIndexes indexes,
             AccessTokenEditor tokens,
-            Supplier<RegionStatus> regions) {}
+            Supplier<RegionStatus> regions,
+            IntSupplier maxRecordBytes) {}
 
     public BackupDocuments(BackupRegistry backup, Sources sources) {
         this.backup = backup;
@@ -141,7 +143,8 @@ public final class BackupDocuments {
                 .put("home", home)
                 .put("time", backup.status().nowMillis())
                 .put("members", ring.members().inRegion(home).size())
-                .put("partitions", ring.shape().partitions().count());
+                .put("partitions", ring.shape().partitions().count())
+                .put("maxRecordBytes", sources.maxRecordBytes.getAsInt());
         if (RegionHealth.unreachableRegions(sources.views.current(), ring).stream()
                 .anyMatch(region -> region.id() == home)) {
             // This is no refusal, because a restore in this region still needs the document's times.
