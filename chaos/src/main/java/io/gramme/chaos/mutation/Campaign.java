@@ -7,6 +7,7 @@ import io.gramme.chaos.mutation.UnifiedDiff.PatchException;
 import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Tests mutations one by one. A failure counts only if the unmodified code passes the same seed or test. */
 final class Campaign {
@@ -26,21 +27,37 @@ final class Campaign {
         this.commit = commit;
     }
 
+    /** Tries the seed of an earlier verdict first, because it usually still fails and saves the search. */
+    MutationResult test(Mutation mutation, @Nullable MutationResult earlier) throws IOException, InterruptedException {
+        long seed = earlier == null ? 0 : earlier.lastRun().seed();
+        if (seed > seeds.first()) {
+            MutationResult result = search(mutation, new Seeds(seed, seed, seeds.operations()));
+            if (result.isDetected()) {
+                return result;
+            }
+        }
+        return test(mutation);
+    }
+
     MutationResult test(Mutation mutation) throws IOException, InterruptedException {
+        return search(mutation, seeds);
+    }
+
+    private MutationResult search(Mutation mutation, Seeds range) throws IOException, InterruptedException {
         try {
-            return test(mutation, harness.buildMutant(mutation));
+            return search(mutation, harness.buildMutant(mutation), range);
         } catch (PatchException | InconclusiveException e) {
             MutationRunResult noRun = new MutationRunResult(false, 0, 0, 0, "");
             return resultOf(mutation, MutationResult.State.BROKEN, "", noRun, String.valueOf(e.getMessage()));
         }
     }
 
-    private MutationResult test(Mutation mutation, Mutant mutant)
+    private MutationResult search(Mutation mutation, Mutant mutant, Seeds range)
             throws IOException, InterruptedException, InconclusiveException {
         long runs = 0;
         long cpuMillis = 0;
         for (Detector detector : mutation.detectors()) {
-            MutationRunResult runResult = harness.run(detector, mutant, seeds);
+            MutationRunResult runResult = harness.run(detector, mutant, range);
             runs += runResult.runs();
             cpuMillis += runResult.cpuMillis();
             if (runResult.failed()) {

@@ -58,13 +58,14 @@ public final class MutationsMain {
                     new Campaign(harness, new MutationHarness.Seeds(1, options.maxSeeds(), OPERATIONS), commit);
             String file = options.resultsFile();
             Results resultsFile = file == null ? null : Results.open(Path.of(file));
+            Results recorded = Results.open(Path.of(DIRECTORY, "results.tsv"));
             List<MutationResult> results = new ArrayList<>();
             for (Mutation mutation : chosen) {
                 MutationResult previous =
                         resultsFile != null && options.resume() && resultsFile.isDone(mutation, commit)
                                 ? resultsFile.of(mutation)
                                 : null;
-                MutationResult result = previous != null ? previous : campaign.test(mutation);
+                MutationResult result = previous != null ? previous : campaign.test(mutation, recorded.of(mutation));
                 results.add(result);
                 if (previous == null) {
                     out.println(result.progressLine());

@@ -76,6 +76,14 @@ class CampaignIT {
     }
 
     @Test
+    void triesTheSeedOfAnEarlierVerdictFirst() throws Exception {
+        Mutation mutation = withDetectors(loadMutation("fallback-counts-as-owner"), "scenario a-hint-is-a-vote");
+        MutationResult earlier = MutationResult.ofLine("name\tpatch\tcommit\tNOTICED\ta-hint-is-a-vote\t7\t7\t0\t");
+
+        assertThat(campaign.test(mutation, earlier).lastRun().seed()).isEqualTo(7);
+    }
+
+    @Test
     void reportsAMutationThatATestDetects() throws Exception {
         Mutation mutation = loadMutation("proposal-ignores-accepted-value");
         MutationResult result =
