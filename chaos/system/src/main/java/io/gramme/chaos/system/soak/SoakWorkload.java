@@ -50,7 +50,12 @@ final class SoakWorkload implements Load.Workload {
     /** @param name identifies the write, and is also one of the tags */
     record Value(int number, String name, List<String> tags, String padding) {}
 
-    private record ExpiringKey(int key, long sentNanos) {}
+    /** Expiry follows the wall clock, which can jump while a virtual machine is suspended. */
+    private record ExpiringKey(int key, long sentMillis) {
+        long ageMillis() {
+            return System.currentTimeMillis() - sentMillis;
+        }
+    }
 
     /** @param writer a client that does not retry, because a retry on another node can store a second version */
     SoakWorkload(GrammeClient reader, GrammeClient writer, WriteTracker values, Duration ttl) {
@@ -82,7 +87,7 @@ final class SoakWorkload implements Load.Workload {
     @Override
     public CompletableFuture<?> next() {
         ExpiringKey oldest = uncheckedExpiring.peek();
-        if (oldest != null && System.nanoTime() - oldest.sentNanos > ttl.toNanos() / 2) {
+        if (oldest != null && oldest.ageMillis() > ttl.toMillis() / 2) {
             return checkExpiring(uncheckedExpiring.remove());
         }
         int key = random.nextInt(100) < TTL_PERCENT ? -1 : values.reserve(random.nextInt(values.keyCount()));
@@ -117,7 +122,7 @@ final class SoakWorkload implements Load.Workload {
     }
 
     private CompletableFuture<?> putExpiring(int key) {
-        ExpiringKey expiring = new ExpiringKey(key, System.nanoTime());
+        ExpiringKey expiring = new ExpiringKey(key, System.currentTimeMillis());
         return writeBucket
                 .put(
                         WriteTracker.keyName(key),
@@ -130,7 +135,7 @@ final class SoakWorkload implements Load.Workload {
     private CompletableFuture<?> checkExpiring(ExpiringKey expiring) {
         return readBucket.getAll(WriteTracker.keyName(expiring.key)).thenAccept(found -> {
             // Leaves a second for the rounding of expiry times.
-            if (System.nanoTime() - expiring.sentNanos < ttl.minusSeconds(1).toNanos()) {
+            if (expiring.ageMillis() < ttl.minusSeconds(1).toMillis()) {
                 recordCheck(
                         expiring.key,
                         writeNumbers(expiring.key, found).contains(1) ? "" : "the value was lost before its TTL");
