@@ -114,7 +114,7 @@ class SmallCacheTest {
 
     @Test
     void aScanYieldsOnRemovalsAndSeesTheChangesMadeMeanwhile() {
-        List<Key> keys = fill(8 * PendingRead.MAX_REMOVALS_PER_ATTEMPT);
+        List<Key> keys = fill(24 * PendingRead.MAX_REMOVALS_PER_ATTEMPT);
         Key last = keys.get(keys.size() - 1);
         remove(keys.subList(2, keys.size() - 1));
         List<KeyPage> pages = new ArrayList<>();
@@ -132,11 +132,12 @@ class SmallCacheTest {
             assertThat(fixture.loops.runOne()).isTrue();
         }
         // Both keys lie in the part that the scan has passed.
-        fixture.remove(KeySpace.LIVE, keys.get(0), durability -> {});
+        int[] attemptsAtCommit = {0};
         fixture.putValue(keys.get(5));
+        fixture.remove(KeySpace.LIVE, keys.get(0), durability -> attemptsAtCommit[0] = attempts[0]);
         fixture.loops.settle();
 
-        assertThat(attempts[0]).isGreaterThan(3);
+        assertThat(attemptsAtCommit[0]).as("the commit falls within the scan").isBetween(2, attempts[0] - 1);
         assertThat(pages).singleElement().extracting(KeyPage::keys).isEqualTo(List.of(keys.get(1), keys.get(5), last));
     }
 
