@@ -4,14 +4,20 @@ import static io.gramme.node.app.RingChangeFixture.awaitServing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.common.names.DnsCache;
+import io.gramme.node.app.RingChangeFixture;
 import io.gramme.node.app.SimCluster;
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
 import io.gramme.node.app.SimLoad;
 import io.gramme.node.cluster.transport.PeerAddress;
+import io.gramme.ring.Addresses;
+import io.gramme.ring.plan.Edit;
+import io.gramme.ring.plan.JoiningNode;
+import io.gramme.ring.plan.PlanRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -84,6 +90,42 @@ class HostNamesSimTest {
         load.stop();
         assertThat(load.failures).hasSize(failuresBefore);
         load.assertNothingLost();
+    }
+
+    @Test
+    void gossipReachesAReplacementThatHasItsPredecessorsHostName() throws Exception {
+        SimCluster cluster = new SimCluster(77);
+        List<Process> nodes = startThreeNodes(cluster);
+        SimLoad load = new SimLoad(cluster, 77, 20, 20);
+        load.start();
+        cluster.run(Duration.ofSeconds(2));
+        int lostIndex = RingChangeFixture.index(nodes.get(1));
+        nodes.get(1).kill();
+        Spec spec = nodeSpec(cluster, 2);
+        spec.address = new PeerAddress("10.0.1.2", PORT);
+        cluster.addressesByHost.put(spec.host, List.of("10.0.0.2", "10.0.1.2"));
+        Process empty = cluster.start(spec);
+        nodes.set(1, empty);
+        cluster.run(Duration.ofSeconds(30));
+        Addresses addresses = new Addresses("n2.example:7070", "n2.example:7071", "n2.example:7072");
+        JoiningNode joining = new JoiningNode(empty.node.membership().self(), "new", "a", 100, addresses);
+
+        RingChangeFixture.commit(
+                cluster, nodes.get(0), PlanRequest.of(new Edit.Replace(lostIndex, joining)), Set.of(lostIndex));
+        RingChangeFixture.awaitBalanced(cluster, nodes);
+
+        for (int second = 0; second < 180; second++) {
+            cluster.run(Duration.ofSeconds(1));
+            for (Process node : nodes) {
+                assertThat(node.node
+                                .views(0)
+                                .current()
+                                .peer(RingChangeFixture.index(empty))
+                                .problems())
+                        .as("on %s after %d s", node.spec.name, second)
+                        .isEmpty();
+            }
+        }
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.gramme.node.cluster.transport.Failure;
 import io.gramme.node.cluster.transport.Failure.Overloaded;
 import io.gramme.node.cluster.transport.Failure.Unreachable;
 import io.gramme.node.cluster.transport.PeerAddress;
+import io.gramme.node.cluster.transport.PeerDirectory;
 import io.gramme.node.cluster.transport.Request;
 import io.gramme.node.cluster.transport.Transport.OnOutcome;
 import io.gramme.node.cluster.transport.wire.PeerLog.Problem;
@@ -292,7 +293,7 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
                 dial();
                 return;
             }
-            network().demoteAddress(address);
+            demoteAddress();
             onFailure();
         }
     }
@@ -313,9 +314,27 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
     /** Disconnects from an unexpected node, so that the next request uses the name's address at that time. */
     void onWrongPeer() {
         if (state == State.OPEN) {
-            network().demoteAddress(address);
+            demoteAddress();
             abandon(openConnection());
         }
+    }
+
+    /**
+     * A replacement may have its predecessor's host name. The predecessor's failures must not divert the name's
+     * datagrams from an address that works, because no later dial would correct that.
+     */
+    private void demoteAddress() {
+        if (!shard.isConnectedAt(address)) {
+            network().demoteAddress(address);
+        }
+    }
+
+    /** Whether the link is open to a node that the directory lists at the link's address. */
+    boolean reachesListedNode(PeerDirectory directory) {
+        return state == State.OPEN
+                && connection != null
+                && address.equals(directory.address(
+                        connection.handshake().peer().process().node()));
     }
 
     private void abandon(Connection open) {

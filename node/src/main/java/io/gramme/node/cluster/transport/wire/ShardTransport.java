@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -192,6 +193,11 @@ final class ShardTransport implements Transport, Connection.Owner {
     /** Whether the peer is this process itself. */
     boolean isSelf(Hello peer) {
         return peer.process().equals(hello.process());
+    }
+
+    boolean isConnectedAt(PeerAddress address) {
+        return Stream.concat(links.values().stream(), addressLinks.values().stream())
+                .anyMatch(link -> link.address().equals(address) && link.reachesListedNode(directory));
     }
 
     private static void checkBudget(int budgetMillis) {
