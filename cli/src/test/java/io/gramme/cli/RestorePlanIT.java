@@ -104,7 +104,10 @@ class RestorePlanIT {
 
         assertThat(result.err())
                 .contains(
-                        "conflict: b/large: its saved siblings exceed", "replace b/small", "the restore is incomplete")
+                        "conflict: b/large: its saved siblings exceed",
+                        "replace b/small",
+                        "the restore is incomplete",
+                        "put one value into each of these keys")
                 .doesNotContain("replace b/large");
     }
 

@@ -317,11 +317,15 @@ final class Restore {
         report.put("written", written).put("conflicts", conflicts);
         console.document(report, () -> "keys written: " + written + ", conflicts: " + conflicts + "\n");
         if (conflicts > 0) {
+            // Before it writes, a restore in place refuses only oversized keys, which another run would refuse again.
+            String remedy = command.inPlace && conflicts == plan.refusedKeys
+                    ? "put one value into each of these keys"
+                    : "stop the writers of these keys" + (command.inPlace ? "" : ", delete the keys") + " and run "
+                            + resume;
             throw new CommandFailure(
                     ExitCodes.ERROR,
                     "the restore is incomplete: the keys with a conflict do not have their saved state",
-                    "stop the writers of these keys" + (command.inPlace ? "" : ", delete the keys") + " and run "
-                            + resume);
+                    remedy);
         }
         note.delete();
     }
