@@ -66,13 +66,15 @@ final class HealthCheck {
         // A drained member still holds its copies, and a cut around all members separates none.
         Fault harmless = members.isEmpty() ? Fault.CUT_OFF : Fault.DRAINED;
         boolean isHarmless = faults.values().stream().allMatch(harmless::equals);
+        boolean isAnyMemberReachable =
+                !members.isEmpty() || faults.containsValue(Fault.DRAINED) || faults.containsValue(Fault.FULL);
         run.enterPhase("checking health with " + faults);
         ring.regions().all().forEach(region -> run.regionOracles.onFaultIn(region.name()));
         run.workload.readCheck().responderTracker().onLocalFault();
         cluster.run(SETTLE_TIME);
         IntStream.range(0, cluster.machines().size())
                 .filter(machine -> cluster.machine(machine).isRunning())
-                .forEach(machine -> check(machine, ring, isHarmless));
+                .forEach(machine -> check(machine, ring, isHarmless, isAnyMemberReachable));
     }
 
     private static Fault randomFault(Randomness random) {
@@ -91,11 +93,15 @@ final class HealthCheck {
         }
     }
 
-    /** @param isHarmless whether all copies exist and some member serves, despite the faults */
-    private void check(int machine, Ring ring, boolean isHarmless) {
+    /**
+     * @param isHarmless whether all copies exist and some member serves, despite the faults
+     * @param isAnyMemberReachable whether a member can still tell a removed node of its removal
+     */
+    private void check(int machine, Ring ring, boolean isHarmless, boolean isAnyMemberReachable) {
         RunningNode node = cluster.node(machine);
         boolean isReady = NodeHealth.unmetConditions(node.node()).isEmpty();
-        if (isReady && ring.members().hasDeparted(node.id())) {
+        Ring knowable = isAnyMemberReachable ? ring : node.ring();
+        if (isReady && knowable != null && knowable.members().hasDeparted(node.id())) {
             report(node, "is ready although it was removed");
         }
         if (node.ring() == null) {
