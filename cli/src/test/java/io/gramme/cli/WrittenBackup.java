@@ -19,9 +19,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A backup in a directory, whose commits a test writes itself. JSON is given with single quotes. */
-final class WrittenBackup {
-    final Path location;
-    private final Path keyFile;
+public final class WrittenBackup {
+    public final Path location;
+    public final Path keyFile;
     private final Repository repository;
     private String generation = Names.nextGeneration(null, "0123456789abcdef");
     private long startedMillis = 1;
@@ -31,7 +31,7 @@ final class WrittenBackup {
     private int sequence;
     private long highestToken;
 
-    WrittenBackup(Path directory, String cluster) throws IOException {
+    public WrittenBackup(Path directory, String cluster) throws IOException {
         BackupKey key = BackupKey.generate();
         location = Files.createDirectory(directory.resolve("backup"));
         keyFile = Files.writeString(directory.resolve("key"), key.format());
@@ -68,7 +68,7 @@ final class WrittenBackup {
     }
 
     /** Makes the following commits a new generation, whose feed began at this time. */
-    void beginGeneration(long atMillis) {
+    public void beginGeneration(long atMillis) {
         generation = Names.nextGeneration(generation, "0123456789abcdef");
         startedMillis = atMillis;
         parent = null;
@@ -76,7 +76,7 @@ final class WrittenBackup {
     }
 
     /** Commits events as complete until their time, and returns the file that holds them. */
-    Path commit(long atMillis, String... events) throws IOException {
+    public Path commit(long atMillis, String... events) throws IOException {
         DataBuffer buffer = new DataBuffer();
         for (String event : events) {
             Entry entry = Entry.parse(event.replace('\'', '"').getBytes(StandardCharsets.UTF_8));

@@ -203,6 +203,17 @@ public final class Catalog {
         return new Commit.Mark(0, 0);
     }
 
+    /** Whether any generation is complete until a time. One may still commit after its successor has become restorable. */
+    public boolean reaches(long completeMillis) throws IOException {
+        for (String name : repository.generations().descendingSet()) {
+            Commit commit = repository.newestCommit(name);
+            if (commit != null && commit.hasMarks() && commit.lastMark().complete() >= completeMillis) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /**
      * The highest fence or fencing token anywhere in the backup. A complete copy has all fences that still exist, so
      * only the generations before it may have an unreadable end.

@@ -104,11 +104,11 @@ record StoreSetup(
     /** Gives the store a new id if the agents of another store with the same location could take it for theirs. */
     private String identify(Repository repository, boolean wasEmpty) throws IOException {
         String recorded = isRecorded() ? status().path("location").asText() : store.location();
+        long completeMillis = status().path("complete").asLong();
         boolean isOther = isRecorded()
                 ? wasEmpty
                         || !repository.isAt(recorded)
-                        || new Catalog(repository).newestMark().complete()
-                                < status().path("complete").asLong()
+                        || (completeMillis > 0 && !new Catalog(repository).reaches(completeMillis))
                 : StoreId.isAssigned(store);
         if (isOther && isRecorded() && BackgroundAgent.hasLiveAgent(status())) {
             throw otherBackup("another store at " + store.location());

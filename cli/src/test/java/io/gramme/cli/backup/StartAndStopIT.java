@@ -9,6 +9,7 @@ import io.gramme.backup.format.StoreId;
 import io.gramme.backup.store.DirectoryStore;
 import io.gramme.backup.store.ObjectStore;
 import io.gramme.cli.InProcessCli.Result;
+import io.gramme.cli.WrittenBackup;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.local.SavedBackup;
@@ -296,6 +297,21 @@ class StartAndStopIT {
         Files.move(former, operator.store);
         assertExit(operator.backup("verify"), ExitCodes.OK, "not the cluster's current backup");
         assertExit(operator.prepare(), ExitCodes.CONFLICT, "an agent is backing up this cluster");
+    }
+
+    @Test
+    void recognisesItsStoreWhileThePreviousGenerationHasTheLastCommit() throws IOException {
+        WrittenBackup backup = new WrittenBackup(dir, "ours");
+        backup.commit(3_000);
+        backup.beginGeneration(1_000);
+        backup.commit(2_000);
+        Object[] start = {"start", backup.location, "--key-file", backup.keyFile, "--keep=forever", "--no-agent", "-y"};
+
+        operator.setStatus("on", backup.location, LIVE + ",\"complete\":3000");
+        assertExit(operator.backup(start), ExitCodes.OK, "keep: forever");
+
+        operator.setStatus("on", backup.location, LIVE + ",\"complete\":3001");
+        assertExit(operator.backup(start), ExitCodes.CONFLICT, "another store");
     }
 
     @Test
