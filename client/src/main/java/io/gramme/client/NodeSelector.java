@@ -41,27 +41,21 @@ final class NodeSelector {
                     eligibleNodes(preferred.isEmpty() ? allNodes : preferred, Set.of(), hasCapacity), inputs);
         }
         return chosen == null && canSend(allNodes, hasCapacity)
-                ? chooseAmongDown(withCapacity(allNodes, hasCapacity), tried, inputs)
+                ? chooseAmongDown(lastResorts(allNodes, hasCapacity), tried, inputs)
                 : chosen;
     }
 
-    /**
-     * Whether {@link #choose} finds a node. The free slots of a node that is down count only if no node is up, because
-     * that node would fail every queued request at once.
-     */
+    /** Whether {@link #choose} finds a node. The free slots of an avoided node count only if no node is up. */
     static boolean canSend(List<Node> nodes, Predicate<Node> hasCapacity) {
         boolean anyUp = false;
-        boolean anyCapacity = false;
         for (Node node : nodes) {
             boolean isUp = node.isUp();
-            boolean hasRoom = hasCapacity.test(node);
-            if (isUp && hasRoom) {
+            if (isUp && hasCapacity.test(node)) {
                 return true;
             }
             anyUp |= isUp;
-            anyCapacity |= hasRoom;
         }
-        return anyCapacity && !anyUp;
+        return !anyUp && !lastResorts(nodes, hasCapacity).isEmpty();
     }
 
     /**
@@ -108,14 +102,10 @@ final class NodeSelector {
         return eligible;
     }
 
-    private static List<Node> withCapacity(List<Node> nodes, Predicate<Node> hasCapacity) {
-        List<Node> available = new ArrayList<>(nodes.size());
-        for (Node node : nodes) {
-            if (hasCapacity.test(node)) {
-                available.add(node);
-            }
-        }
-        return available;
+    /** A node that has failed counts only if all have, because it would fail every queued request at once. */
+    private static List<Node> lastResorts(List<Node> nodes, Predicate<Node> hasCapacity) {
+        List<Node> alive = nodes.stream().filter(Node::isUpOrLate).toList();
+        return (alive.isEmpty() ? nodes : alive).stream().filter(hasCapacity).toList();
     }
 
     private static @Nullable Node lessLoaded(List<Node> nodes, Inputs inputs) {

@@ -22,6 +22,7 @@ class HedgingTest {
 
     private final Queue<Function<SentRequest, ScriptedResult>> next = new ArrayDeque<>();
     private Function<SentRequest, ScriptedResult> usual = sent -> success(sent, 2);
+    private int deadPort;
     private final VirtualWire wire = new VirtualWire(this::respond);
     private final GrammeClient client = GrammeClient.builder()
             .endpoint("127.0.0.1:7070")
@@ -34,6 +35,9 @@ class HedgingTest {
     private final Supplier<CompletableFuture<?>> get = () -> bucket.get("k");
 
     private ScriptedResult respond(SentRequest sent) {
+        if (sent.node().getPort() == deadPort) {
+            return ScriptedResult.refused();
+        }
         if (sent.request().target().startsWith("/v1/ring")) {
             return ScriptedResult.response(1, 503, Map.of(), "");
         }
@@ -178,6 +182,19 @@ class HedgingTest {
         runConcurrently(put, 30);
 
         assertThat(wire.dataRequests()).noneMatch(sent -> sent.node().getPort() == 7070);
+    }
+
+    @Test
+    void queuedRequestsWaitForLateNodesAndIgnoreTheFreeSlotsOfADeadOne() {
+        deadPort = 7070;
+        warmUp(get);
+        usual = sent -> success(sent, 400);
+        CompletableFuture<?>[] burst = Stream.generate(get).limit(600).toArray(CompletableFuture[]::new);
+        // A new request makes the queue look for free slots, at a time when both live nodes are late.
+        wire.after(Duration.ofMillis(20), get::get);
+
+        assertThat(wire.run(CompletableFuture.allOf(burst))).isCompleted();
+        assertThat(wire.dataRequests()).noneMatch(sent -> sent.node().getPort() == deadPort);
     }
 
     @Test
