@@ -44,9 +44,10 @@ public final class SettingsCheck {
         }
     }
 
-    /** Whether the key's versions could together fill a record, which no bucket setting overrides. */
+    /** Whether the versions that the write leaves could fill a record, which no bucket setting overrides. */
     private boolean mayExceedRecordLimit(LogicalWrite write) {
         long existingBytes = oracle.history(write.key()).dots().stream()
+                .filter(seen -> !write.contextCovers(seen.dot()))
                 .mapToLong(seen -> RecordCodec.sizeBound(seen.sibling().content()))
                 .sum();
         return existingBytes + RecordCodec.sizeBound(write.content()) > maxRecordBytes;
