@@ -19,9 +19,6 @@ final class Node {
 
     private int failures;
     private boolean backingOff;
-    /** Whether the only cause of the backoff is an attempt that exceeded the hedge delay. */
-    private boolean isOnlyLate;
-
     private long backoffStartNanos;
     private long backoffEndNanos;
     private boolean isProbeInFlight;
@@ -55,11 +52,6 @@ final class Node {
     /** Whether the node served its last request or has responded to a probe since then. */
     synchronized boolean isUp() {
         return !backingOff;
-    }
-
-    /** Whether the node is up, or is avoided although nothing has failed or timed out there. */
-    synchronized boolean isUpOrLate() {
-        return !backingOff || isOnlyLate;
     }
 
     /** Records that the node is draining. */
@@ -138,9 +130,7 @@ final class Node {
     synchronized boolean avoidIfStalled(long startNanos, long nowNanos) {
         boolean isStalled = respondedNanos == 0 || respondedNanos - startNanos <= 0;
         if (isStalled) {
-            boolean hasNotFailed = isUpOrLate();
             backOff(startNanos, nowNanos);
-            isOnlyLate = hasNotFailed;
         }
         return isStalled;
     }
@@ -220,7 +210,6 @@ final class Node {
     }
 
     private void backOff(long startNanos, long nowNanos) {
-        isOnlyLate = false;
         if (backingOff && startNanos - backoffStartNanos < 0) {
             // The request was already in flight when the backoff began, so it adds no information.
             return;

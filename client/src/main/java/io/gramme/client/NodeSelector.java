@@ -41,21 +41,27 @@ final class NodeSelector {
                     eligibleNodes(preferred.isEmpty() ? allNodes : preferred, Set.of(), hasCapacity), inputs);
         }
         return chosen == null && canSend(allNodes, hasCapacity)
-                ? chooseAmongDown(lastResorts(allNodes, hasCapacity), tried, inputs)
+                ? chooseAmongDown(withCapacity(allNodes, hasCapacity), tried, inputs)
                 : chosen;
     }
 
-    /** Whether {@link #choose} finds a node. The free slots of an avoided node count only if no node is up. */
+    /**
+     * Whether {@link #choose} finds a node. A dead node would fail every queued request at once, so the free slots of
+     * an avoided node count only if no node is up and none is full. A full one may only be late.
+     */
     static boolean canSend(List<Node> nodes, Predicate<Node> hasCapacity) {
         boolean anyUp = false;
+        boolean allHaveRoom = !nodes.isEmpty();
         for (Node node : nodes) {
             boolean isUp = node.isUp();
-            if (isUp && hasCapacity.test(node)) {
+            boolean hasRoom = hasCapacity.test(node);
+            if (isUp && hasRoom) {
                 return true;
             }
             anyUp |= isUp;
+            allHaveRoom &= hasRoom;
         }
-        return !anyUp && !lastResorts(nodes, hasCapacity).isEmpty();
+        return allHaveRoom && !anyUp;
     }
 
     /**
@@ -102,10 +108,14 @@ final class NodeSelector {
         return eligible;
     }
 
-    /** A node that has failed counts only if all have, because it would fail every queued request at once. */
-    private static List<Node> lastResorts(List<Node> nodes, Predicate<Node> hasCapacity) {
-        List<Node> alive = nodes.stream().filter(Node::isUpOrLate).toList();
-        return (alive.isEmpty() ? nodes : alive).stream().filter(hasCapacity).toList();
+    private static List<Node> withCapacity(List<Node> nodes, Predicate<Node> hasCapacity) {
+        List<Node> available = new ArrayList<>(nodes.size());
+        for (Node node : nodes) {
+            if (hasCapacity.test(node)) {
+                available.add(node);
+            }
+        }
+        return available;
     }
 
     private static @Nullable Node lessLoaded(List<Node> nodes, Inputs inputs) {
