@@ -22,6 +22,9 @@ import java.nio.file.attribute.PosixFileAttributes;
 record ExportFile(Path target, Path partial) {
     static ExportFile of(Path file) throws IOException {
         Path target = Files.isRegularFile(file) ? file.toRealPath() : file.toAbsolutePath();
+        while (Files.isSymbolicLink(target) && Files.notExists(target)) {
+            target = target.resolveSibling(Files.readSymbolicLink(target));
+        }
         boolean isInPlace = Files.isSymbolicLink(target) || (Files.exists(target) && !canReplace(target));
         return new ExportFile(target, isInPlace ? target : Path.of(target + ".partial"));
     }

@@ -217,6 +217,18 @@ class RecordExportIT {
     }
 
     @Test
+    void locksAndCreatesTheTargetOfADanglingLink() throws IOException {
+        Path link = Files.createSymbolicLink(dir.resolve("latest"), Path.of("new"));
+        givenKeys(entry("a", "1"));
+        Closeable firstExport = ExportFile.of(link).lock();
+        try (firstExport) {
+            assertThat(export(dir.resolve("new").toString()).err()).contains("another export is writing");
+        }
+        assertThat(export(link.toString()).code()).isZero();
+        assertThat(link).isSymbolicLink().isNotEmptyFile();
+    }
+
+    @Test
     void resumesACompressedExport() throws IOException {
         Path file = dir.resolve("out.ndjson.gz");
         node.on(LIST, 200, Map.of(), expand("{`keys`:[" + entry("a", "1") + "],`cursor`:`C`}"))
