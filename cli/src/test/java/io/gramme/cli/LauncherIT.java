@@ -206,6 +206,13 @@ class LauncherIT {
                 .doesNotContain("-Xmx");
     }
 
+    @Test
+    void allowsReadsTheHeapForAnOversizedKey() throws Exception {
+        String launcher = install(dir.resolve("g")).toString();
+        assertThat(run(Map.of(), List.of(launcher, "-o", "json", "get", "b/k"))).contains("[-Xmx1g]");
+        assertThat(run(Map.of(), List.of(launcher, "version"))).contains("[-Xmx256m]");
+    }
+
     /** SIGQUIT makes the JVM print a thread dump. */
     @Test
     void keepsTheOutputOfTheJvmOutOfTheClisStdout() throws Exception {
