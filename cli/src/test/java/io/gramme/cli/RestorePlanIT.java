@@ -112,6 +112,20 @@ class RestorePlanIT {
     }
 
     @Test
+    void advisesAnotherRunOnlyIfItCanSucceed() throws IOException {
+        backup.commit(BEFORE, event("b", "k", sibling("a", BEFORE) + "," + sibling("b", BEFORE)));
+        on("GET /v1/kv/c", "{'keys':[]}");
+        on("GET /v1/buckets/c", "{}");
+
+        on("POST /v1/batch", "{'results':[{'status':409,'problem':{'type':'problems/too-many-siblings'}}]}");
+        assertThat(restore("b --into c -y --at " + BEFORE).err()).contains("put one value into each of these keys");
+
+        on("POST /v1/batch", "{'results':[{'status':412}]}");
+        assertThat(restore("b --in-place --no-undo -y --at " + BEFORE).err())
+                .contains("too large to merge", "stop the writers of these keys, resolve any oversized ones");
+    }
+
+    @Test
     void sparesKeysThatHaveReturnedToTheirStateAfterTheAccident() throws IOException {
         String junk = sibling("junk", ACCIDENT);
         List<String> keys = List.of("recreated", "coalesced", "repeated", "back", "copied");

@@ -293,7 +293,7 @@ final class Restore {
         String resume = command.resumeCommand(times);
         console.note("if the restore is interrupted, resume it with: " + resume);
         long writingSinceMillis = cluster.timeMillis();
-        long conflicts;
+        Conflicts conflicts;
         try {
             conflicts = write(plan, report, writingSinceMillis);
         } finally {
@@ -313,14 +313,14 @@ final class Restore {
         if (tokens != null) {
             cluster.mergeTokens(tokens);
         }
-        long written = plan.changedKeys - (conflicts - plan.refusedKeys);
-        report.put("written", written).put("conflicts", conflicts);
-        console.document(report, () -> "keys written: " + written + ", conflicts: " + conflicts + "\n");
-        if (conflicts > 0) {
-            // Before it writes, a restore in place refuses only oversized keys, which another run would refuse again.
-            String remedy = command.inPlace && conflicts == plan.refusedKeys
-                    ? "put one value into each of these keys"
-                    : "stop the writers of these keys" + (command.inPlace ? "" : ", delete the keys") + " and run "
+        long written = plan.changedKeys - (conflicts.keys - plan.refusedKeys);
+        report.put("written", written).put("conflicts", conflicts.keys);
+        console.document(report, () -> "keys written: " + written + ", conflicts: " + conflicts.keys + "\n");
+        if (conflicts.keys > 0) {
+            String remedy = conflicts.keys == conflicts.oversizedKeys
+                    ? "read the saved values with gramme backup export, and put one value into each of these keys"
+                    : "stop the writers of these keys, "
+                            + (command.inPlace ? "resolve any oversized ones" : "delete the keys") + " and run "
                             + resume;
             throw new CommandFailure(
                     ExitCodes.ERROR,
@@ -330,8 +330,10 @@ final class Restore {
         note.delete();
     }
 
-    /** Returns the number of conflicts. */
-    private long write(RestorePlan plan, ObjectNode report, long sinceMillis) throws IOException {
+    /** @param oversizedKeys those that another run could not restore either */
+    private record Conflicts(long keys, long oversizedKeys) {}
+
+    private Conflicts write(RestorePlan plan, ObjectNode report, long sinceMillis) throws IOException {
         refreshNotes(sinceMillis);
         settings.execute();
         indexes.execute();
@@ -343,7 +345,8 @@ final class Restore {
             plan.writeTo(writer, () -> cluster.estimateMillis() - note.firstRunMillis);
             writer.finish();
             report.set("conflictingKeys", Json.of(writer.conflicts()));
-            return writer.conflictCount() + plan.refusedKeys;
+            return new Conflicts(
+                    writer.conflictCount() + plan.refusedKeys, writer.oversizedCount() + plan.oversizedKeys);
         }
     }
 

@@ -62,6 +62,9 @@ final class RestorePlan implements Closeable {
     /** The keys whose conflict is known before any write. */
     long refusedKeys;
 
+    /** Those of them whose saved siblings do not fit into a record. */
+    long oversizedKeys;
+
     RestorePlan(Rules rules, Console console) {
         this.rules = rules;
         this.console = console;
@@ -88,6 +91,7 @@ final class RestorePlan implements Closeable {
                 : rules.later.decide(key, row, saved, live, rules);
         if (action == RestoreAction.REPLACE && StoredValue.mayExceed(saved, rules.maxRecordBytes)) {
             // The first write would remove live siblings that the later ones cannot write back.
+            oversizedKeys++;
             refuse(
                     key,
                     "its saved siblings exceed the largest record (" + rules.maxRecordBytes

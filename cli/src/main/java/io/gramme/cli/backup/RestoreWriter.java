@@ -71,6 +71,7 @@ final class RestoreWriter implements AutoCloseable {
     private final String runId = UUID.randomUUID().toString();
     private final AtomicLong requestIds = new AtomicLong();
     private final AtomicLong conflictCount = new AtomicLong();
+    private final AtomicLong oversizedCount = new AtomicLong();
     private final Queue<String> conflicts = new ConcurrentLinkedQueue<>();
     private final Map<Integer, List<Change>> batchesByOwner = new TreeMap<>();
     private long unsentBytes;
@@ -115,6 +116,11 @@ final class RestoreWriter implements AutoCloseable {
 
     long conflictCount() {
         return conflictCount.get();
+    }
+
+    /** The conflicts of keys whose saved siblings do not fit into a record. */
+    long oversizedCount() {
+        return oversizedCount.get();
     }
 
     /** The first keys that were not written. */
@@ -198,16 +204,19 @@ final class RestoreWriter implements AutoCloseable {
     private boolean settle(Change change, JsonNode result) {
         int status = result.path("status").asInt();
         String detail = result.path("problem").path("detail").asText();
-        boolean isInvalidDocument =
-                DocumentSupport.isInvalidDocument(result.at("/problem/type").asText());
+        String type = result.at("/problem/type").asText();
         if (status / 100 == 2 || (status == 412 && isAlreadyApplied(change))) {
             change.operations.remove(0);
-        } else if (isInvalidDocument && change.next().remove("document") != null) {
+        } else if (DocumentSupport.isInvalidDocument(type) && change.next().remove("document") != null) {
             // A document that has outgrown every limit is still readable as a plain value.
             console.warn(describe(change.next()) + " is restored as a plain value, not as a document: " + detail);
         } else if (KEY_FAILURES.contains(status)) {
             String key = describe(change.next());
-            console.warn("conflict: " + key + ": " + (status == 412 ? "it changed during the restore" : detail));
+            String mismatch = "it changed during the restore, or its live siblings are too large to merge";
+            console.warn("conflict: " + key + ": " + (status == 412 ? mismatch : detail));
+            if (type.endsWith("too-many-siblings")) {
+                oversizedCount.incrementAndGet();
+            }
             if (conflictCount.incrementAndGet() <= MAX_REPORTED_CONFLICTS) {
                 conflicts.add(key);
             }
