@@ -1,5 +1,7 @@
 package io.gramme.client;
 
+import io.gramme.client.transport.Wire;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
@@ -9,17 +11,39 @@ import org.jspecify.annotations.Nullable;
  * requests. Thread-safe.
  */
 final class PendingRequestQueue implements Runnable {
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
+
     private final Deque<RequestExecution> queue = new ArrayDeque<>();
     private final RegionRouter regions;
+    private final Wire wire;
+    private @Nullable Runnable cancelTimer;
     private boolean dispatching;
     private boolean changed;
 
-    PendingRequestQueue(RegionRouter regions) {
+    PendingRequestQueue(RegionRouter regions, Wire wire) {
         this.regions = regions;
+        this.wire = wire;
     }
 
     synchronized void add(RequestExecution request) {
         queue.add(request);
+        if (cancelTimer == null) {
+            renewTimer();
+        }
+    }
+
+    /** Runs a timer only while requests wait, when nothing else would probe a node that has recovered. */
+    private synchronized void renewTimer() {
+        if (cancelTimer != null) {
+            cancelTimer.run();
+            cancelTimer = null;
+        }
+        if (!queue.isEmpty()) {
+            cancelTimer = wire.after(CHECK_INTERVAL, () -> {
+                renewTimer();
+                onCapacity();
+            });
+        }
     }
 
     synchronized boolean isEmpty() {
@@ -27,7 +51,11 @@ final class PendingRequestQueue implements Runnable {
     }
 
     private synchronized @Nullable RequestExecution poll() {
-        return queue.poll();
+        RequestExecution request = queue.poll();
+        if (queue.isEmpty()) {
+            renewTimer();
+        }
+        return request;
     }
 
     /**

@@ -47,7 +47,7 @@ final class RequestDispatcher {
         this.retryBudget = new RetryBudget(RETRY_RATIO, Math.max(MAX_TOKENS, settings.maxInFlightPerNode()));
         this.hedging = new Hedging(settings);
         this.regions = new RegionRouter(settings, wire);
-        this.queue = new PendingRequestQueue(regions);
+        this.queue = new PendingRequestQueue(regions, wire);
         regions.setCapacityListener(queue);
         wire.hear(regions);
     }

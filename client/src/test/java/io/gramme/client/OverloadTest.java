@@ -14,6 +14,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -192,6 +193,27 @@ class OverloadTest {
                 .toList();
         puts.forEach(put -> assertThat(halfDead.run(put)).isCompleted());
         assertThat(halfDead.dataRequests()).hasSizeLessThan(420);
+    }
+
+    @Test
+    void queuedRequestsFindARestartedNodeWhileAnotherIsPaused() {
+        AtomicBoolean hasRestarted = new AtomicBoolean();
+        VirtualWire recovering = new VirtualWire(sent -> sent.node().getPort() == 7070
+                ? ScriptedResult.silence()
+                : hasRestarted.get() ? ScriptedResult.response(10, 204, WRITTEN, "") : ScriptedResult.refused());
+        recovering.after(Duration.ofSeconds(3), () -> hasRestarted.set(true));
+        AsyncBucket<String, String> cart = GrammeClient.builder()
+                .endpoint("http://127.0.0.1:7070")
+                .endpoint("http://127.0.0.1:7170")
+                .maxInFlightPerNode(4)
+                .requestTimeout(Duration.ofSeconds(30))
+                .build(recovering)
+                .bucket("cart", Codec.utf8(), Codec.utf8())
+                .async();
+        List<CompletableFuture<WriteResult>> puts = IntStream.range(0, 20)
+                .mapToObj(i -> cart.put("k" + i, "v", Context.none()))
+                .toList();
+        puts.forEach(put -> assertThat(recovering.run(put)).isCompleted());
     }
 
     @Test
