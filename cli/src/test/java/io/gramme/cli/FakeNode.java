@@ -11,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Matcher;
@@ -67,6 +68,16 @@ public final class FakeNode implements AutoCloseable {
     /** From now on, closes the connection after receiving this request. */
     public void dropConnectionOn(String line) {
         droppedRequestLine = line;
+    }
+
+    /** Serves the ring of the cluster "ours", whose three owners are in these states and have failing keys. */
+    public void reportFailingKeys(String... states) {
+        StringJoiner ring = new StringJoiner(",", "{'cluster':'ours','n':3,'rows':[[0,1,2]],'members':[", "]}");
+        for (int i = 0; i < states.length; i++) {
+            ring.add("{'index':%1$d,'state':'%2$s','conditions':['failing-keys'],'data':'%3$s','admin':'%3$s'}"
+                    .formatted(i, states[i], address()));
+        }
+        on("GET /v1/ring", 200, Map.of(), ring.toString().replace('\'', '"'));
     }
 
     public String address() {

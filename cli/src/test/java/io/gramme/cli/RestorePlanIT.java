@@ -109,6 +109,21 @@ class RestorePlanIT {
                         "the restore is incomplete",
                         "put one value into each of these keys")
                 .doesNotContain("replace b/large");
+        assertThat(restore("b/large --in-place --no-undo -y --at " + BEFORE).err())
+                .contains("the restore is incomplete");
+    }
+
+    @Test
+    void listsAllOwnersAndLeavesAnOversizedKeyWhileKeysAreFailing() throws IOException {
+        backup.commit(BEFORE, event("b", "k", sibling("old", BEFORE)));
+        node.reportFailingKeys("alive", "alive", "alive");
+        on("GET /v1/admin/backup/source", "{'time':" + NOW + ",'maxRecordBytes':7000}");
+        String large = sibling("a".repeat(4_000), ACCIDENT);
+        setLiveKeys("{'key':'k','siblings':[" + large + "," + large + "]}");
+
+        assertThat(restore("b --in-place --no-undo -y --at " + BEFORE).err())
+                .contains("b/k: its live siblings exceed", "resolve any oversized ones");
+        assertThat(node.requests).anyMatch(request -> request.line().matches("GET /v1/kv/b.*&r=3"));
     }
 
     @Test
@@ -122,7 +137,8 @@ class RestorePlanIT {
 
         on("POST /v1/batch", "{'results':[{'status':412}]}");
         assertThat(restore("b --in-place --no-undo -y --at " + BEFORE).err())
-                .contains("too large to merge", "stop the writers of these keys, resolve any oversized ones");
+                .contains(
+                        "it changed during the restore", "stop the writers of these keys, resolve any oversized ones");
     }
 
     @Test

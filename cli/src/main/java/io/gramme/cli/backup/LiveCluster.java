@@ -17,6 +17,7 @@ import io.gramme.cli.api.DocumentSupport;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp;
 import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.api.OversizedKeys;
 import io.gramme.cli.api.PrintableName;
 import io.gramme.cli.api.QueryStringBuilder;
 import io.gramme.cli.api.StrongSupport;
@@ -268,6 +269,10 @@ final class LiveCluster {
         }
     }
 
+    private int listQuorum() {
+        return Math.max(majority(), OversizedKeys.mayExist(ring) ? OversizedKeys.largestQuorum(ring) : 0);
+    }
+
     private CliResponse page(String bucket, @Nullable String prefix, boolean strong, @Nullable String cursor) {
         QueryStringBuilder query = new QueryStringBuilder()
                 .add("prefix", prefix)
@@ -276,7 +281,7 @@ final class LiveCluster {
                 .add("values", true)
                 .add("timeout", requestTimeout())
                 .add("items", strong ? null : "true")
-                .add("r", strong ? null : Integer.toString(majority()));
+                .add("r", strong ? null : Integer.toString(listQuorum()));
         CliResponse response = Pager.fetch(
                 cli, Pager.keysPath(bucket, strong) + query, page -> Pager.isPartial(page) || page.isRetryable());
         if (Pager.isPartial(response)) {

@@ -209,7 +209,8 @@ final class Restore {
                     "gramme cluster enable strong, or leave them out with --no-strong");
         }
         ObjectNode counts = plan.counts();
-        if (!selection.all && !changesMetadata() && counts.valueStream().allMatch(count -> count.asLong() == 0)) {
+        boolean isEmpty = plan.refusedKeys == 0 && counts.valueStream().allMatch(count -> count.asLong() == 0);
+        if (!selection.all && !changesMetadata() && isEmpty) {
             throw selection.notFound(point);
         }
         ObjectNode report = show(counts);
@@ -319,6 +320,7 @@ final class Restore {
         if (conflicts.keys > 0) {
             String remedy = conflicts.keys == conflicts.oversizedKeys
                     ? "read the saved values with gramme backup export, and put one value into each of these keys"
+                            + ": gramme resolve, then gramme put --replace"
                     : "stop the writers of these keys, "
                             + (command.inPlace ? "resolve any oversized ones" : "delete the keys") + " and run "
                             + resume;

@@ -95,7 +95,12 @@ final class RestorePlan implements Closeable {
             refuse(
                     key,
                     "its saved siblings exceed the largest record (" + rules.maxRecordBytes
-                            + " bytes), so it is left as it is; read them with gramme backup export, and put one value");
+                            + " bytes), so it is left as it is");
+            return;
+        }
+        boolean overwrites = action == RestoreAction.REPLACE || action == RestoreAction.DELETE;
+        if (overwrites && StoredValue.mayExceed(live, rules.maxRecordBytes)) {
+            refuse(key, "its live siblings exceed the largest record, so it is left as it is; run gramme resolve");
             return;
         }
         long fence = savedLine.path("fence").asLong();

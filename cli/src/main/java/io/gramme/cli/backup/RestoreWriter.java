@@ -212,8 +212,7 @@ final class RestoreWriter implements AutoCloseable {
             console.warn(describe(change.next()) + " is restored as a plain value, not as a document: " + detail);
         } else if (KEY_FAILURES.contains(status)) {
             String key = describe(change.next());
-            String mismatch = "it changed during the restore, or its live siblings are too large to merge";
-            console.warn("conflict: " + key + ": " + (status == 412 ? mismatch : detail));
+            console.warn("conflict: " + key + ": " + (status == 412 ? "it changed during the restore" : detail));
             if (type.endsWith("too-many-siblings")) {
                 oversizedCount.incrementAndGet();
             }

@@ -5,6 +5,7 @@ import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.api.OversizedKeys;
 import io.gramme.cli.api.QueryStringBuilder;
 import io.gramme.cli.command.CliDirectory;
 import io.gramme.cli.command.CommandFailure;
@@ -46,6 +47,7 @@ public final class ResolveCommand implements Callable<Integer> {
     private static final String TTL_HEADER = "Gramme-Ttl";
 
     private final CliContext cli;
+    private @Nullable Integer readQuorum;
 
     @Mixin
     KeyArgument key = new KeyArgument();
@@ -101,7 +103,8 @@ public final class ResolveCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         KeyName name = key.parse();
-        String path = name.valuePath() + new QueryStringBuilder().add("regions", regions.value);
+        readQuorum = chooseReadQuorum();
+        String path = name.valuePath() + readQuery().add("regions", regions.value);
         CliRequest read = new CliRequest("GET", path, Map.of("Accept", GetCommand.SIBLINGS_TYPE), null);
         CliResponse response = name.requireSupported(cli.send(read)).orFail();
         List<JsonNode> siblings = StreamSupport.stream(
@@ -127,6 +130,25 @@ public final class ResolveCommand implements Callable<Integer> {
         }
         put(name, resolved, response, siblings.size());
         return ExitCodes.OK;
+    }
+
+    /** Returns {@code null} for the bucket's quorum. */
+    private @Nullable Integer chooseReadQuorum() {
+        CliResponse response = cli.send(CliRequest.get("/v1/ring"));
+        JsonNode ring = response.isSuccess() ? response.json() : Json.object();
+        if (!OversizedKeys.mayExist(ring)) {
+            return null;
+        }
+        int quorum = OversizedKeys.largestQuorum(ring);
+        int replicas = ring.path("n").asInt();
+        if (quorum < replicas) {
+            cli.console().warn("not all owners are alive, so some siblings of an oversized key may be missed");
+        }
+        return quorum > replicas / 2 ? Math.min(quorum, replicas) : null;
+    }
+
+    private QueryStringBuilder readQuery() {
+        return new QueryStringBuilder().add("r", readQuorum).add("timeout", cli.timeout);
     }
 
     /** Prints the command separately, because a failure's text would mask a sort key that resembles a secret. */
@@ -172,7 +194,7 @@ public final class ResolveCommand implements Callable<Integer> {
     /** Fetches a sibling's exact bytes, content type, metadata and TTL. */
     private ResolvedValue fetchSibling(KeyName name, JsonNode sibling) {
         QueryStringBuilder query =
-                new QueryStringBuilder().add("sibling", sibling.path("tag").asText());
+                readQuery().add("sibling", sibling.path("tag").asText());
         CliResponse raw = cli.send(CliRequest.get(name.valuePath() + query)).orFail();
         Map<String, String> metadataHeaders = new LinkedHashMap<>();
         raw.headers().forEach((header, value) -> {

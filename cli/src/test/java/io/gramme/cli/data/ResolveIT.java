@@ -74,7 +74,7 @@ class ResolveIT {
                 Map.of("Gramme-Context", "CTX", "Content-Type", "image/png", "Gramme-Meta-Owner", "me"),
                 SIBLINGS);
         assertThat(run("--pick", "T1", "--w", "3")).isZero();
-        assertThat(node.requests.get(1).line()).isEqualTo("GET /v1/kv/b/k?sibling=T1");
+        assertThat(node.requests.get(2).line()).isEqualTo("GET /v1/kv/b/k?sibling=T1");
         assertThat(lastPut().line()).isEqualTo("PUT /v1/kv/b/k?w=3");
         assertThat(lastPut().headers())
                 .containsEntry("Gramme-Context", "CTX")
@@ -102,7 +102,21 @@ class ResolveIT {
     @Test
     void requestsTheNewestSiblingByItsTag() {
         assertThat(run("--newest")).isZero();
-        assertThat(node.requests.get(1).line()).isEqualTo("GET /v1/kv/b/k?sibling=T2");
+        assertThat(node.requests.get(2).line()).isEqualTo("GET /v1/kv/b/k?sibling=T2");
+    }
+
+    @Test
+    void readsAllLiveOwnersWhileKeysAreFailing() {
+        node.reportFailingKeys("alive", "alive", "alive");
+        assertThat(run("--newest")).isZero();
+        assertThat(node.requests)
+                .extracting(FakeNode.Request::line)
+                .containsSequence("GET /v1/kv/b/k?r=3", "GET /v1/kv/b/k?r=3&sibling=T2");
+
+        node.reportFailingKeys("alive", "alive", "dead");
+        assertThat(run("--newest")).isZero();
+        assertThat(node.requests).extracting(FakeNode.Request::line).contains("GET /v1/kv/b/k?r=2");
+        assertThat(err.toString(StandardCharsets.UTF_8)).contains("not all owners");
     }
 
     @Test
