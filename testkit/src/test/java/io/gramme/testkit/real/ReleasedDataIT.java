@@ -50,13 +50,8 @@ class ReleasedDataIT {
         return Files.readAllLines(RELEASED.resolve("releases.txt")).stream().map(line -> line.split(" ")[0]);
     }
 
-    /** Includes the current version, whose data and programs are recorded before its release. */
-    static Stream<String> versions() throws IOException {
-        return Stream.concat(releases(), Stream.of("0.6.0")).distinct();
-    }
-
     @ParameterizedTest
-    @MethodSource("versions")
+    @MethodSource("releases")
     void opensTheDataDirectoryOfARelease(String version) throws IOException {
         Path zip = RELEASED.resolve("data-" + version + ".zip");
         String home = System.getProperty("golden." + version);

@@ -14,7 +14,6 @@ import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -27,7 +26,7 @@ class ReleasedProgramIT {
 
     @Test
     void runsUnchanged(RealCluster cluster) throws Exception {
-        for (String program : programs(ReleasedDataIT.versions())) {
+        for (String program : programs()) {
             try (URLClassLoader loader = new URLClassLoader(new URL[] {url(program)})) {
                 run(loader, cluster);
             }
@@ -36,7 +35,7 @@ class ReleasedProgramIT {
 
     @Test
     void runsWithTheReleasedSdk(RealCluster cluster) throws Exception {
-        for (String program : programs(ReleasedDataIT.releases())) {
+        for (String program : programs()) {
             try (ReleasedSdk loader = new ReleasedSdk(Set.of("Program"), url(program), url("sdk.jar"))) {
                 assertThat(loader.usesStreams()).as("before it runs").isFalse();
                 run(loader, cluster);
@@ -45,8 +44,10 @@ class ReleasedProgramIT {
         }
     }
 
-    private static List<String> programs(Stream<String> versions) {
-        return versions.map(release -> "program-" + release + "/").toList();
+    private static List<String> programs() throws IOException {
+        return ReleasedDataIT.releases()
+                .map(release -> "program-" + release + "/")
+                .toList();
     }
 
     private static URL url(String file) throws IOException {
