@@ -176,22 +176,28 @@ class OverloadTest {
         assertThat(peakAdmitted).isEqualTo(250);
     }
 
+    /** Sends puts at once to two nodes that have four slots each. */
+    private static void assertBurstSucceeds(VirtualWire nodes, int count, Duration timeout) {
+        AsyncBucket<String, String> cart = GrammeClient.builder()
+                .endpoint("http://127.0.0.1:7070")
+                .endpoint("http://127.0.0.1:7170")
+                .maxInFlightPerNode(4)
+                .requestTimeout(timeout)
+                .build(nodes)
+                .bucket("cart", Codec.utf8(), Codec.utf8())
+                .async();
+        List<CompletableFuture<WriteResult>> puts = IntStream.range(0, count)
+                .mapToObj(i -> cart.put("k" + i, "v", Context.none()))
+                .toList();
+        puts.forEach(put -> assertThat(nodes.run(put)).isCompleted());
+    }
+
     @Test
     void queuedRequestsWaitForALiveNodeAndIgnoreTheFreeSlotsOfADeadOne() {
         VirtualWire halfDead = new VirtualWire(sent -> sent.node().getPort() == 7070
                 ? ScriptedResult.refused()
                 : ScriptedResult.response(10, 204, WRITTEN, ""));
-        AsyncBucket<String, String> cart = GrammeClient.builder()
-                .endpoint("http://127.0.0.1:7070")
-                .endpoint("http://127.0.0.1:7170")
-                .maxInFlightPerNode(4)
-                .build(halfDead)
-                .bucket("cart", Codec.utf8(), Codec.utf8())
-                .async();
-        List<CompletableFuture<WriteResult>> puts = IntStream.range(0, 400)
-                .mapToObj(i -> cart.put("k" + i, "v", Context.none()))
-                .toList();
-        puts.forEach(put -> assertThat(halfDead.run(put)).isCompleted());
+        assertBurstSucceeds(halfDead, 400, Duration.ofSeconds(2));
         assertThat(halfDead.dataRequests()).hasSizeLessThan(420);
     }
 
@@ -202,18 +208,7 @@ class OverloadTest {
                 ? ScriptedResult.silence()
                 : hasRestarted.get() ? ScriptedResult.response(10, 204, WRITTEN, "") : ScriptedResult.refused());
         recovering.after(Duration.ofSeconds(3), () -> hasRestarted.set(true));
-        AsyncBucket<String, String> cart = GrammeClient.builder()
-                .endpoint("http://127.0.0.1:7070")
-                .endpoint("http://127.0.0.1:7170")
-                .maxInFlightPerNode(4)
-                .requestTimeout(Duration.ofSeconds(30))
-                .build(recovering)
-                .bucket("cart", Codec.utf8(), Codec.utf8())
-                .async();
-        List<CompletableFuture<WriteResult>> puts = IntStream.range(0, 20)
-                .mapToObj(i -> cart.put("k" + i, "v", Context.none()))
-                .toList();
-        puts.forEach(put -> assertThat(recovering.run(put)).isCompleted());
+        assertBurstSucceeds(recovering, 20, Duration.ofSeconds(30));
     }
 
     @Test
