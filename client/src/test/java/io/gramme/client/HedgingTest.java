@@ -191,9 +191,6 @@ class HedgingTest {
         long resumeMillis = wire.nanos() / 1_000_000 + 1_200;
         usual = sent -> success(sent, Math.max(2, resumeMillis - wire.nanos() / 1_000_000));
         CompletableFuture<?>[] burst = Stream.generate(get).limit(600).toArray(CompletableFuture[]::new);
-        // A new request makes the queue look for free slots, after the hedge delay and after the attempt timeout.
-        wire.after(Duration.ofMillis(20), get::get);
-        wire.after(Duration.ofMillis(1_020), get::get);
 
         assertThat(wire.run(CompletableFuture.allOf(burst))).isCompleted();
         assertThat(wire.dataRequests()).noneMatch(sent -> sent.node().getPort() == deadPort);
