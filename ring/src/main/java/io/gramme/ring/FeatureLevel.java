@@ -15,9 +15,9 @@ public record FeatureLevel(int number, String release, long strongSince) {
     /** The level of the first release, which predates feature levels. */
     public static final FeatureLevel FIRST = new FeatureLevel(1, "");
     /** The highest level that this build supports. */
-    public static final int NEWEST = 6;
+    public static final int NEWEST = 7;
     /** The highest supported level, with the first release that supported it. */
-    public static final FeatureLevel SUPPORTED = new FeatureLevel(NEWEST, "0.6.0");
+    public static final FeatureLevel SUPPORTED = new FeatureLevel(NEWEST, "0.7.0");
 
     // The level that each feature needs.
 
@@ -68,6 +68,8 @@ public record FeatureLevel(int number, String release, long strongSince) {
     public static final int START_TIMES = 6;
     /** Packed log segments, and the smaller format of sorted runs. */
     public static final int COMPRESSION = 6;
+    /** Every change accepts a start time, and a forwarded strong change carries it. */
+    public static final int DEADLINES = 7;
 
     static final int MAX = 64;
     public static final int MAX_RELEASE_LENGTH = 64;
