@@ -55,12 +55,12 @@ class ArchitectureTest {
             transport: causality ring gossip isolation runtime metrics tls traces
             membership: causality gossip ring transport runtime metrics
             clocks: causality membership ring transport runtime metrics
-            metadata: gossip ring transport membership runtime
-            buckets: metadata ring transport membership runtime
-            access: config ring metadata transport runtime
-            backup: gossip ring metadata transport membership runtime
-            indexes: gossip ring terms metadata transport membership runtime
-            topology: ring register transport membership runtime metrics
+            metadata: gossip ring transport membership admission runtime
+            buckets: metadata ring transport membership admission runtime
+            access: config ring metadata transport admission runtime
+            backup: gossip ring metadata transport membership admission runtime
+            indexes: gossip ring terms metadata transport membership admission runtime
+            topology: ring register transport membership admission runtime metrics
             coordinator: causality document terms ring storage transport membership buckets admission requests isolation runtime metrics traces
             find: causality terms ring storage transport membership buckets coordinator admission background isolation runtime metrics
             handoff: causality ring storage transport membership background coordinator isolation runtime metrics

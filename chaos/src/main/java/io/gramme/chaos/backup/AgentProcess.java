@@ -8,6 +8,7 @@ import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.api.http.admin.BackupDocuments;
 import io.gramme.node.app.BackupWiring;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.sim.SimClock;
 import io.gramme.ring.FeatureLevel;
@@ -129,7 +130,7 @@ final class AgentProcess implements AgentPorts {
     @Override
     public void reportProgress(JsonNode progress) {
         backup.tap.onProgress(progress);
-        send(documents -> documents.reportProgress(progress, replication -> {}));
+        send(documents -> documents.reportProgress(progress, Deadline.NONE, replication -> {}));
     }
 
     @Override

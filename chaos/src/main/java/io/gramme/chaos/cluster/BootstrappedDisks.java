@@ -3,6 +3,7 @@ package io.gramme.chaos.cluster;
 import io.gramme.chaos.sim.Simulation;
 import io.gramme.chaos.sim.Trace;
 import io.gramme.node.app.Node;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.base.runtime.sim.Crash;
 import io.gramme.node.base.runtime.sim.SimFiles;
@@ -59,7 +60,7 @@ public final class BootstrappedDisks {
         BucketSettings lww =
                 new BucketSettings(null, null, null, null, null, BucketSettings.Siblings.LWW, null, null, null);
         Node first = cluster.node(0).node();
-        first.control().execute(() -> first.bucketEditor(0).replace(bucket, lww, edited -> {}));
+        first.control().execute(() -> first.bucketEditor(0).replace(bucket, lww, Deadline.NONE, edited -> {}));
         boolean propagated = cluster.runUntil(
                 TIMEOUT,
                 () -> cluster.running().stream()

@@ -3,6 +3,7 @@ package io.gramme.chaos.cluster;
 import io.gramme.chaos.sim.SimNode;
 import io.gramme.chaos.sim.Simulation;
 import io.gramme.node.app.NodeMetrics;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.cluster.transport.Message;
 import io.gramme.node.cluster.transport.Reply;
@@ -309,7 +310,8 @@ public final class Cluster {
                                 null,
                                 WriteRequest.Options.DEFAULT,
                                 BUDGET_MILLIS,
-                                "write"),
+                                "write",
+                                Deadline.NONE),
                         result -> {});
     }
 

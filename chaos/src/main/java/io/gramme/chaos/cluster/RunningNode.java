@@ -5,6 +5,7 @@ import io.gramme.node.app.Node;
 import io.gramme.node.app.NodeInspector;
 import io.gramme.node.app.NodePorts;
 import io.gramme.node.app.sim.NodeLauncher;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.base.runtime.sim.SimLoop;
@@ -143,9 +144,16 @@ public final class RunningNode {
 
     /** Sends a write to this node. The result arrives asynchronously, or never. */
     public Call<WriteResult> write(WriteRequest request, Consumer<WriteResult> listener) {
+        return write(request, 0, listener);
+    }
+
+    /** @param startByMillis as in {@code Gramme-Start-By}, or 0 for none */
+    public Call<WriteResult> write(WriteRequest request, long startByMillis, Consumer<WriteResult> listener) {
+        Deadline.Limits limits = new Deadline.Limits(request.budgetMillis(), 0, startByMillis);
         return call(
                 request.budgetMillis(),
-                onResult -> node.coordinator(0).execute(request, onResult),
+                onResult -> node.coordinator(0)
+                        .execute(request.withDeadline(inspector.pauses(0).deadline(limits)), onResult),
                 tap.onWrite(this, request).andThen(listener));
     }
 
@@ -159,7 +167,15 @@ public final class RunningNode {
 
     /** Sends a request for a strong key to this node. The result arrives asynchronously, or never. */
     public Call<StrongResult> executeStrong(StrongRequest request, Consumer<StrongResult> listener) {
-        return call(request.budgetMillis(), onResult -> node.coordinator(0).execute(request, onResult), listener);
+        return call(
+                request.budgetMillis(),
+                onResult -> node.coordinator(0)
+                        .execute(
+                                request.command().isChange()
+                                        ? request.withDeadline(deadline(request.budgetMillis()))
+                                        : request,
+                                onResult),
+                listener);
     }
 
     /** Requests a page of a bucket or a collection from this node. The result arrives asynchronously, or never. */
@@ -200,13 +216,19 @@ public final class RunningNode {
             Consumer<SweepResult> listener) {
         return call(
                 request.budgetMillis(),
-                onResult -> Sweep.clear(sweepPorts(coordinator), request, options, onResult),
+                onResult -> Sweep.clear(
+                        sweepPorts(coordinator), request, options, deadline(request.budgetMillis()), onResult),
                 listener);
     }
 
     public Call<SweepResult> count(ListRequest request, Coordinator coordinator, Consumer<SweepResult> listener) {
         return call(
                 request.budgetMillis(), onResult -> Sweep.count(sweepPorts(coordinator), request, onResult), listener);
+    }
+
+    /** Returns the deadline that a route would give to a change. */
+    private Deadline deadline(int budgetMillis) {
+        return inspector.pauses(0).deadline(Deadline.Limits.of(budgetMillis));
     }
 
     private Sweep.Ports sweepPorts(Coordinator coordinator) {

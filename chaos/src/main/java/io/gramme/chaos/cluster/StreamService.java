@@ -50,6 +50,7 @@ final class StreamService {
                 new HttpSettings("sim", TIMEOUT_MILLIS, HttpSettings.VALUE_LIMIT_BYTES, "sim", List.of()),
                 ports.clock(),
                 loop.timers(),
+                running.inspector().pauses(0),
                 ports.randomness().fork("http"),
                 ports.readMemory(),
                 node.recentRequests(0),
@@ -81,11 +82,6 @@ final class StreamService {
                 observer.accept(result);
                 onResult.accept(result);
             });
-        }
-
-        @Override
-        public boolean wasJustPaused() {
-            return delegate.wasJustPaused();
         }
 
         @Override

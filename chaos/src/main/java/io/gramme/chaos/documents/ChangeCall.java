@@ -2,6 +2,7 @@ package io.gramme.chaos.documents;
 
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.reach.CoverageEvent;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.Outcome;
@@ -165,7 +166,8 @@ final class ChangeCall {
                 request.id(),
                 request.options().withRetryStatus(mark),
                 budgetMillis,
-                request.requestId());
+                request.requestId(),
+                Deadline.NONE);
     }
 
     private void onResult(int attempt, int machine, WriteRequest sent, WriteResult result) {

@@ -10,6 +10,7 @@ import io.gramme.chaos.oracle.ResponderTracker;
 import io.gramme.chaos.oracle.Responders;
 import io.gramme.chaos.reach.CoverageCollector;
 import io.gramme.chaos.reach.CoverageEvent;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.replication.coordinator.Mutation;
@@ -114,6 +115,7 @@ public final class DocumentClients {
                         .change(
                                 bucket.getBytes(StandardCharsets.UTF_8),
                                 before -> before.siblings() == null ? settings : before,
+                                Deadline.NONE,
                                 edited -> {}));
     }
 
@@ -194,7 +196,8 @@ public final class DocumentClients {
                         random.nextInt(12) == 0 && !patch.deletes(),
                         RegionQuorums.choose(cluster, random)),
                 Cluster.BUDGET_MILLIS,
-                change.requestId());
+                change.requestId(),
+                Deadline.NONE);
         if (isAtLevel5() && random.nextInt(6) == 0) {
             change.reserialized = patch.reserializedMutation(expiryMillis, sender != null);
         }

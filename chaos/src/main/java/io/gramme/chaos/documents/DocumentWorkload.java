@@ -6,6 +6,7 @@ import io.gramme.chaos.documents.ChangeCall.Behavior;
 import io.gramme.chaos.documents.ChangeCall.RetryMode;
 import io.gramme.chaos.oracle.PagedQuery;
 import io.gramme.chaos.reach.CoverageEvent;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
@@ -86,7 +87,8 @@ public final class DocumentWorkload {
                 null,
                 WriteRequest.Options.DEFAULT,
                 Cluster.BUDGET_MILLIS,
-                change.requestId());
+                change.requestId(),
+                Deadline.NONE);
         Call<WriteResult> call =
                 clients.cluster().node(machine).write(request, clients.registerAttempt(change, request, machine));
         clients.cluster().runUntil(Duration.ofMillis(Cluster.BUDGET_MILLIS), call::isDone);

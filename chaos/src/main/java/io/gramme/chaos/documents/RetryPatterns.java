@@ -5,6 +5,7 @@ import io.gramme.chaos.cluster.RegionTopology;
 import io.gramme.chaos.documents.ChangeCall.Behavior;
 import io.gramme.chaos.oracle.ReplicaInspector;
 import io.gramme.chaos.reach.CoverageEvent;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.store.causality.RequestId;
@@ -103,7 +104,8 @@ final class RetryPatterns {
                 id,
                 WriteRequest.Options.DEFAULT,
                 Cluster.BUDGET_MILLIS,
-                patch.change.requestId());
+                patch.change.requestId(),
+                Deadline.NONE);
         clients.trackCall(
                 clients.cluster().node(machine).write(request, clients.registerAttempt(patch.change, request, machine)),
                 machine);

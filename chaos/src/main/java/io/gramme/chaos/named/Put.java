@@ -2,6 +2,7 @@ package io.gramme.chaos.named;
 
 import io.gramme.chaos.cluster.Call;
 import io.gramme.chaos.cluster.Cluster;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.Preconditions;
 import io.gramme.node.replication.coordinator.RequestFailure;
@@ -89,8 +90,7 @@ final class Put {
                 ? Content.deletion(nowMillis)
                 : Content.value(ValueBytes.of(value), "text/plain", nowMillis);
         Content withExpiry = ttlMillis == 0 ? content : content.expiringAt(nowMillis + ttlMillis);
-        WriteRequest.Options options =
-                new WriteRequest.Options(w, pw, Preconditions.NONE, returnBody).startingBy(startByMillis);
+        WriteRequest.Options options = new WriteRequest.Options(w, pw, Preconditions.NONE, returnBody);
         return fixture.cluster()
                 .node(machine)
                 .write(
@@ -101,7 +101,9 @@ final class Put {
                                 id,
                                 options,
                                 budgetMillis,
-                                "play"),
+                                "play",
+                                Deadline.NONE),
+                        startByMillis,
                         result -> {});
     }
 

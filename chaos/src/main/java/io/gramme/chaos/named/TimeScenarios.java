@@ -1,6 +1,7 @@
 package io.gramme.chaos.named;
 
 import io.gramme.chaos.cluster.RunningNode;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.cluster.transport.sim.Link;
 import io.gramme.node.replication.coordinator.WriteResult;
@@ -27,7 +28,9 @@ final class TimeScenarios {
     static void configureBucket(ScenarioFixture fixture, BucketSettings settings) {
         byte[] bucket = "stage".getBytes(StandardCharsets.UTF_8);
         RunningNode first = fixture.cluster().node(0);
-        first.loops().get(0).execute(() -> first.node().bucketEditor(0).replace(bucket, settings, edited -> {}));
+        first.loops()
+                .get(0)
+                .execute(() -> first.node().bucketEditor(0).replace(bucket, settings, Deadline.NONE, edited -> {}));
         fixture.eventually(
                 "every node has the settings",
                 Duration.ofMinutes(2),

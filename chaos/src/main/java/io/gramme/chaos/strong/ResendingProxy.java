@@ -1,6 +1,7 @@
 package io.gramme.chaos.strong;
 
 import io.gramme.chaos.reach.CoverageEvent;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.replication.coordinator.Outcome;
@@ -71,7 +72,13 @@ final class ResendingProxy implements RetriedCall.Port {
         StrongRequest.Attempt sent = request.attempt();
         StrongRequest.Attempt attempt = new StrongRequest.Attempt(sent.id(), sent.since(), sent.repeat(), true);
         return new StrongRequest(
-                request.key(), request.command(), attempt, request.budgetMillis(), "copy", new RequestTimeline());
+                request.key(),
+                request.command(),
+                attempt,
+                request.budgetMillis(),
+                "copy",
+                new RequestTimeline(),
+                Deadline.NONE);
     }
 
     private void flood(Key key, Randomness random, Runnable onEnd) {

@@ -2,6 +2,7 @@ package io.gramme.chaos.strong;
 
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.reach.CoverageEvent;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.replication.coordinator.Outcome;
@@ -122,7 +123,8 @@ final class RetriedCall {
         int budgetMillis = random.nextInt(8) == 0 ? 20 + random.nextInt(400) : Cluster.BUDGET_MILLIS;
         StrongRequest.Attempt attempt =
                 id == null ? StrongRequest.Attempt.NO_RETRY : new StrongRequest.Attempt(id, sinceVersion, repeat);
-        StrongRequest request = new StrongRequest(key, command, attempt, budgetMillis, "strong", new RequestTimeline());
+        StrongRequest request =
+                new StrongRequest(key, command, attempt, budgetMillis, "strong", new RequestTimeline(), Deadline.NONE);
         unresolved++;
         waiting = true;
         port.after(number == 1 ? behavior.delayMillis : 0, () -> {

@@ -11,6 +11,7 @@ import io.gramme.chaos.oracle.TermIndexAudit;
 import io.gramme.chaos.oracle.TermQuery;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.chaos.sim.SimNode;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.cluster.indexes.ShardIndexes;
 import io.gramme.node.replication.coordinator.FindResult;
@@ -106,8 +107,8 @@ final class IndexTraffic {
         IndexSpec spec = new IndexSpec(PagedQuery.bytes(bucket), List.of(fields.split(" ", -1)), extractor);
         String name = pick(NAMES, random);
         ShardIndexes indexes = node.node().indexes(0);
-        Runnable create = () -> indexes.create(name, spec, result -> checkLevel(node, result));
-        Runnable drop = () -> indexes.drop(spec.bucket(), name, result -> {
+        Runnable create = () -> indexes.create(name, spec, Deadline.NONE, result -> checkLevel(node, result));
+        Runnable drop = () -> indexes.drop(spec.bucket(), name, Deadline.NONE, result -> {
             run.coverage.count(CoverageEvent.INDEX_DROPPED);
             if (random.nextInt(3) > 0) {
                 create.run();

@@ -6,6 +6,7 @@ import io.gramme.chaos.reach.CoverageCollector;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.chaos.sim.SimNode;
 import io.gramme.node.api.http.admin.SimHealth;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.cluster.topology.PlanEdit;
 import io.gramme.node.cluster.topology.PlanResult;
@@ -109,7 +110,7 @@ final class Operators {
             adminNode
                     .loops()
                     .get(0)
-                    .execute(() -> adminNode.node().rebalancer().plans().enableStrongKeys(result -> {}));
+                    .execute(() -> adminNode.node().rebalancer().plans().enableStrongKeys(Deadline.NONE, result -> {}));
         }
     }
 
@@ -258,7 +259,7 @@ final class Operators {
                         .node()
                         .rebalancer()
                         .plans()
-                        .recoverWithoutRegion(region, result -> lastResult = result));
+                        .recoverWithoutRegion(region, Deadline.NONE, result -> lastResult = result));
     }
 
     private void stage(PlanService plans, List<PlanEdit> edits, int editIndex) {
@@ -267,7 +268,7 @@ final class Operators {
                 stage(plans, edits, editIndex + 1);
             } else if (result instanceof PlanResult.Staged staged) {
                 // Small regions are founded with fewer than N members.
-                plans.commit(staged.plan().etag(), cluster.shape().hasRegions(), this::onCommitted);
+                plans.commit(staged.plan().etag(), cluster.shape().hasRegions(), Deadline.NONE, this::onCommitted);
             } else {
                 lastResult = result;
             }
@@ -287,7 +288,7 @@ final class Operators {
         adminNode
                 .loops()
                 .get(0)
-                .execute(() -> adminNode.node().rebalancer().plans().cancelMoves(result -> {
+                .execute(() -> adminNode.node().rebalancer().plans().cancelMoves(Deadline.NONE, result -> {
                     if (result instanceof PlanResult.Decided) {
                         coverage.count(CoverageEvent.MOVES_CANCELLED);
                     }
@@ -387,7 +388,11 @@ final class Operators {
             adminNode
                     .loops()
                     .get(0)
-                    .execute(() -> adminNode.node().rebalancer().plans().recover(advisedLost, this::onCommitted));
+                    .execute(() -> adminNode
+                            .node()
+                            .rebalancer()
+                            .plans()
+                            .recover(advisedLost, Deadline.NONE, this::onCommitted));
         } else if (lostDiskEdit != null) {
             commit(adminNode, List.of(lostDiskEdit));
         } else if (removedMachine >= 0) {

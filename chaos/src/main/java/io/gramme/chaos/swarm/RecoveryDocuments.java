@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.documents.DocumentClients;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.ReadResult;
@@ -63,7 +64,8 @@ final class RecoveryDocuments {
                 new RequestId(random.nextLong(), random.nextLong()),
                 WriteRequest.Options.DEFAULT,
                 Cluster.BUDGET_MILLIS,
-                "increment");
+                "increment",
+                Deadline.NONE);
         attempted.merge(counter, 1, Integer::sum);
         node.write(request, result -> {
             if (result instanceof WriteResult.Written written

@@ -3,6 +3,7 @@ package io.gramme.chaos.swarm;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.node.api.http.admin.SimHealth;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.cluster.topology.PlanEdit;
 import io.gramme.node.cluster.topology.PlanResult;
@@ -111,7 +112,8 @@ final class RecoveryOperator {
         if (destroyed != null && (planFailed || !rebuildsRegions || unplanned.isEmpty())) {
             removeLostRegion(destroyed.name());
         } else if (!advisedLost.isEmpty() && (unplanned.isEmpty() ? overdue : planFailed || !triesPlanFirst)) {
-            PlanResult result = execute(randomMember(), (plans, onResult) -> plans.recover(advisedLost, onResult));
+            PlanResult result =
+                    execute(randomMember(), (plans, onResult) -> plans.recover(advisedLost, Deadline.NONE, onResult));
             // Without the voters of a destroyed region, the advice for that region comes first.
             planFailed = destroyed != null && !(result instanceof PlanResult.Decided);
             log("recover " + advisedLost, result);
@@ -128,7 +130,9 @@ final class RecoveryOperator {
             lastPlanNanos = cluster.simulation().loop().nowNanos();
         } else if (strongMajorityLost
                 && SimHealth.advisesAcceptingALoss(randomMember().node())) {
-            log("recover", execute(randomMember(), (plans, onResult) -> plans.recover(List.of(), onResult)));
+            log(
+                    "recover",
+                    execute(randomMember(), (plans, onResult) -> plans.recover(List.of(), Deadline.NONE, onResult)));
         } else {
             Matcher advice = RESIZE_ADVICE.matcher(
                     String.join("\n", SimHealth.reasons(randomMember().node())));
@@ -164,7 +168,7 @@ final class RecoveryOperator {
         if (advice.contains("--lost-region " + region)) {
             log(
                     "recover without " + region,
-                    execute(node, (plans, onResult) -> plans.recoverWithoutRegion(region, onResult)));
+                    execute(node, (plans, onResult) -> plans.recoverWithoutRegion(region, Deadline.NONE, onResult)));
         } else if (advice.contains("region remove " + region + " --lost")) {
             commit(List.of(new PlanEdit.RemoveRegion(region, true)));
         }
@@ -208,7 +212,7 @@ final class RecoveryOperator {
         }
         if (result instanceof PlanResult.Staged staged) {
             result = execute(
-                    node, (plans, onResult) -> plans.commit(staged.plan().etag(), true, onResult));
+                    node, (plans, onResult) -> plans.commit(staged.plan().etag(), true, Deadline.NONE, onResult));
         }
         log(edits.stream().map(PlanEdit::text).toList().toString(), result);
         return result instanceof PlanResult.Decided;

@@ -7,6 +7,7 @@ import io.gramme.chaos.oracle.SurvivorCheck;
 import io.gramme.chaos.regions.RefillCheck;
 import io.gramme.chaos.sim.SimNode;
 import io.gramme.node.app.SimSnapshots;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.sim.Crash;
 import io.gramme.node.base.runtime.sim.SimFiles;
@@ -157,7 +158,8 @@ final class RecoveryPhase {
                 null,
                 WriteRequest.Options.DEFAULT,
                 Cluster.BUDGET_MILLIS,
-                "delete");
+                "delete",
+                Deadline.NONE);
         survivorCheck.onDeleted(key);
         cluster.await(node.write(request, result -> {}));
     }

@@ -5,6 +5,7 @@ import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.oracle.ReplicaInspector;
 import io.gramme.node.app.Node;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.replication.coordinator.Mutation;
@@ -69,7 +70,7 @@ final class RestoredKeys {
         BucketSettings mergeSettings =
                 new BucketSettings(null, null, null, null, null, BucketSettings.Siblings.MERGE, null, null, null);
         Node node = randomNode.get().node();
-        node.control().execute(() -> node.bucketEditor(0).replace(bucket, mergeSettings, edited -> {}));
+        node.control().execute(() -> node.bucketEditor(0).replace(bucket, mergeSettings, Deadline.NONE, edited -> {}));
         cluster.run(Duration.ofSeconds(2));
     }
 
@@ -194,7 +195,8 @@ final class RestoredKeys {
                 null,
                 WriteRequest.Options.DEFAULT,
                 Cluster.BUDGET_MILLIS,
-                "write");
+                "write",
+                Deadline.NONE);
         calls.add(node.write(request, result -> {
             if (result instanceof WriteResult.Written acknowledged) {
                 onWritten.accept(acknowledged);

@@ -6,6 +6,7 @@ import io.gramme.chaos.documents.DocumentClients;
 import io.gramme.chaos.oracle.Oracle;
 import io.gramme.chaos.oracle.PagedQuery;
 import io.gramme.chaos.reach.CoverageEvent;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.cluster.buckets.BucketEditor;
 import io.gramme.node.cluster.buckets.BucketSettings;
@@ -67,15 +68,17 @@ final class SettingChanges {
         };
         node.node()
                 .control()
-                .execute(() -> node.node().bucketEditor(0).change(PagedQuery.bytes(bucket), edit, result -> {
-                    if (result instanceof BucketEditor.Saved saved) {
-                        acceptedBy.add(step.machine());
-                        workload.count(
-                                saved.pending().isEmpty()
-                                        ? CoverageEvent.SETTING_CHANGED
-                                        : CoverageEvent.SETTING_PENDING);
-                    }
-                }));
+                .execute(() -> node.node()
+                        .bucketEditor(0)
+                        .change(PagedQuery.bytes(bucket), edit, Deadline.NONE, result -> {
+                            if (result instanceof BucketEditor.Saved saved) {
+                                acceptedBy.add(step.machine());
+                                workload.count(
+                                        saved.pending().isEmpty()
+                                                ? CoverageEvent.SETTING_CHANGED
+                                                : CoverageEvent.SETTING_PENDING);
+                            }
+                        }));
     }
 
     private Change randomChange(

@@ -7,6 +7,7 @@ import io.gramme.chaos.strong.StrongClients;
 import io.gramme.chaos.strong.StrongWorkload;
 import io.gramme.node.api.http.admin.SimHealth;
 import io.gramme.node.app.Node;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.ring.Key;
 import io.gramme.ring.Member;
@@ -147,7 +148,9 @@ final class StrongTraffic {
                 ? null
                 : members.get(random.nextInt(members.size())).node();
         if (adminNode != null && SimHealth.advisesAcceptingALoss(adminNode)) {
-            adminNode.control().execute(() -> adminNode.rebalancer().plans().recover(List.of(), result -> {}));
+            adminNode
+                    .control()
+                    .execute(() -> adminNode.rebalancer().plans().recover(List.of(), Deadline.NONE, result -> {}));
         }
     }
 

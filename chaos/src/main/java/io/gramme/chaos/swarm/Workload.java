@@ -12,6 +12,7 @@ import io.gramme.chaos.oracle.ReplicaInspector;
 import io.gramme.chaos.oracle.ResponderTracker;
 import io.gramme.chaos.reach.CoverageCollector;
 import io.gramme.chaos.reach.CoverageEvent;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.sim.SimLoop;
 import io.gramme.node.cluster.transport.WireLimits;
@@ -219,7 +220,8 @@ final class Workload {
                 null,
                 WriteRequest.Options.DEFAULT,
                 Cluster.BUDGET_MILLIS,
-                "write");
+                "write",
+                Deadline.NONE);
         Call<WriteResult> call = cluster.node(machine).write(request, observe(request, null, regionOf(machine)));
         open.put(call, machine);
         return call;
@@ -447,7 +449,8 @@ final class Workload {
                 write.id(),
                 options,
                 randomTimeoutMillis(op.random),
-                "write");
+                "write",
+                Deadline.NONE);
         Consumer<WriteResult> observer = responses.onWrite(write, request, regionOf(machine));
         Call<WriteResult> call = cluster.node(machine).write(request, result -> {
             observer.accept(result);

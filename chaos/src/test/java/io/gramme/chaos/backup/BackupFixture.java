@@ -16,6 +16,7 @@ import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.sim.Simulation;
 import io.gramme.chaos.sim.Trace;
 import io.gramme.node.app.BackupWiring;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.cluster.topology.PlanEdit;
 import io.gramme.node.cluster.topology.PlanResult;
@@ -66,7 +67,8 @@ final class BackupFixture {
     BackupFixture(ClusterShape shape) throws IOException {
         cluster = Cluster.serving(new Simulation(1, Trace.hashOnly()), shape, DISKS);
         cluster.run(Duration.ofSeconds(3));
-        assertThat(operate(PlanService::enableStrongKeys)).isInstanceOf(PlanResult.Decided.class);
+        assertThat(operate((service, callback) -> service.enableStrongKeys(Deadline.NONE, callback)))
+                .isInstanceOf(PlanResult.Decided.class);
         cluster.run(Duration.ofSeconds(3));
         AgentTap failOnProblem = text -> {
             throw new AssertionError(text);
@@ -124,13 +126,14 @@ final class BackupFixture {
                 null,
                 WriteRequest.Options.DEFAULT,
                 Cluster.BUDGET_MILLIS,
-                "write");
+                "write",
+                Deadline.NONE);
         assertThat(cluster.await(node().write(request, result -> {}))).isInstanceOf(WriteResult.Written.class);
     }
 
     StrongResult.Applied apply(Key key, StrongCommand command) {
         StrongRequest request = new StrongRequest(
-                key, command, StrongRequest.Attempt.NO_RETRY, 10_000, "strong", new RequestTimeline());
+                key, command, StrongRequest.Attempt.NO_RETRY, 10_000, "strong", new RequestTimeline(), Deadline.NONE);
         StrongResult result = cluster.await(node().executeStrong(request, unused -> {}));
         assertThat(result).isInstanceOf(StrongResult.Applied.class);
         return (StrongResult.Applied) result;
@@ -148,7 +151,7 @@ final class BackupFixture {
         PlanResult staged = operate((plans, onResult) -> plans.stage(edit, onResult));
         assertThat(staged).isInstanceOf(PlanResult.Staged.class);
         String etag = ((PlanResult.Staged) staged).plan().etag();
-        assertThat(operate((plans, onResult) -> plans.commit(etag, true, onResult)))
+        assertThat(operate((plans, onResult) -> plans.commit(etag, true, Deadline.NONE, onResult)))
                 .isInstanceOf(PlanResult.Decided.class);
     }
 

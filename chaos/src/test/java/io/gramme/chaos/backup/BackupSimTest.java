@@ -15,6 +15,7 @@ import io.gramme.chaos.oracle.PagedQuery;
 import io.gramme.chaos.oracle.ReplicaInspector;
 import io.gramme.node.app.NodeMetrics;
 import io.gramme.node.app.SimSnapshots;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.runtime.Files.ReadFile;
 import io.gramme.node.base.runtime.sim.Crash;
@@ -350,7 +351,7 @@ class BackupSimTest {
         cluster.start(0);
         cluster.run(Duration.ofSeconds(30));
         List<String> lost = List.of("n2", "n3");
-        assertThat(fixture.operate((plans, onResult) -> plans.recover(lost, onResult)))
+        assertThat(fixture.operate((plans, onResult) -> plans.recover(lost, Deadline.NONE, onResult)))
                 .isInstanceOf(PlanResult.Decided.class);
         List<PlanEdit> edits = new ArrayList<>();
         for (String name : lost) {
@@ -452,7 +453,7 @@ class BackupSimTest {
         lost.forEach(machine -> cluster.machine(machine).kill(Crash.syncedOnly()));
         fixture.machine = (lost.get(0) + 2) % 4;
         cluster.run(Duration.ofMinutes(1));
-        assertThat(fixture.operate((plans, onResult) -> plans.recoverWithoutRegion(home, onResult)))
+        assertThat(fixture.operate((plans, onResult) -> plans.recoverWithoutRegion(home, Deadline.NONE, onResult)))
                 .isInstanceOf(PlanResult.Decided.class);
         fixture.values.clear();
         fixture.values.putAll(replicated.values());

@@ -6,6 +6,7 @@ import io.gramme.chaos.sim.DiskSpeed;
 import io.gramme.chaos.sim.Simulation;
 import io.gramme.chaos.sim.Trace;
 import io.gramme.node.app.NodeMetrics;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.sim.Crash;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.base.runtime.sim.SimPageCache;
@@ -124,7 +125,8 @@ class SlowReadsTest {
         cluster.await(cluster.read(0, KEYS.get(0)));
         Key key = KEYS.get(KEYS.size() - 1);
         Mutation delete = Mutation.of(Content.deletion(cluster.node(0).wallMillis()), true);
-        WriteRequest write = new WriteRequest(key, delete, null, null, WriteRequest.Options.DEFAULT, 50, "late");
+        WriteRequest write =
+                new WriteRequest(key, delete, null, null, WriteRequest.Options.DEFAULT, 50, "late", Deadline.NONE);
 
         WriteResult result = cluster.await(cluster.node(0).write(write, unused -> {}));
 
@@ -163,8 +165,8 @@ class SlowReadsTest {
                 .get(0)
                 .execute(() -> plans.stage(
                         join,
-                        staged ->
-                                plans.commit(((PlanResult.Staged) staged).plan().etag(), false, committed -> {})));
+                        staged -> plans.commit(
+                                ((PlanResult.Staged) staged).plan().etag(), false, Deadline.NONE, committed -> {})));
 
         assertMostlyPrefetched(3);
     }

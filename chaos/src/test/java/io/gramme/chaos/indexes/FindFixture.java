@@ -12,6 +12,7 @@ import io.gramme.chaos.oracle.TermQuery;
 import io.gramme.chaos.sim.SimNode;
 import io.gramme.chaos.sim.Simulation;
 import io.gramme.chaos.sim.Trace;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.cluster.indexes.ShardIndexes;
@@ -108,8 +109,8 @@ final class FindFixture {
 
     void define(String... fields) {
         index = new IndexSpec(key("any").bucket(), List.of(fields));
-        ShardIndexes.EditResult result =
-                execute(onResult -> node().node().indexes(0).create("i" + Math.abs(index.id()), index, onResult));
+        ShardIndexes.EditResult result = execute(onResult ->
+                node().node().indexes(0).create("i" + Math.abs(index.id()), index, Deadline.NONE, onResult));
         assertThat(result).isInstanceOf(ShardIndexes.Saved.class);
     }
 
@@ -131,8 +132,9 @@ final class FindFixture {
                 new BucketSettings(1, null, null, null, null, BucketSettings.Siblings.MERGE, null, null, null);
         node().node()
                 .control()
-                .execute(
-                        () -> node().node().bucketEditor(0).change(key("any").bucket(), before -> merge, edited -> {}));
+                .execute(() -> node().node()
+                        .bucketEditor(0)
+                        .change(key("any").bucket(), before -> merge, Deadline.NONE, edited -> {}));
         r = 2;
         cluster.run(Duration.ofSeconds(1));
     }
@@ -184,7 +186,8 @@ final class FindFixture {
                 null,
                 options,
                 budgetMillis,
-                "write");
+                "write",
+                Deadline.NONE);
         assertThat(cluster.await(node().write(request, result -> {}))).isInstanceOf(WriteResult.Written.class);
     }
 
@@ -324,7 +327,7 @@ final class FindFixture {
         PlanResult staged = execute(onResult -> plans.stage(edit, onResult));
         assertThat(staged).isInstanceOf(PlanResult.Staged.class);
         PlanResult committed = execute(
-                onResult -> plans.commit(((PlanResult.Staged) staged).plan().etag(), true, onResult));
+                onResult -> plans.commit(((PlanResult.Staged) staged).plan().etag(), true, Deadline.NONE, onResult));
         assertThat(committed).isInstanceOf(PlanResult.Decided.class);
     }
 }

@@ -15,6 +15,7 @@ import io.gramme.chaos.oracle.ResponderTracker;
 import io.gramme.chaos.oracle.Responders;
 import io.gramme.chaos.sim.Simulation;
 import io.gramme.chaos.sim.Trace;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.cluster.transport.RelayMessage;
 import io.gramme.node.cluster.transport.Request;
@@ -69,7 +70,8 @@ class RegionOraclesTest {
                 null,
                 WriteRequest.Options.DEFAULT.withRegions(regions),
                 Cluster.BUDGET_MILLIS,
-                "write");
+                "write",
+                Deadline.NONE);
     }
 
     private WriteResult.Written write(WriteRequest request, Consumer<WriteResult> observer) {

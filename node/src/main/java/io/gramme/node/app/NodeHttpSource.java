@@ -25,6 +25,7 @@ import io.gramme.node.api.http.admin.UpgradeRoutes;
 import io.gramme.node.api.http.audit.AuditEvent;
 import io.gramme.node.api.http.audit.AuditTrail;
 import io.gramme.node.api.http.exchange.HttpSettings;
+import io.gramme.node.base.admission.PauseDetector;
 import io.gramme.node.base.admission.ReadMemory;
 import io.gramme.node.base.background.Tasks;
 import io.gramme.node.base.config.GrammeConfig;
@@ -109,6 +110,7 @@ final class NodeHttpSource implements HttpAssembly.ComponentSource {
                 node.finds(shard),
                 node.tokens(shard),
                 node.recentRequests(shard),
+                node.shards.get(shard).pauses(),
                 node.shards.get(shard).tracer());
     }
 
@@ -180,6 +182,11 @@ final class NodeHttpSource implements HttpAssembly.ComponentSource {
     @Override
     public Worker worker() {
         return node.ports.adminWorker();
+    }
+
+    @Override
+    public PauseDetector pauses() {
+        return node.shards.get(0).pauses();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.gramme.node.app;
 
+import io.gramme.node.base.admission.PauseDetector;
 import io.gramme.node.base.background.BackgroundBudget;
 import io.gramme.node.base.isolation.FailingKey;
 import io.gramme.node.cluster.buckets.BucketSetting;
@@ -94,5 +95,10 @@ public final class NodeInspector {
                 ? null
                 : store.engine().trees(shards.of(partition)).tree(partition);
         return tree == null ? null : tree.root();
+    }
+
+    /** Returns a shard's pause detector, for use on its event loop. */
+    public PauseDetector pauses(int shard) {
+        return node.shards.get(shard).pauses();
     }
 }

@@ -2,6 +2,7 @@ package io.gramme.node.app;
 
 import io.gramme.node.app.ShardService.OpenStore;
 import io.gramme.node.base.admission.AdmissionGate;
+import io.gramme.node.base.admission.PauseDetector;
 import io.gramme.node.base.background.Background;
 import io.gramme.node.base.background.BackgroundBudget;
 import io.gramme.node.base.config.GrammeConfig;
@@ -163,6 +164,7 @@ final class NodeShard {
                         ports.readMemory(),
                         ports.metrics().coordinator(),
                         clocks::wallMillis,
+                        clocks::agreedMillisAt,
                         recentRequests,
                         tracer,
                         guard),
@@ -247,6 +249,10 @@ final class NodeShard {
     /** Returns the statistics of recent requests. */
     RecentRequests recentRequests() {
         return recentRequests;
+    }
+
+    PauseDetector pauses() {
+        return coordinator.shard().pauses;
     }
 
     Tracer tracer() {

@@ -4,6 +4,7 @@ import static io.gramme.node.app.DocumentFixture.A;
 import static io.gramme.node.app.DocumentFixture.FALLBACK;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.sim.Crash;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.replication.coordinator.ReadResult;
@@ -116,7 +117,9 @@ class AbsentMemberPurgeSimTest {
     void keepsALastWriterWinsTombstoneForTheMembersEarlierWrites() throws Exception {
         start(FeatureLevel.SUPPORTED);
         Node first = fixture.nodes.get(0).node;
-        first.control().execute(() -> first.bucketEditor(0).replace(key.bucket(), LastWriterSimTest.LWW, edited -> {}));
+        first.control()
+                .execute(() -> first.bucketEditor(0)
+                        .replace(key.bucket(), LastWriterSimTest.LWW, Deadline.NONE, edited -> {}));
         fixture.run(Duration.ofSeconds(3));
         KeyRecord value = put();
         assertThat(value.mode()).isEqualTo(SiblingsMode.LWW);

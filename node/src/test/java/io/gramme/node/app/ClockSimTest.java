@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.cluster.clocks.PeerClocks;
 import io.gramme.node.cluster.membership.WriteBlock;
@@ -134,7 +135,7 @@ class ClockSimTest {
         byte[] bucket = "sessions".getBytes(StandardCharsets.UTF_8);
         BucketSettings oneMinuteTtl = new BucketSettings(null, null, null, null, null, null, 60_000L, null, null);
         Node first = fixture.nodes.get(0).node;
-        first.control().execute(() -> first.bucketEditor(0).replace(bucket, oneMinuteTtl, edited -> {}));
+        first.control().execute(() -> first.bucketEditor(0).replace(bucket, oneMinuteTtl, Deadline.NONE, edited -> {}));
         process(fixture, 1).clock.stepWall(offsetMillis);
         fixture.run(Duration.ofSeconds(3));
         for (int i = 0; i < 10; i++) {
@@ -175,7 +176,7 @@ class ClockSimTest {
         BucketSettings lww =
                 new BucketSettings(null, null, null, null, null, BucketSettings.Siblings.LWW, null, null, null);
         Node first = fixture.nodes.get(0).node;
-        first.control().execute(() -> first.bucketEditor(0).replace(bucket, lww, edited -> {}));
+        first.control().execute(() -> first.bucketEditor(0).replace(bucket, lww, Deadline.NONE, edited -> {}));
         process(fixture, 1).clock.stepWall(-HOUR_MILLIS);
         fixture.run(Duration.ofSeconds(3));
         for (int i = 0; i < 10; i++) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.cluster.topology.PlanResult;
 import io.gramme.node.replication.coordinator.ReadResult;
@@ -359,7 +360,10 @@ class ClusterRestoreSimTest {
         Process alone = restore(startCluster(3), 0).get(0);
         cluster.run(Duration.ofSeconds(5));
         List<PlanResult> results = new ArrayList<>();
-        alone.node.control().execute(() -> alone.node.rebalancer().plans().recover(List.of("n2", "n3"), results::add));
+        alone.node
+                .control()
+                .execute(() ->
+                        alone.node.rebalancer().plans().recover(List.of("n2", "n3"), Deadline.NONE, results::add));
         cluster.runUntil("the recovery completes", () -> !results.isEmpty());
         assertThat(results.get(0)).isInstanceOf(PlanResult.Decided.class);
         for (int i = 0; i < KEY_COUNT; i++) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.codahale.metrics.MetricRegistry;
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.metrics.dropwizard.DropwizardMetrics;
 import io.gramme.node.base.runtime.sim.DiskLatency;
 import io.gramme.node.cluster.buckets.BucketSettings;
@@ -81,7 +82,7 @@ public final class DocumentFixture {
         purgeFixture.awaitServing();
         putOwnersFirst();
         Node first = node(A).node;
-        first.control().execute(() -> first.bucketEditor(0).replace(KEY.bucket(), MERGE, edited -> {}));
+        first.control().execute(() -> first.bucketEditor(0).replace(KEY.bucket(), MERGE, Deadline.NONE, edited -> {}));
         runUntil(
                 "all nodes have the bucket",
                 () -> purgeFixture.nodes.stream()
@@ -196,8 +197,15 @@ public final class DocumentFixture {
                     id,
                     new WriteRequest.Options(w, null, conditions, false).withRetryStatus(attempt),
                     budgetMillis,
-                    "test");
-            node.control().execute(() -> node.coordinator(0).execute(request, onResult));
+                    "test",
+                    Deadline.NONE);
+            node.control()
+                    .execute(() -> node.coordinator(0)
+                            .execute(
+                                    request.withDeadline(new NodeInspector(node)
+                                            .pauses(0)
+                                            .deadline(Deadline.Limits.of(budgetMillis))),
+                                    onResult));
         }
 
         private <R extends WriteResult> R await(int node, Class<R> expected) {

@@ -2,6 +2,7 @@ package io.gramme.node.app;
 
 import com.codahale.metrics.MetricRegistry;
 import io.gramme.node.app.SimCluster.Spec;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.metrics.dropwizard.DropwizardMetrics;
 import io.gramme.node.cluster.buckets.BucketEditor.EditResult;
 import io.gramme.node.cluster.buckets.BucketSettings;
@@ -40,7 +41,8 @@ public final class ExpiryFixture {
     public void configure(BucketSettings settings) {
         List<EditResult> results = new ArrayList<>();
         Node first = purgeFixture.nodes.get(0).node;
-        first.control().execute(() -> first.bucketEditor(0).replace(KEY.bucket(), settings, results::add));
+        first.control()
+                .execute(() -> first.bucketEditor(0).replace(KEY.bucket(), settings, Deadline.NONE, results::add));
         purgeFixture.cluster.runUntil("the settings are changed", () -> !results.isEmpty());
     }
 }

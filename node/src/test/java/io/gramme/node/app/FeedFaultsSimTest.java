@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.sim.DiskLatency;
 import io.gramme.node.cluster.transport.ReplicaMessage;
 import io.gramme.node.replication.coordinator.Mutation;
@@ -189,7 +190,14 @@ class FeedFaultsSimTest {
                 .setLatency(new SlowDisk(fixture.cluster.loop, DiskLatency.Access.FORCE, Duration.ofMillis(500)));
         Content value = Content.value(ValueBytes.of("1"), "text/plain", 0);
         WriteRequest write = new WriteRequest(
-                KEY, Mutation.of(value, false), null, null, WriteRequest.Options.DEFAULT, 2_000, "write");
+                KEY,
+                Mutation.of(value, false),
+                null,
+                null,
+                WriteRequest.Options.DEFAULT,
+                2_000,
+                "write",
+                Deadline.NONE);
         node(0).node.control().execute(() -> node(0).node.coordinator(0).execute(write, result -> {}));
         fixture.run(Duration.ofMillis(100));
 
@@ -423,7 +431,8 @@ class FeedFaultsSimTest {
         fixture.run(Duration.ofSeconds(30));
         node(0).node
                 .control()
-                .execute(() -> node(0).node.rebalancer().plans().recover(List.of("n2", "n3"), result -> {}));
+                .execute(() ->
+                        node(0).node.rebalancer().plans().recover(List.of("n2", "n3"), Deadline.NONE, result -> {}));
         fixture.run(Duration.ofSeconds(10));
 
         assertThat(consumer.reopen(node(0)).failure.detail()).contains("restored or recovered");

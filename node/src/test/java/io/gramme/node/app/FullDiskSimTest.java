@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.cluster.buckets.BucketEditor;
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.cluster.membership.Condition;
@@ -136,11 +137,15 @@ class FullDiskSimTest {
         byte[] bucket = {'b'};
         List<BucketEditor.EditResult> results = new ArrayList<>();
         fillDisk(node, 1);
-        node.node.control().execute(() -> node.node.bucketEditor(0).replace(bucket, settings, results::add));
+        node.node
+                .control()
+                .execute(() -> node.node.bucketEditor(0).replace(bucket, settings, Deadline.NONE, results::add));
         cluster.run(Duration.ofSeconds(1));
         assertThat(results).containsExactly(new BucketEditor.AwaitingDiskSpace());
         assertThat(node.node.bucketViews(0).settings(bucket)).isEqualTo(BucketSettings.NONE);
-        node.node.control().execute(() -> node.node.bucketEditor(0).reset(new byte[] {'c'}, results::add));
+        node.node
+                .control()
+                .execute(() -> node.node.bucketEditor(0).reset(new byte[] {'c'}, Deadline.NONE, results::add));
         cluster.run(Duration.ofSeconds(1));
         assertThat(results).hasSize(2);
 
@@ -191,7 +196,14 @@ class FullDiskSimTest {
                 ? Content.deletion(coordinator.clock.wallMillis())
                 : Content.value(ValueBytes.of(new byte[] {1}), "text/plain", coordinator.clock.wallMillis());
         WriteRequest request = new WriteRequest(
-                key, Mutation.of(content, delete), null, null, WriteRequest.Options.DEFAULT, 2_000, "put");
+                key,
+                Mutation.of(content, delete),
+                null,
+                null,
+                WriteRequest.Options.DEFAULT,
+                2_000,
+                "put",
+                Deadline.NONE);
         List<WriteResult> results = new ArrayList<>();
         coordinator.node.control().execute(() -> coordinator.node.coordinator(0).execute(request, results::add));
         cluster.runUntil("a write", () -> !results.isEmpty());

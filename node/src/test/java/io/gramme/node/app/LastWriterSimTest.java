@@ -2,6 +2,7 @@ package io.gramme.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.cluster.buckets.BucketEditor.EditResult;
 import io.gramme.node.cluster.buckets.BucketSettings;
@@ -29,7 +30,7 @@ class LastWriterSimTest {
         byte[] bucketName = bucket.getBytes(StandardCharsets.UTF_8);
         List<EditResult> results = new ArrayList<>();
         Node first = fixture.nodes.get(0).node;
-        first.control().execute(() -> first.bucketEditor(0).replace(bucketName, LWW, results::add));
+        first.control().execute(() -> first.bucketEditor(0).replace(bucketName, LWW, Deadline.NONE, results::add));
         fixture.cluster.runUntil("the edit completes", () -> !results.isEmpty());
         fixture.cluster.runUntil(
                 "the setting is everywhere",
@@ -109,7 +110,7 @@ class LastWriterSimTest {
             fixture.isolate(2);
             Node first = fixture.nodes.get(0).node;
             byte[] bucketName = key.bucket();
-            first.control().execute(() -> first.bucketEditor(0).replace(bucketName, LWW, edited -> {}));
+            first.control().execute(() -> first.bucketEditor(0).replace(bucketName, LWW, Deadline.NONE, edited -> {}));
             fixture.run(Duration.ofSeconds(3));
             for (int i = 0; i < 20; i++) {
                 fixture.put(i % 3, key, "v" + i);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.cluster.topology.PlanEdit;
 import io.gramme.node.cluster.topology.PlanResult;
@@ -122,7 +123,7 @@ public final class LostNodesFixture {
             etag = ((PlanResult.Staged) result).plan().etag();
         }
         String finalEtag = etag;
-        assertThat(call((plans, onResult) -> plans.commit(finalEtag, true, onResult)))
+        assertThat(call((plans, onResult) -> plans.commit(finalEtag, true, Deadline.NONE, onResult)))
                 .isInstanceOf(PlanResult.Decided.class);
     }
 
@@ -131,7 +132,7 @@ public final class LostNodesFixture {
     }
 
     public PlanResult tryRecover(List<String> lost) {
-        return call((plans, onResult) -> plans.recover(lost, onResult));
+        return call((plans, onResult) -> plans.recover(lost, Deadline.NONE, onResult));
     }
 
     public void recover(List<String> lost) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.cluster.transport.PeerOutcome;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
@@ -109,8 +110,8 @@ public final class PurgeFixture {
     }
 
     void write(int nodeIndex, Key key, Mutation mutation, @Nullable CausalContext context) {
-        WriteRequest request =
-                new WriteRequest(key, mutation, context, null, WriteRequest.Options.DEFAULT, 2_000, "write");
+        WriteRequest request = new WriteRequest(
+                key, mutation, context, null, WriteRequest.Options.DEFAULT, 2_000, "write", Deadline.NONE);
         List<WriteResult> results = new ArrayList<>();
         Node node = nodes.get(nodeIndex).node;
         node.control().execute(() -> node.coordinator(0).execute(request, results::add));

@@ -1,6 +1,7 @@
 package io.gramme.node.app;
 
 import io.gramme.node.app.SimCluster.Process;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.WriteRequest;
@@ -98,7 +99,14 @@ public final class PurgeResidue {
         Content content =
                 delete ? Content.deletion(nowMillis) : Content.value(ValueBytes.of(value), "text/plain", nowMillis);
         WriteRequest request = new WriteRequest(
-                key(number), Mutation.of(content, delete), null, null, WriteRequest.Options.DEFAULT, 20_000, "write");
+                key(number),
+                Mutation.of(content, delete),
+                null,
+                null,
+                WriteRequest.Options.DEFAULT,
+                20_000,
+                "write",
+                Deadline.NONE);
         coordinator
                 .node
                 .control()

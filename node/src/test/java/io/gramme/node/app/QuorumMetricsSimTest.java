@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.codahale.metrics.MetricRegistry;
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.metrics.dropwizard.DropwizardMetrics;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.WriteRequest;
@@ -38,7 +39,8 @@ class QuorumMetricsSimTest {
                 null,
                 WriteRequest.Options.DEFAULT,
                 2_000,
-                "delete");
+                "delete",
+                Deadline.NONE);
         nodes.get(1).kill();
         nodes.get(2).kill();
 

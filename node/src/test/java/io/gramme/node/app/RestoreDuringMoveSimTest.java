@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.sim.Crash;
@@ -136,7 +137,13 @@ class RestoreDuringMoveSimTest {
     private void keepAdding(Key key, List<StrongResult> results) {
         Node node = nodes.get(0).node;
         StrongRequest add = new StrongRequest(
-                key, StrongCommand.add(1, 0), StrongRequest.Attempt.NO_RETRY, 2_000, "add", new RequestTimeline());
+                key,
+                StrongCommand.add(1, 0),
+                StrongRequest.Attempt.NO_RETRY,
+                2_000,
+                "add",
+                new RequestTimeline(),
+                Deadline.NONE);
         nodes.get(0)
                 .ports
                 .control()

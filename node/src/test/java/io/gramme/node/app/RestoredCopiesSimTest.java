@@ -3,6 +3,7 @@ package io.gramme.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.api.http.admin.SimHealth;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.sim.Crash;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.cluster.buckets.BucketSettings;
@@ -59,7 +60,8 @@ class RestoredCopiesSimTest {
         BucketSettings merge =
                 new BucketSettings(null, null, null, null, null, BucketSettings.Siblings.MERGE, null, null, null);
         Node first = fixture.nodes.get(0).node;
-        first.control().execute(() -> first.bucketEditor(0).replace(purgedKey.bucket(), merge, edited -> {}));
+        first.control()
+                .execute(() -> first.bucketEditor(0).replace(purgedKey.bucket(), merge, Deadline.NONE, edited -> {}));
         fixture.run(Duration.ofSeconds(3));
         increment(0, 100);
         backUp();
@@ -205,7 +207,8 @@ class RestoredCopiesSimTest {
         } else {
             operator.node
                     .control()
-                    .execute(() -> operator.node.rebalancer().plans().recover(lostMembers, result -> {}));
+                    .execute(
+                            () -> operator.node.rebalancer().plans().recover(lostMembers, Deadline.NONE, result -> {}));
         }
         fixture.run(Duration.ofMinutes(1));
         assertThat(fixture.get(NON_OWNER, liveKey)).containsExactly("kept");

@@ -3,6 +3,7 @@ package io.gramme.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.sim.Crash;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.cluster.topology.ProposalResult;
@@ -174,7 +175,8 @@ class ResurrectionSimTest {
         fixture.run(PurgeFixture.PURGE_CYCLE);
         Node node = fixture.nodes.get(0).node;
         node.control()
-                .execute(() -> node.bucketEditor(0).reset("cart".getBytes(StandardCharsets.UTF_8), outcome -> {}));
+                .execute(() -> node.bucketEditor(0)
+                        .reset("cart".getBytes(StandardCharsets.UTF_8), Deadline.NONE, outcome -> {}));
         fixture.run(Duration.ofSeconds(1));
         fixture.deliverLate(0, 1, KEY, lateCopy);
         assertThat(fixture.isPurged(KEY)).isTrue();

@@ -2,6 +2,7 @@ package io.gramme.node.app;
 
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.cluster.topology.ProposalResult;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.Preconditions;
@@ -150,7 +151,8 @@ public final class RingChangeFixture {
         Content content = Content.value(
                 ValueBytes.of(value.getBytes(StandardCharsets.UTF_8)), "text/plain", coordinator.clock.wallMillis());
         WriteRequest.Options options = new WriteRequest.Options(w, null, Preconditions.NONE, false);
-        WriteRequest request = new WriteRequest(key, Mutation.of(content, false), null, null, options, 2_000, "put");
+        WriteRequest request =
+                new WriteRequest(key, Mutation.of(content, false), null, null, options, 2_000, "put", Deadline.NONE);
         List<WriteResult> results = new ArrayList<>();
         coordinator.node.control().execute(() -> coordinator.node.coordinator(0).execute(request, results::add));
         cluster.runUntil("an answer", () -> !results.isEmpty());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.replication.coordinator.Mutation;
@@ -53,7 +54,14 @@ class ServingSimTest {
         Content content = Content.value(
                 ValueBytes.of(value.getBytes(StandardCharsets.UTF_8)), "text/plain", coordinator.clock.wallMillis());
         WriteRequest request = new WriteRequest(
-                key, Mutation.of(content, false), null, null, WriteRequest.Options.DEFAULT, 2_000, "put");
+                key,
+                Mutation.of(content, false),
+                null,
+                null,
+                WriteRequest.Options.DEFAULT,
+                2_000,
+                "put",
+                Deadline.NONE);
         List<WriteResult> results = new ArrayList<>();
         coordinator.node.control().execute(() -> coordinator.node.coordinator(0).execute(request, results::add));
         cluster.runUntil("an answer", () -> !results.isEmpty());

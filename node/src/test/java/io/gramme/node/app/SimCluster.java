@@ -2,6 +2,7 @@ package io.gramme.node.app;
 
 import io.gramme.node.app.sim.NodeLauncher;
 import io.gramme.node.app.sim.SimProcess;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.metrics.TransportMetrics;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.SeededRandomness;
@@ -221,7 +222,7 @@ public final class SimCluster {
     public void enableStrongKeys() {
         Node first = alive().get(0).node;
         List<PlanResult> results = new ArrayList<>();
-        first.control().execute(() -> first.rebalancer().plans().enableStrongKeys(results::add));
+        first.control().execute(() -> first.rebalancer().plans().enableStrongKeys(Deadline.NONE, results::add));
         runUntil("the ring change has a result", () -> !results.isEmpty());
         if (!(results.get(0) instanceof PlanResult.Decided)) {
             throw new AssertionError("strong keys were not enabled: " + results.get(0));

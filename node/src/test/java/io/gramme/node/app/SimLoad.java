@@ -3,6 +3,7 @@ package io.gramme.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.SeededRandomness;
 import io.gramme.node.replication.coordinator.Mutation;
@@ -113,7 +114,8 @@ public final class SimLoad {
                 null,
                 WriteRequest.Options.DEFAULT,
                 TIMEOUT_MILLIS,
-                "put");
+                "put",
+                Deadline.NONE);
         boolean[] completed = {false};
         coordinator
                 .node

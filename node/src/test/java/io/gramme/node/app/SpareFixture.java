@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.runtime.sim.DiskLatency;
 import io.gramme.node.cluster.topology.Brake;
@@ -221,7 +222,7 @@ final class SpareFixture {
 
     PlanResult commit(int number, PlanEdit edit) {
         String etag = stage(number, edit);
-        return call(number, (plans, onResult) -> plans.commit(etag, false, onResult));
+        return call(number, (plans, onResult) -> plans.commit(etag, false, Deadline.NONE, onResult));
     }
 
     void write(int number, List<Key> keys) {
@@ -241,7 +242,8 @@ final class SpareFixture {
                 StrongRequest.Attempt.NO_RETRY,
                 10_000,
                 "add",
-                new RequestTimeline());
+                new RequestTimeline(),
+                Deadline.NONE);
         node.control().execute(() -> node.coordinator(0).execute(add, results::add));
         await("a response", () -> !results.isEmpty());
         assertThat(results.get(0)).isInstanceOf(StrongResult.Applied.class);

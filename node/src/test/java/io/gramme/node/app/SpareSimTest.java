@@ -6,6 +6,7 @@ import static io.gramme.node.app.SpareFixture.KEYS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.cluster.register.MessageCodec;
 import io.gramme.node.cluster.register.Request;
@@ -199,7 +200,7 @@ class SpareSimTest {
     @ValueSource(booleans = {false, true})
     void strongCounterCountsEachChangeOnceWhenTheMemberReturns(boolean afterTheMoves) {
         SpareFixture fixture = new SpareFixture("aaa");
-        fixture.call(0, (plans, onResult) -> plans.enableStrongKeys(onResult));
+        fixture.call(0, (plans, onResult) -> plans.enableStrongKeys(Deadline.NONE, onResult));
         int spare = fixture.addSpare("a");
         assertThat(fixture.increment(2)).isEqualTo(1);
         fixture.kill(2);
@@ -249,7 +250,7 @@ class SpareSimTest {
         String etag = fixture.stage(0, new PlanEdit.Replace(fixture.name(2), fixture.name(spare)));
         fixture.freezeDisk(spare);
 
-        fixture.call(0, (plans, onResult) -> plans.commit(etag, false, onResult));
+        fixture.call(0, (plans, onResult) -> plans.commit(etag, false, Deadline.NONE, onResult));
         fixture.run(DELAY);
 
         assertThat(fixture.hasJoined(spare)).isTrue();
@@ -278,7 +279,7 @@ class SpareSimTest {
         fixture.kill(5);
         fixture.run(AMPLE);
 
-        fixture.call(0, (plans, onResult) -> plans.cancelMoves(onResult));
+        fixture.call(0, (plans, onResult) -> plans.cancelMoves(Deadline.NONE, onResult));
         fixture.run(Duration.ofSeconds(2));
 
         // The spare died later, so it has been down the longest only if the member's count has begun again.
@@ -291,7 +292,7 @@ class SpareSimTest {
         SpareFixture fixture = movingWithASecondSpare();
         fixture.kill(6);
 
-        assertThat(fixture.call(0, (plans, onResult) -> plans.cancelMoves(onResult)))
+        assertThat(fixture.call(0, (plans, onResult) -> plans.cancelMoves(Deadline.NONE, onResult)))
                 .isInstanceOf(PlanResult.Decided.class);
         fixture.run(AMPLE.multipliedBy(2));
 
@@ -345,7 +346,8 @@ class SpareSimTest {
     private static void delete(SpareFixture fixture, Key key) {
         Process process = fixture.node(0);
         Mutation delete = new Mutation.Delete(process.clock.wallMillis(), true);
-        WriteRequest request = new WriteRequest(key, delete, null, null, WriteRequest.Options.DEFAULT, 2_000, "delete");
+        WriteRequest request =
+                new WriteRequest(key, delete, null, null, WriteRequest.Options.DEFAULT, 2_000, "delete", Deadline.NONE);
         List<WriteResult> results = new ArrayList<>();
         process.node.control().execute(() -> process.node.coordinator(0).execute(request, results::add));
         fixture.await("a response", () -> !results.isEmpty());
@@ -375,7 +377,7 @@ class SpareSimTest {
         int other = (sole + 1) % 4;
         fixture.kill(sole);
         fixture.run(Duration.ofSeconds(15));
-        assertThat(fixture.call(other, (plans, onResult) -> plans.enableStrongKeys(onResult)))
+        assertThat(fixture.call(other, (plans, onResult) -> plans.enableStrongKeys(Deadline.NONE, onResult)))
                 .isInstanceOf(PlanResult.Decided.class);
         assertThat(fixture.ring().voters().nodes()).doesNotContain(sole);
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.RequestInterceptor.Rule;
 import io.gramme.node.app.SimCluster.Spec;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.cluster.topology.PlanResult;
 import io.gramme.node.cluster.transport.AntiEntropyMessage;
 import io.gramme.node.cluster.transport.StrongMessage;
@@ -229,7 +230,7 @@ public final class StrongFixture {
         List<String> names = Stream.of(lostNodes).map(node -> node.spec.name).toList();
         List<PlanResult> results = new ArrayList<>();
         Node node = proposer.process().node;
-        node.control().execute(() -> node.rebalancer().plans().recover(names, results::add));
+        node.control().execute(() -> node.rebalancer().plans().recover(names, Deadline.NONE, results::add));
         await("the recovery ends", () -> !results.isEmpty());
         assertThat(results.get(0)).isNotInstanceOf(PlanResult.Refused.class);
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gramme.node.app.RequestInterceptor.Rule;
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.runtime.sim.DiskLatency;
 import io.gramme.node.base.runtime.sim.SimFiles;
@@ -111,7 +112,8 @@ public final class StrongNode {
     public Call begin(Key key, StrongCommand command, Attempt attempt, int timeoutMillis) {
         Call call = new Call();
         Node node = process().node;
-        StrongRequest request = new StrongRequest(key, command, attempt, timeoutMillis, "test", new RequestTimeline());
+        StrongRequest request =
+                new StrongRequest(key, command, attempt, timeoutMillis, "test", new RequestTimeline(), Deadline.NONE);
         node.control()
                 .execute(() -> node.coordinator(0).execute(request, result -> {
                     call.result = result;

@@ -3,6 +3,7 @@ package io.gramme.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.config.GrammeConfig.Permission;
 import io.gramme.node.base.config.GrammeConfig.Token;
 import io.gramme.node.cluster.access.AccessTokenEditor.AccessTokenCreator;
@@ -46,14 +47,16 @@ class TokenSpreadSimTest {
                                 AccessTokenHash.of(name),
                                 spec(name, permissions),
                                 lifetimeMillis,
-                                new AccessTokenCreator("anyone", () -> true),
+                                new AccessTokenCreator("anyone", () -> true, Deadline.NONE),
                                 results::add));
         return results;
     }
 
     private static List<EditResult> revoke(Process process, String name) {
         List<EditResult> results = new ArrayList<>();
-        process.node.control().execute(() -> process.node.metadataMaps.tokens().revoke(name, false, results::add));
+        process.node
+                .control()
+                .execute(() -> process.node.metadataMaps.tokens().revoke(name, false, Deadline.NONE, results::add));
         return results;
     }
 
@@ -121,7 +124,9 @@ class TokenSpreadSimTest {
         assertThat(tokens.export()).isEqualTo(empty);
 
         List<EditResult> results = new ArrayList<>();
-        node.control().execute(() -> tokens.merge(exported, new AccessTokenCreator("root", () -> true), results::add));
+        node.control()
+                .execute(() -> tokens.merge(
+                        exported, new AccessTokenCreator("root", () -> true, Deadline.NONE), results::add));
         Merged merged = (Merged) awaitResult(target.cluster, results);
         assertThat(merged.merge().added()).containsExactly("app");
         assertThat(merged.merge().skipped()).containsOnlyKeys("root");
@@ -221,7 +226,7 @@ class TokenSpreadSimTest {
                                     AccessTokenHash.of("again"),
                                     spec("app", Permission.READ),
                                     0,
-                                    new AccessTokenCreator("anyone", () -> true),
+                                    new AccessTokenCreator("anyone", () -> true, Deadline.NONE),
                                     created::add));
             fixture.run(Duration.ofSeconds(3));
             assertThat(revoked).hasSize(1).allMatch(Applied.class::isInstance);
@@ -293,7 +298,7 @@ class TokenSpreadSimTest {
                                 spec("thief", Permission.ADMIN),
                                 0,
                                 new AccessTokenCreator(
-                                        "anyone", () -> table(staleNode).allowsAnonymous()),
+                                        "anyone", () -> table(staleNode).allowsAnonymous(), Deadline.NONE),
                                 created::add));
         assertThat(awaitResult(fixture.cluster, created)).isInstanceOf(Refused.class);
         fixture.run(Duration.ofSeconds(2));

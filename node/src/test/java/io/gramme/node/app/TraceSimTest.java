@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.traces.OpenSpan;
 import io.gramme.node.base.traces.Span;
@@ -79,7 +80,8 @@ class TraceSimTest {
                     WriteRequest.Options.DEFAULT,
                     2_000,
                     "r",
-                    new RequestTimeline(nowNanos, nowNanos, span));
+                    new RequestTimeline(nowNanos, nowNanos, span),
+                    Deadline.NONE);
             coordinator.node.coordinator(0).execute(request, results::add);
         });
         cluster.run(Duration.ofSeconds(1));

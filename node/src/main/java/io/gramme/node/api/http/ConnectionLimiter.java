@@ -1,6 +1,6 @@
 package io.gramme.node.api.http;
 
-import io.gramme.node.api.http.exchange.HttpExchange;
+import io.gramme.node.api.http.exchange.HttpCall;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.base.metrics.HttpMetrics;
 import io.vertx.core.Vertx;
@@ -131,7 +131,7 @@ final class ConnectionLimiter {
                 503,
                 "overloaded",
                 "this node has " + limit.maxConnections + " open connections on this event loop, which is the limit");
-        HttpExchange.reject(request, problem, requestIds.get());
+        HttpCall.reject(request, problem, requestIds.get());
         return true;
     }
 }

@@ -25,8 +25,10 @@ import io.gramme.node.api.http.exchange.HttpCall;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.HttpSettings;
 import io.gramme.node.api.http.exchange.Problem;
+import io.gramme.node.api.http.exchange.RequestGate;
 import io.gramme.node.api.http.exchange.RequestIds;
 import io.gramme.node.api.http.stream.Streams;
+import io.gramme.node.base.admission.PauseDetector;
 import io.gramme.node.base.admission.ReadMemory;
 import io.gramme.node.base.background.Tasks;
 import io.gramme.node.base.isolation.FailingKey;
@@ -86,6 +88,7 @@ public final class HttpAssembly {
             Finds finds,
             Supplier<AccessTokenTable> tokens,
             RecentRequests recentRequests,
+            PauseDetector pauses,
             Tracer tracer) {}
 
     /** Provides the node's components, each on the calling event loop. */
@@ -132,6 +135,9 @@ public final class HttpAssembly {
 
         /** Returns a worker for long computations. Control loop only. */
         Worker worker();
+
+        /** Returns the control loop's pause detector. */
+        PauseDetector pauses();
 
         /** Returns the transport to other nodes. Control loop only. */
         Transport peers();
@@ -231,6 +237,7 @@ public final class HttpAssembly {
                 staticServices.settings(),
                 staticServices.clock(),
                 timers,
+                components.pauses(),
                 randomness,
                 source.readMemory(),
                 components.recentRequests(),
@@ -287,6 +294,7 @@ public final class HttpAssembly {
                 staticServices.quorum(),
                 staticServices.settings(),
                 staticServices.clock(),
+                new RequestGate(source.pauses(), timers, staticServices.settings()),
                 staticServices.randomness().fork("admin"));
         AdminApi api = new AdminApi(
                 services,

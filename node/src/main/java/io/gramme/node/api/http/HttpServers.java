@@ -3,7 +3,7 @@ package io.gramme.node.api.http;
 import io.gramme.node.api.http.ConnectionLimiter.Limit;
 import io.gramme.node.api.http.ProtocolGuard.ConnectionTimeouts;
 import io.gramme.node.api.http.data.DataApi;
-import io.gramme.node.api.http.exchange.HttpExchange;
+import io.gramme.node.api.http.exchange.HttpCall;
 import io.gramme.node.api.http.exchange.HttpSettings;
 import io.gramme.node.base.metrics.HttpMetrics;
 import io.gramme.node.base.runtime.Clock;
@@ -146,7 +146,7 @@ public final class HttpServers {
                 handler.accept(request);
             }
         } catch (RuntimeException e) {
-            HttpExchange.onInternalError(request, e);
+            HttpCall.onInternalError(request, e);
         }
     }
 

@@ -2,7 +2,6 @@ package io.gramme.node.api.http;
 
 import io.gramme.common.pem.PemException;
 import io.gramme.node.api.http.exchange.HttpCall;
-import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.base.config.GrammeConfig.TlsMode;
 import io.gramme.node.base.config.TlsFiles;
@@ -64,7 +63,7 @@ public final class HttpTls {
         }
         request.response().putHeader("WWW-Authenticate", "ClientCertificate realm=\"gramme\"");
         // Closes the connection: presenting a certificate needs a new handshake.
-        HttpExchange.reject(request, NO_CERTIFICATE, requestIds.get());
+        HttpCall.reject(request, NO_CERTIFICATE, requestIds.get());
         return true;
     }
 

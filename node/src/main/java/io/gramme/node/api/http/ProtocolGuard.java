@@ -2,6 +2,7 @@ package io.gramme.node.api.http;
 
 import io.gramme.common.stream.Frame;
 import io.gramme.node.api.http.exchange.Headers;
+import io.gramme.node.api.http.exchange.HttpCall;
 import io.gramme.node.api.http.exchange.Json;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.RepeatHeader;
@@ -74,6 +75,9 @@ final class ProtocolGuard extends ChannelDuplexHandler {
 
     /** When the connection was opened, or when its last response was complete. */
     private long lastActiveMillis;
+
+    /** When the last request arrived that found no other pending. */
+    private long busySinceNanos;
 
     private final RequestPreprocessor preprocessor;
     private final ConnectionTimeouts timeouts;
@@ -187,6 +191,7 @@ final class ProtocolGuard extends ChannelDuplexHandler {
         if (discardingInput) {
             ReferenceCountUtil.release(message);
         } else if (message instanceof HttpRequest request) {
+            markIfPipelined(request.headers());
             pendingResponses++;
             methodTakesBody = METHODS_WITH_BODY.contains(request.method());
             isRepeat =
@@ -201,6 +206,16 @@ final class ProtocolGuard extends ChannelDuplexHandler {
         } else {
             awaitsContinue &= !(message instanceof LastHttpContent);
             context.fireChannelRead(message);
+        }
+    }
+
+    /** Vert.x holds a pipelined request back, and the stalls during that wait count against its deadline. */
+    private void markIfPipelined(HttpHeaders headers) {
+        if (pendingResponses == 0) {
+            busySinceNanos = preprocessor.monotonicNanos();
+            headers.remove(HttpCall.QUEUED_SINCE);
+        } else {
+            headers.set(HttpCall.QUEUED_SINCE, Long.toString(busySinceNanos));
         }
     }
 

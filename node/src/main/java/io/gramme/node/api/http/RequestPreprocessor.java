@@ -40,6 +40,10 @@ final class RequestPreprocessor {
         return requestIds.get();
     }
 
+    long monotonicNanos() {
+        return clock.monotonicNanos();
+    }
+
     long monotonicMillis() {
         return clock.monotonicMillis();
     }

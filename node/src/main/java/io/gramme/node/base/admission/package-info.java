@@ -1,10 +1,11 @@
 /**
  * Admission control. Limits the requests in flight, so that an overloaded shard rejects some requests early instead of
- * serving all of them late.
+ * serving all of them late, and gives each change a deadline.
  *
  * <p>Invariant: every admitted request is released exactly once.
  *
- * <p>Thread rule: each shard has one {@link io.gramme.node.base.admission.AdmissionGate}, confined to its event loop.
+ * <p>Thread rule: each shard has one {@link io.gramme.node.base.admission.AdmissionGate} and one {@link
+ * io.gramme.node.base.admission.PauseDetector}, confined to its event loop.
  * All shards share one {@link io.gramme.node.base.admission.ReadMemory}.
  */
 @NullMarked

@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.access;
 
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.cluster.access.AccessTokenTable.AccessTokenStatus;
 import io.gramme.node.cluster.metadata.MetadataMap.ReplicationResult;
 import java.util.List;
@@ -35,6 +36,8 @@ public interface AccessTokenEditor {
         NO_MAJORITY,
         /** This node's disk is full. */
         DISK_FULL,
+        /** The deadline had passed. */
+        LATE,
         /** The token does not exist. */
         UNKNOWN
     }
@@ -62,7 +65,7 @@ public interface AccessTokenEditor {
      *
      * @param isValid whether the caller is still authorized
      */
-    record AccessTokenCreator(String name, BooleanSupplier isValid) {}
+    record AccessTokenCreator(String name, BooleanSupplier isValid, Deadline deadline) {}
 
     /** Returns the tokens that are not revoked, sorted by name. */
     List<ListedToken> list();
@@ -95,5 +98,5 @@ public interface AccessTokenEditor {
      *
      * @param force revoke even if no admin token would remain
      */
-    void revoke(String name, boolean force, Consumer<EditResult> onEdited);
+    void revoke(String name, boolean force, Deadline deadline, Consumer<EditResult> onEdited);
 }

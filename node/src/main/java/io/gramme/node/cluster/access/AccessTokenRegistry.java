@@ -1,6 +1,7 @@
 package io.gramme.node.cluster.access;
 
 import io.gramme.common.text.Redaction;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.config.GrammeConfig.Token;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.SerialExecutor;
@@ -22,6 +23,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -226,7 +228,7 @@ public final class AccessTokenRegistry implements AccessTokenEditor {
         withMajority(creator, onEdited, () -> {
             Refused refusal = validate(spec, lifetimeMillis);
             if (refusal == null) {
-                addToken(hash, spec, lifetimeMillis, creator.name(), onEdited);
+                addToken(hash, spec, lifetimeMillis, creator, onEdited);
             } else {
                 onEdited.accept(refusal);
             }
@@ -235,7 +237,7 @@ public final class AccessTokenRegistry implements AccessTokenEditor {
 
     /** Runs an edit once the copies of a majority are merged, if they still authorize the caller. */
     private void withMajority(AccessTokenCreator creator, Consumer<EditResult> onEdited, Runnable edit) {
-        map.edit(map.entries(), replication -> {
+        map.exchange(replication -> {
             if (replication.diskFull()) {
                 onEdited.accept(
                         new Refused(Reason.DISK_FULL, "this node's disk is full; send the request to another node"));
@@ -303,21 +305,35 @@ public final class AccessTokenRegistry implements AccessTokenEditor {
             AccessTokenHash hash,
             AccessTokenSpec spec,
             long lifetimeMillis,
-            String creatorName,
+            AccessTokenCreator creator,
             Consumer<EditResult> onEdited) {
         boolean firstToken = hasNoTokens();
         long now = clock.wallMillis();
         long expiresMillis = lifetimeMillis == 0 ? 0 : now + lifetimeMillis;
-        String storedCreator = creatorName.substring(0, Math.min(creatorName.length(), MAX_CREATOR_LENGTH));
+        String storedCreator =
+                creator.name().substring(0, Math.min(creator.name().length(), MAX_CREATOR_LENGTH));
         SortedMap<AccessTokenHash, AccessTokenEntry> next = map.copy();
         next.put(hash, new AccessTokenEntry(spec, storedCreator, map.nextTimestamp(), expiresMillis, 0));
-        map.edit(AccessTokenRules.evictExcess(next, now), replication -> {
+        edit(AccessTokenRules.evictExcess(next, now), creator.deadline(), onEdited, replication -> {
             AccessTokenEntry entry = map.entries().get(hash);
-            onEdited.accept(
-                    entry == null || entry.isRevoked()
-                            ? new Refused(Reason.CONFLICT, "the token was revoked concurrently")
-                            : new Applied(firstToken, expiresMillis, replication));
+            return entry == null || entry.isRevoked()
+                    ? new Refused(Reason.CONFLICT, "the token was revoked concurrently")
+                    : new Applied(firstToken, expiresMillis, replication);
         });
+    }
+
+    private void edit(
+            SortedMap<AccessTokenHash, AccessTokenEntry> next,
+            Deadline deadline,
+            Consumer<EditResult> onEdited,
+            Function<ReplicationResult, EditResult> toResult) {
+        map.edit(
+                next,
+                deadline,
+                replication -> onEdited.accept(
+                        replication.late()
+                                ? new Refused(Reason.LATE, deadline.describeExpiry())
+                                : toResult.apply(replication)));
     }
 
     @Override
@@ -334,9 +350,11 @@ public final class AccessTokenRegistry implements AccessTokenEditor {
             boolean firstToken = hasNoTokens() && !merge.entries.isEmpty();
             Refused refusal = validateMerge(merge.entries, firstToken);
             if (refusal == null) {
-                map.edit(
+                edit(
                         AccessTokenRules.evictExcess(merge.entries, now),
-                        replication -> onEdited.accept(new Merged(merge, new Applied(firstToken, 0, replication))));
+                        caller.deadline(),
+                        onEdited,
+                        replication -> new Merged(merge, new Applied(firstToken, 0, replication)));
             } else {
                 onEdited.accept(refusal);
             }
@@ -372,7 +390,7 @@ public final class AccessTokenRegistry implements AccessTokenEditor {
     }
 
     @Override
-    public void revoke(String name, boolean force, Consumer<EditResult> onEdited) {
+    public void revoke(String name, boolean force, Deadline deadline, Consumer<EditResult> onEdited) {
         SortedMap<AccessTokenHash, AccessTokenEntry> next = map.copy();
         long timestamp = map.nextTimestamp();
         next.replaceAll((hash, entry) ->
@@ -385,7 +403,7 @@ public final class AccessTokenRegistry implements AccessTokenEditor {
         } else if (!force && lastAdminExpiry(next) < minAdminExpiry()) {
             onEdited.accept(new Refused(Reason.NO_ADMIN_LEFT, lastAdminMessage(name, lastAdminExpiry(next) > 0)));
         } else {
-            map.edit(next, replication -> onEdited.accept(new Applied(false, 0, replication)));
+            edit(next, deadline, onEdited, replication -> new Applied(false, 0, replication));
         }
     }
 

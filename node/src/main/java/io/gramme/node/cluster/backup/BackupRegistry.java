@@ -1,6 +1,7 @@
 package io.gramme.node.cluster.backup;
 
 import io.gramme.gossip.Announcement;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.backup.BackupEntry.Damage;
 import io.gramme.node.cluster.backup.BackupEntry.Progress;
@@ -103,34 +104,39 @@ public final class BackupRegistry {
     }
 
     /** Turns backups on. Repeating it does not reset the lag. */
-    public void enable(String location, Consumer<ReplicationResult> onReplicated) {
+    public void enable(String location, Deadline deadline, Consumer<ReplicationResult> onReplicated) {
         afterExchange(onReplicated, status -> {
             boolean isRepeat = status.state() == State.ON && status.location().equals(location);
             long enabledMillis = isRepeat ? status.setting.enabledMillis() : status.nowMillis();
-            put(Setting.KEY, new Setting(map.nextTimestamp(), false, location, enabledMillis), onReplicated);
+            put(Setting.KEY, new Setting(map.nextTimestamp(), false, location, enabledMillis), deadline, onReplicated);
         });
     }
 
     /** Stops backups until the next {@link #enable}. */
-    public void disable(Consumer<ReplicationResult> onReplicated) {
+    public void disable(Deadline deadline, Consumer<ReplicationResult> onReplicated) {
         afterExchange(
                 onReplicated,
-                status -> put(Setting.KEY, new Setting(map.nextTimestamp(), true, status.location(), 0), onReplicated));
+                status -> put(
+                        Setting.KEY,
+                        new Setting(map.nextTimestamp(), true, status.location(), 0),
+                        deadline,
+                        onReplicated));
     }
 
     /** Records a verification's result. An empty list ends the alarm. */
-    public void onVerified(List<String> damaged, String detail, Consumer<ReplicationResult> onReplicated) {
+    public void onVerified(
+            List<String> damaged, String detail, Deadline deadline, Consumer<ReplicationResult> onReplicated) {
         afterExchange(onReplicated, status -> {
             Damage damage = new Damage(map.nextTimestamp(), status.nowMillis(), status.location(), damaged, detail);
-            put(Damage.KEY, damage, onReplicated);
+            put(Damage.KEY, damage, deadline, onReplicated);
         });
     }
 
     /** Records an agent's report. One for another location than the required one is ignored. */
-    public void onProgress(BackupReport report, Consumer<ReplicationResult> onReplicated) {
+    public void onProgress(BackupReport report, Deadline deadline, Consumer<ReplicationResult> onReplicated) {
         BackupStatus status = status();
         if (!status.requiredLocation().isEmpty() && !status.requiredLocation().equals(report.location())) {
-            map.edit(map.entries(), onReplicated);
+            map.exchange(onReplicated);
             return;
         }
         Progress previous = status.progress;
@@ -142,12 +148,13 @@ public final class BackupRegistry {
         put(
                 Progress.KEY,
                 new Progress(map.nextTimestamp(), status.nowMillis(), completed, copied, advancedMillis),
+                deadline,
                 onReplicated);
     }
 
     /** Merges the peers' copies first, so that the edit's timestamp exceeds theirs even after a clock was ahead. */
     private void afterExchange(Consumer<ReplicationResult> onDiskFull, Consumer<BackupStatus> edit) {
-        map.edit(map.entries(), replication -> {
+        map.exchange(replication -> {
             if (replication.diskFull()) {
                 onDiskFull.accept(replication);
             } else {
@@ -156,9 +163,9 @@ public final class BackupRegistry {
         });
     }
 
-    private void put(int key, BackupEntry entry, Consumer<ReplicationResult> onReplicated) {
+    private void put(int key, BackupEntry entry, Deadline deadline, Consumer<ReplicationResult> onReplicated) {
         SortedMap<Integer, BackupEntry> next = map.copy();
         next.put(key, entry);
-        map.edit(next, onReplicated);
+        map.edit(next, deadline, onReplicated);
     }
 }

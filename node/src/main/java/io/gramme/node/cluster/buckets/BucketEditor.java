@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.buckets;
 
+import io.gramme.node.base.admission.Deadline;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -35,6 +36,9 @@ public interface BucketEditor {
     /** This node's disk is full. The change takes effect once space is available. */
     record AwaitingDiskSpace() implements EditResult {}
 
+    /** Nothing was changed, because the deadline had passed. */
+    record Late() implements EditResult {}
+
     /** Returns the buckets that have settings, sorted by name in unsigned byte order. */
     List<Entry> list();
 
@@ -58,18 +62,20 @@ public interface BucketEditor {
             byte[] bucket,
             Set<BucketSetting> explicit,
             UnaryOperator<BucketSettings> change,
+            Deadline deadline,
             Consumer<EditResult> onEdited);
 
     /** Changes only the settings whose values differ from this node's. */
-    default void change(byte[] bucket, UnaryOperator<BucketSettings> change, Consumer<EditResult> onEdited) {
-        change(bucket, Set.of(), change, onEdited);
+    default void change(
+            byte[] bucket, UnaryOperator<BucketSettings> change, Deadline deadline, Consumer<EditResult> onEdited) {
+        change(bucket, Set.of(), change, deadline, onEdited);
     }
 
     /** Replaces the bucket's settings. */
-    default void replace(byte[] bucket, BucketSettings settings, Consumer<EditResult> onEdited) {
-        change(bucket, BucketSetting.ALL, before -> settings, onEdited);
+    default void replace(byte[] bucket, BucketSettings settings, Deadline deadline, Consumer<EditResult> onEdited) {
+        change(bucket, BucketSetting.ALL, before -> settings, deadline, onEdited);
     }
 
     /** Resets all settings except {@code siblings}. Keys are not affected. */
-    void reset(byte[] bucket, Consumer<EditResult> onEdited);
+    void reset(byte[] bucket, Deadline deadline, Consumer<EditResult> onEdited);
 }

@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.buckets;
 
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.cluster.buckets.BucketEditor.AwaitingDiskSpace;
 import io.gramme.node.cluster.buckets.BucketEditor.EditResult;
@@ -91,6 +92,7 @@ public final class BucketRegistry {
             byte[] bucket,
             Set<BucketSetting> explicit,
             UnaryOperator<BucketSettings> change,
+            Deadline deadline,
             Consumer<EditResult> onEdited) {
         BucketName name = new BucketName(bucket);
         BucketEntry before = entry(name);
@@ -124,7 +126,10 @@ public final class BucketRegistry {
         BucketEntry after = before.assign(timestamped, requested, map.nextTimestamp());
         SortedMap<BucketName, BucketEntry> edited = map.copy();
         edited.put(name, after);
-        map.edit(edited, replication -> onEdited.accept(editResult(name, before, after, assigned, replication)));
+        map.edit(
+                edited,
+                deadline,
+                replication -> onEdited.accept(editResult(name, before, after, assigned, replication)));
     }
 
     private NeedsUpgrade needsUpgrade(String setting, int neededLevel) {
@@ -132,19 +137,19 @@ public final class BucketRegistry {
                 + featureLevel.getAsInt() + "; upgrade all nodes, then run gramme cluster upgrade");
     }
 
-    void reset(byte[] bucket, Consumer<EditResult> onEdited) {
+    void reset(byte[] bucket, Deadline deadline, Consumer<EditResult> onEdited) {
         BucketName name = new BucketName(bucket);
         if (map.entries().containsKey(name)) {
-            change(bucket, BucketSetting.ALL, before -> BucketSettings.NONE, onEdited);
+            change(bucket, BucketSetting.ALL, before -> BucketSettings.NONE, deadline, onEdited);
         } else {
             // An entry counts towards the limit for good, so it is stored only if an unreachable node may have
             // settings.
-            map.edit(map.entries(), replication -> {
+            map.exchange(replication -> {
                 if (replication.diskFull() || replication.pending().isEmpty()) {
                     onEdited.accept(
                             editResult(name, BucketEntry.EMPTY, BucketEntry.EMPTY, BucketSetting.ALL, replication));
                 } else {
-                    change(bucket, BucketSetting.ALL, before -> BucketSettings.NONE, onEdited);
+                    change(bucket, BucketSetting.ALL, before -> BucketSettings.NONE, deadline, onEdited);
                 }
             });
         }
@@ -196,7 +201,9 @@ public final class BucketRegistry {
             BucketEntry after,
             Set<BucketSetting> assigned,
             MetadataMap.ReplicationResult replication) {
-        if (replication.diskFull()) {
+        if (replication.late()) {
+            return new BucketEditor.Late();
+        } else if (replication.diskFull()) {
             return new AwaitingDiskSpace();
         }
         BucketEntry current = entry(name);

@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.buckets;
 
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.SerialExecutor;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -49,13 +50,14 @@ final class ShardBuckets implements BucketViews, BucketEditor {
             byte[] bucket,
             Set<BucketSetting> explicit,
             UnaryOperator<BucketSettings> change,
+            Deadline deadline,
             Consumer<EditResult> onEdited) {
-        registry.control().execute(() -> registry.change(bucket, explicit, change, onShardLoop(onEdited)));
+        registry.control().execute(() -> registry.change(bucket, explicit, change, deadline, onShardLoop(onEdited)));
     }
 
     @Override
-    public void reset(byte[] bucket, Consumer<EditResult> onEdited) {
-        registry.control().execute(() -> registry.reset(bucket, onShardLoop(onEdited)));
+    public void reset(byte[] bucket, Deadline deadline, Consumer<EditResult> onEdited) {
+        registry.control().execute(() -> registry.reset(bucket, deadline, onShardLoop(onEdited)));
     }
 
     private Consumer<EditResult> onShardLoop(Consumer<EditResult> onEdited) {

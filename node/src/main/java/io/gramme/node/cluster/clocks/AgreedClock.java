@@ -57,8 +57,12 @@ public final class AgreedClock implements Clock {
     }
 
     private long correctionMillis(long localMillis) {
-        long agreedMillis = bounds.median(localMillis, localClock.monotonicMillis());
-        return Math.abs(agreedMillis - localMillis) <= TOLERANCE_MILLIS ? 0 : agreedMillis - localMillis;
+        return corrected(localMillis, bounds.median(localMillis, localClock.monotonicMillis())) - localMillis;
+    }
+
+    /** Returns the time that a node uses whose own clock shows {@code localMillis}. */
+    static long corrected(long localMillis, long medianMillis) {
+        return Math.abs(medianMillis - localMillis) <= TOLERANCE_MILLIS ? localMillis : medianMillis;
     }
 
     @Override

@@ -63,7 +63,7 @@ public final class PeerClocks {
      * @param errorMillis for a peer in another region, half the round trip, by which a slow direction or a handshake
      *     may have distorted the reading; otherwise 0
      */
-    private record ClockReading(long offsetMillis, long errorMillis, long atMillis) {}
+    private record ClockReading(long offsetMillis, long errorMillis, long roundTripMillis, long atMillis) {}
 
     /**
      * The two peer clocks that bound the median of all clocks, including this node's, as offsets from this node's
@@ -121,6 +121,24 @@ public final class PeerClocks {
     /** The peers' current wall clock time, or {@link #UNKNOWN}. */
     public long wallMillis() {
         return hasEstimate ? offsetMillis + ports.clock().monotonicMillis() : UNKNOWN;
+    }
+
+    /**
+     * Estimates the time of a peer's {@link AgreedClock}, which may differ from this node's by two seconds. The estimate
+     * is this node's own time, unless the last reading contradicts that.
+     */
+    public long agreedMillisAt(NodeId peer) {
+        Clock clock = ports.clock();
+        ClockReading reading = readings.get(peer);
+        if (reading == null) {
+            return clock.wallMillis();
+        }
+        long now = clock.monotonicMillis();
+        long midpointMillis = now + reading.offsetMillis();
+        long errorMillis = reading.roundTripMillis() / 2 + 1;
+        long peerMillis =
+                Math.max(midpointMillis - errorMillis, Math.min(clock.wallMillis(), midpointMillis + errorMillis));
+        return AgreedClock.corrected(peerMillis, bounds.median(clock.localWallMillis(), now));
     }
 
     /** The bounds to which the peers' clocks clamp this node's clock. */
@@ -193,7 +211,10 @@ public final class PeerClocks {
                         .byId(peer)
                         .filter(member -> !ring.isLocal(member.index()))
                         .isPresent();
-        readings.put(peer, new ClockReading(wallMillis - midpointMillis, remote ? now - midpointMillis : 0, now));
+        readings.put(
+                peer,
+                new ClockReading(
+                        wallMillis - midpointMillis, remote ? now - midpointMillis : 0, now - sentMillis, now));
         hasResponse = true;
         updateBounds();
     }

@@ -1,6 +1,7 @@
 package io.gramme.node.cluster.indexes;
 
 import io.gramme.gossip.Announcement;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.cluster.indexes.ShardIndexes.DiskFull;
 import io.gramme.node.cluster.indexes.ShardIndexes.EditResult;
@@ -129,7 +130,7 @@ public final class IndexRegistry {
      * Defines an index, or drops it if {@code requested} is {@code null}. The peers' copies are merged first, so that the
      * checks see their definitions, and the timestamp exceeds theirs even after a clock was ahead.
      */
-    void edit(IndexName name, @Nullable IndexSpec requested, Consumer<EditResult> onEdited) {
+    void edit(IndexName name, @Nullable IndexSpec requested, Deadline deadline, Consumer<EditResult> onEdited) {
         Ring ring = membership.ring();
         FeatureLevel level = ring == null ? FeatureLevel.FIRST : ring.level();
         if (!level.allows(FeatureLevel.INDEXES)) {
@@ -139,11 +140,11 @@ public final class IndexRegistry {
             onEdited.accept(needsUpgrade("indexes that ignore letter case", FeatureLevel.INDEX_EXTRACTORS, level));
             return;
         }
-        map.edit(map.entries(), exchange -> {
+        map.exchange(exchange -> {
             IndexSpec spec = requested == null ? null : withUsableExtractor(name, requested, level);
             EditResult refusal = exchange.diskFull() ? new DiskFull() : refusal(name, spec, exchange.pending());
             if (refusal == null) {
-                save(name, spec, onEdited);
+                save(name, spec, deadline, onEdited);
             } else {
                 onEdited.accept(refusal);
             }
@@ -199,11 +200,13 @@ public final class IndexRegistry {
     }
 
     /** A repeated creation gets a new timestamp too, so that it supersedes an earlier drop beyond a network partition. */
-    private void save(IndexName name, @Nullable IndexSpec spec, Consumer<EditResult> onEdited) {
+    private void save(IndexName name, @Nullable IndexSpec spec, Deadline deadline, Consumer<EditResult> onEdited) {
         boolean changed = !Objects.equals(specOf(name), spec);
         var edit = new TreeMap<>(Map.of(name, new Definition(map.nextTimestamp(), spec)));
-        map.edit(rules.merge(map.entries(), edit), replication -> {
-            if (replication.diskFull()) {
+        map.edit(rules.merge(map.entries(), edit), deadline, replication -> {
+            if (replication.late()) {
+                onEdited.accept(new ShardIndexes.Late());
+            } else if (replication.diskFull()) {
                 onEdited.accept(new DiskFull());
             } else if (Objects.equals(specOf(name), spec)) {
                 onEdited.accept(new Saved(spec, changed, replication.pending()));

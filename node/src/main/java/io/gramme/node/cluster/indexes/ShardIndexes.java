@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.indexes;
 
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.store.terms.IndexSpec;
 import java.nio.ByteBuffer;
@@ -49,6 +50,9 @@ public final class ShardIndexes {
     /** This node's disk is full. The edit may take effect once space is available. */
     public record DiskFull() implements EditResult {}
 
+    /** Nothing was changed, because the deadline had passed. */
+    public record Late() implements EditResult {}
+
     ShardIndexes(IndexRegistry registry, SerialExecutor loop) {
         this.registry = registry;
         this.loop = loop;
@@ -97,17 +101,18 @@ public final class ShardIndexes {
     }
 
     /** @throws IllegalArgumentException if the {@linkplain IndexName name} is invalid */
-    public void create(String name, IndexSpec spec, Consumer<EditResult> onEdited) {
-        edit(new IndexName(spec.bucket(), name), spec, onEdited);
+    public void create(String name, IndexSpec spec, Deadline deadline, Consumer<EditResult> onEdited) {
+        edit(new IndexName(spec.bucket(), name), spec, deadline, onEdited);
     }
 
     /** @throws IllegalArgumentException if the {@linkplain IndexName name} is invalid */
-    public void drop(byte[] bucket, String name, Consumer<EditResult> onEdited) {
-        edit(new IndexName(bucket.clone(), name), null, onEdited);
+    public void drop(byte[] bucket, String name, Deadline deadline, Consumer<EditResult> onEdited) {
+        edit(new IndexName(bucket.clone(), name), null, deadline, onEdited);
     }
 
-    private void edit(IndexName name, @Nullable IndexSpec spec, Consumer<EditResult> onEdited) {
+    private void edit(IndexName name, @Nullable IndexSpec spec, Deadline deadline, Consumer<EditResult> onEdited) {
         registry.control()
-                .execute(() -> registry.edit(name, spec, result -> loop.execute(() -> onEdited.accept(result))));
+                .execute(() ->
+                        registry.edit(name, spec, deadline, result -> loop.execute(() -> onEdited.accept(result))));
     }
 }

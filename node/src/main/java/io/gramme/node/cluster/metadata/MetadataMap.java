@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.metadata;
 
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.CellWriter;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.SerialExecutor;
@@ -77,15 +78,17 @@ public final class MetadataMap<K, V> {
      * The replication result of an edit.
      *
      * @param diskFull this node's disk is full; the edit is not in effect anywhere until space is available
+     * @param late the edit was not made, because its deadline had passed
      * @param pending names of the nodes that have not acknowledged the edit: dead, unreachable or slow
      * @param unsupported names of the nodes whose release does not support this map
      * @param majorityMerged the copies of a majority of the ring members have been merged, so this node has every entry
      *     that a majority ever had
      */
     public record ReplicationResult(
-            boolean diskFull, List<String> pending, List<String> unsupported, boolean majorityMerged) {
-        static final ReplicationResult ALL = new ReplicationResult(false, List.of(), List.of(), true);
-        static final ReplicationResult DISK_FULL = new ReplicationResult(true, List.of(), List.of(), false);
+            boolean diskFull, boolean late, List<String> pending, List<String> unsupported, boolean majorityMerged) {
+        static final ReplicationResult ALL = new ReplicationResult(false, false, List.of(), List.of(), true);
+        static final ReplicationResult DISK_FULL = new ReplicationResult(true, false, List.of(), List.of(), false);
+        static final ReplicationResult LATE = new ReplicationResult(false, true, List.of(), List.of(), false);
 
         public ReplicationResult {
             pending = List.copyOf(pending);
@@ -218,15 +221,22 @@ public final class MetadataMap<K, V> {
         return new TreeMap<>(entries);
     }
 
+    /** Exchanges the map with all nodes, which merges their copies into this one. The result is that of {@link #edit}. */
+    public void exchange(Consumer<ReplicationResult> onReplicated) {
+        edit(entries, Deadline.NONE, onReplicated);
+    }
+
     /**
-     * Replaces the map and replicates it. Passing the current entries unchanged forces an exchange with all nodes,
-     * which merges their copies into this one.
+     * Replaces the map and replicates it, unless the deadline has passed.
      *
-     * @param onReplicated called once: when all live nodes have the map, when the wait times out, or if the local disk
-     *     is full
+     * @param onReplicated called once: when all live nodes have the map, when the wait times out, or if the edit is late
+     *     or the local disk is full
      */
-    public void edit(SortedMap<K, V> next, Consumer<ReplicationResult> onReplicated) {
-        if (isBacklogFull()) {
+    public void edit(SortedMap<K, V> next, Deadline deadline, Consumer<ReplicationResult> onReplicated) {
+        if (deadline.hasPassed()) {
+            onReplicated.accept(ReplicationResult.LATE);
+            return;
+        } else if (isBacklogFull()) {
             onReplicated.accept(ReplicationResult.DISK_FULL);
             return;
         }

@@ -121,7 +121,7 @@ final class MetadataRollout {
         if (!responded) {
             responded = true;
             onReplicated.accept(
-                    new ReplicationResult(false, new ArrayList<>(pending.values()), unsupported, hasMajority()));
+                    new ReplicationResult(false, false, new ArrayList<>(pending.values()), unsupported, hasMajority()));
         }
     }
 

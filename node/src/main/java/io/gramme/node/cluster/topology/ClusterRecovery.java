@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.topology;
 
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.Condition;
 import io.gramme.node.cluster.membership.Liveness;
@@ -42,15 +43,18 @@ final class ClusterRecovery {
 
     private final RingProposer proposer;
     private final Timers timers;
+    private final Deadline deadline;
     private final BiConsumer<Function<Ring, ChangeResult>, Consumer<PlanResult>> decideByVoters;
 
     /** @param decideByVoters has the voters decide a change */
     ClusterRecovery(
             RingProposer proposer,
             Timers timers,
+            Deadline deadline,
             BiConsumer<Function<Ring, ChangeResult>, Consumer<PlanResult>> decideByVoters) {
         this.proposer = proposer;
         this.timers = timers;
+        this.deadline = deadline;
         this.decideByVoters = decideByVoters;
     }
 
@@ -93,6 +97,8 @@ final class ClusterRecovery {
                 .anyMatch(member -> !isLost.test(ring, member) && proposer.liveness(member) == Liveness.UNKNOWN);
         if ((newerHolder != null || anyUnseen) && waitsLeft > 0) {
             timers.schedule(WAIT_MILLIS, () -> withNewestRing(isLost, action, onResult, waitsLeft - 1));
+        } else if (deadline.hasPassed()) {
+            onResult.accept(new PlanResult.Late(deadline));
         } else if (newerHolder == null) {
             action.accept(ring);
         } else {

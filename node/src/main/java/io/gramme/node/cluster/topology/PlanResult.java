@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.topology;
 
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.ring.Epoch;
 import java.util.List;
 
@@ -40,4 +41,7 @@ public sealed interface PlanResult {
 
     /** No majority of the voters responded in time. If {@code mayTakeEffect}, the change may still be decided. */
     record Unknown(boolean mayTakeEffect) implements PlanResult {}
+
+    /** Nothing was changed, because the deadline had passed. */
+    record Late(Deadline deadline) implements PlanResult {}
 }

@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.topology;
 
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.FeatureLevel;
@@ -69,11 +70,11 @@ public final class PlanService {
      * @param etag identifies the plan that the operator reviewed
      * @param onResult called once on this loop, within about a minute
      */
-    public void commit(String etag, boolean allowFewer, Consumer<PlanResult> onResult) {
-        stagedPlan.enqueue(() -> commitNow(etag, allowFewer, onResult), onResult);
+    public void commit(String etag, boolean allowFewer, Deadline deadline, Consumer<PlanResult> onResult) {
+        stagedPlan.enqueue(() -> commitNow(etag, allowFewer, deadline, onResult), onResult);
     }
 
-    private void commitNow(String etag, boolean allowFewer, Consumer<PlanResult> onResult) {
+    private void commitNow(String etag, boolean allowFewer, Deadline deadline, Consumer<PlanResult> onResult) {
         PlanDraft.Valid staged = stagedPlan.draft();
         if (staged == null) {
             onResult.accept(new PlanResult.NothingStaged());
@@ -84,16 +85,16 @@ public final class PlanService {
                     "too-few-nodes",
                     "replica sets would have fewer than N owners; commit with --allow-fewer if this is intended"));
         } else {
-            propose(new Commit(staged, onResult), MAX_RETRIES);
+            propose(new Commit(staged, deadline, onResult), MAX_RETRIES);
         }
     }
 
     /** Proposes a plan once, and leaves the staged plan as it is. */
     void commitUnstaged(PlanDraft.Valid draft, Consumer<PlanResult> onResult) {
-        propose(new Commit(draft, onResult), 0);
+        propose(new Commit(draft, Deadline.NONE, onResult), 0);
     }
 
-    private record Commit(PlanDraft.Valid staged, Consumer<PlanResult> onResult) {}
+    private record Commit(PlanDraft.Valid staged, Deadline deadline, Consumer<PlanResult> onResult) {}
 
     /** Retries on the newer ring if the proposal lost only to partition switches; any other change voids it. */
     private void propose(Commit commit, int retriesLeft) {
@@ -102,7 +103,9 @@ public final class PlanService {
             onSuperseded(commit);
             return;
         }
-        PlanResult.Refused refusal = LivenessRules.check(proposer, commit.staged.plan());
+        PlanResult refusal = commit.deadline.hasPassed()
+                ? new PlanResult.Late(commit.deadline)
+                : LivenessRules.check(proposer, commit.staged.plan());
         if (refusal != null) {
             commit.onResult.accept(refusal);
             return;
@@ -142,8 +145,8 @@ public final class PlanService {
     }
 
     /** Drops the target replica sets of all regions, so partitions stay with their current owners. */
-    public void cancelMoves(Consumer<PlanResult> onResult) {
-        decide(ring -> RingChanges.cancel(ring, proposer.unreliableMembers(ring)), onResult, MAX_RETRIES);
+    public void cancelMoves(Deadline deadline, Consumer<PlanResult> onResult) {
+        decide(ring -> RingChanges.cancel(ring, proposer.unreliableMembers(ring)), deadline, onResult, MAX_RETRIES);
     }
 
     /**
@@ -151,7 +154,7 @@ public final class PlanService {
      *
      * @param onResult called once on this loop, within about a minute
      */
-    public void enableStrongKeys(Consumer<PlanResult> onResult) {
+    public void enableStrongKeys(Deadline deadline, Consumer<PlanResult> onResult) {
         Ring ring = proposer.ring();
         if (ring == null) {
             onResult.accept(new PlanResult.Refused("no-ring", "this node has no ring yet"));
@@ -168,21 +171,23 @@ public final class PlanService {
             };
             decide(
                     current -> RingChanges.enableStrongKeys(current, proposer.unreliableMembers(current)),
+                    deadline,
                     onDecided,
                     MAX_RETRIES);
         }
     }
 
     /** Proposes a change that applies to any ring version, and retries if other changes are decided first. */
-    private void decide(Function<Ring, ChangeResult> change, Consumer<PlanResult> onResult, int retriesLeft) {
+    private void decide(
+            Function<Ring, ChangeResult> change, Deadline deadline, Consumer<PlanResult> onResult, int retriesLeft) {
         Ring ring = proposer.ring();
         if (ring != null && change.apply(ring) instanceof ChangeResult.Refused refused) {
             onResult.accept(refused(refused.refusal()));
             return;
         }
         PlanResult.Refused refusal = ring == null ? null : LivenessRules.check(proposer, ring, change.apply(ring));
-        if (refusal != null) {
-            onResult.accept(refusal);
+        if (refusal != null || deadline.hasPassed()) {
+            onResult.accept(refusal != null ? refusal : new PlanResult.Late(deadline));
             return;
         }
         proposer.propose(change, result -> {
@@ -191,7 +196,7 @@ public final class PlanService {
             } else if (result instanceof ProposalResult.Unknown unknown) {
                 onResult.accept(new PlanResult.Unknown(unknown.mayTakeEffect()));
             } else {
-                retry(result, retriesLeft, () -> decide(change, onResult, retriesLeft - 1), onResult);
+                retry(result, retriesLeft, () -> decide(change, deadline, onResult, retriesLeft - 1), onResult);
             }
         });
     }
@@ -214,16 +219,17 @@ public final class PlanService {
      *
      * @param names the lost members; may be empty if strong keys are enabled
      */
-    public void recover(List<String> names, Consumer<PlanResult> onResult) {
-        recovery().run(names, onResult);
+    public void recover(List<String> names, Deadline deadline, Consumer<PlanResult> onResult) {
+        recovery(deadline).run(names, onResult);
     }
 
     /** Drops a lost region without which the voters have no majority; see {@link ClusterRecovery}. */
-    public void recoverWithoutRegion(String region, Consumer<PlanResult> onResult) {
-        recovery().loseRegion(region, onResult);
+    public void recoverWithoutRegion(String region, Deadline deadline, Consumer<PlanResult> onResult) {
+        recovery(deadline).loseRegion(region, onResult);
     }
 
-    private ClusterRecovery recovery() {
-        return new ClusterRecovery(proposer, timers, (change, onDecided) -> decide(change, onDecided, MAX_RETRIES));
+    private ClusterRecovery recovery(Deadline deadline) {
+        return new ClusterRecovery(
+                proposer, timers, deadline, (change, onDecided) -> decide(change, deadline, onDecided, MAX_RETRIES));
     }
 }

@@ -21,11 +21,6 @@ public interface Coordinator {
         return null;
     }
 
-    /** Whether the caller's loop has just resumed from a pause, so that requests may be much older than they seem. */
-    default boolean wasJustPaused() {
-        return false;
-    }
-
     /** Lists one page of a bucket's keys or of a collection's items. */
     void list(ListRequest request, Consumer<ListResult> onResult);
 

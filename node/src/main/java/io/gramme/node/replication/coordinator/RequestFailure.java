@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator;
 
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.admission.ReadMemory;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.ring.Epoch;
@@ -63,6 +64,12 @@ public record RequestFailure(
         memory.countRefusal();
         String detail = "this node's memory for reads of large values is full; retry, or read fewer of them at once";
         return of(Reason.OVERLOADED, Outcome.NONE, detail);
+    }
+
+    /** The refusal of a change whose deadline has passed. It is not a 503, which proxies may send to another node. */
+    public static RequestFailure late(Deadline deadline) {
+        Reason reason = deadline.hasMissedStartTime() ? Reason.ATTEMPT_EXPIRED : Reason.QUORUM_TIMEOUT;
+        return of(reason, Outcome.NONE, deadline.describeExpiry());
     }
 
     public boolean isOverload() {

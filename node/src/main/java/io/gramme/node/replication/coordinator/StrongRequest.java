@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator;
 
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.store.causality.RequestId;
@@ -11,9 +12,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param budgetMillis the remaining time
  * @param requestId identifies the request in logs
+ * @param deadline the time until which a change may get its version
  */
 public record StrongRequest(
-        Key key, StrongCommand command, Attempt attempt, int budgetMillis, String requestId, RequestTimeline timeline)
+        Key key,
+        StrongCommand command,
+        Attempt attempt,
+        int budgetMillis,
+        String requestId,
+        RequestTimeline timeline,
+        Deadline deadline)
         implements KeyRequest<StrongResult> {
     public StrongRequest {
         if (!key.isStrong()) {
@@ -52,7 +60,11 @@ public record StrongRequest(
 
     @Override
     public StrongRequest withBudget(int millis) {
-        return new StrongRequest(key, command, attempt, millis, requestId, timeline);
+        return new StrongRequest(key, command, attempt, millis, requestId, timeline, deadline);
+    }
+
+    public StrongRequest withDeadline(Deadline newDeadline) {
+        return new StrongRequest(key, command, attempt, budgetMillis, requestId, timeline, newDeadline);
     }
 
     @Override

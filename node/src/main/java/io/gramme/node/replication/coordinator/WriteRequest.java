@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator;
 
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.cluster.buckets.BucketSettings;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param budgetMillis the remaining time
  * @param requestId identifies the request in logs; at most 64 characters
  * @param timeline records the request's timings
+ * @param deadline the time until which the write may get its version
  */
 public record WriteRequest(
         Key key,
@@ -30,7 +32,8 @@ public record WriteRequest(
         Options options,
         int budgetMillis,
         String requestId,
-        RequestTimeline timeline)
+        RequestTimeline timeline,
+        Deadline deadline)
         implements KeyRequest<WriteResult> {
     /** Creates a request whose timings are discarded. */
     public WriteRequest(
@@ -40,8 +43,9 @@ public record WriteRequest(
             @Nullable RequestId id,
             Options options,
             int budgetMillis,
-            String requestId) {
-        this(key, mutation, context, id, options, budgetMillis, requestId, new RequestTimeline());
+            String requestId,
+            Deadline deadline) {
+        this(key, mutation, context, id, options, budgetMillis, requestId, new RequestTimeline(), deadline);
     }
 
     /** Whether this write changes a document, as far as the bucket's settings show. */
@@ -76,11 +80,15 @@ public record WriteRequest(
 
     @Override
     public WriteRequest withBudget(int millis) {
-        return new WriteRequest(key, mutation, context, id, options, millis, requestId, timeline);
+        return new WriteRequest(key, mutation, context, id, options, millis, requestId, timeline, deadline);
+    }
+
+    public WriteRequest withDeadline(Deadline newDeadline) {
+        return new WriteRequest(key, mutation, context, id, options, budgetMillis, requestId, timeline, newDeadline);
     }
 
     public WriteRequest withOptions(Options newOptions) {
-        return new WriteRequest(key, mutation, context, id, newOptions, budgetMillis, requestId, timeline);
+        return new WriteRequest(key, mutation, context, id, newOptions, budgetMillis, requestId, timeline, deadline);
     }
 
     @Override
@@ -95,7 +103,6 @@ public record WriteRequest(
      * @param regions how many regions must reach W, or {@code null} for the bucket's default
      * @param retryStatus whether an earlier attempt may have been applied
      * @param mode the limits and bucket settings from which the write is exempt
-     * @param startByMillis the cluster time from which this attempt must not create a version, or 0 for none
      */
     public record Options(
             @Nullable Integer w,
@@ -104,8 +111,7 @@ public record WriteRequest(
             boolean returnBody,
             @Nullable RegionQuorum regions,
             RetryStatus retryStatus,
-            Mode mode,
-            long startByMillis) {
+            Mode mode) {
         /** Leaves room for the writes of eight coordinators that could not reach each other. */
         public static final int OVERSIZE_FACTOR = 8;
 
@@ -134,7 +140,7 @@ public record WriteRequest(
                 boolean returnBody,
                 @Nullable RegionQuorum regions,
                 RetryStatus retryStatus) {
-            this(w, pw, preconditions, returnBody, regions, retryStatus, Mode.ORDINARY, 0);
+            this(w, pw, preconditions, returnBody, regions, retryStatus, Mode.ORDINARY);
         }
 
         /** Returns a limit on siblings, fields or a document's size as it applies to this write. */
@@ -143,24 +149,20 @@ public record WriteRequest(
         }
 
         public Options withRetryStatus(RetryStatus newStatus) {
-            return new Options(w, pw, preconditions, returnBody, regions, newStatus, mode, startByMillis);
+            return new Options(w, pw, preconditions, returnBody, regions, newStatus, mode);
         }
 
         public Options withRegions(@Nullable RegionQuorum quorum) {
-            return new Options(w, pw, preconditions, returnBody, quorum, retryStatus, mode, startByMillis);
+            return new Options(w, pw, preconditions, returnBody, quorum, retryStatus, mode);
         }
 
         public Options withMode(Mode newMode) {
-            return new Options(w, pw, preconditions, returnBody, regions, retryStatus, newMode, startByMillis);
-        }
-
-        public Options startingBy(long millis) {
-            return new Options(w, pw, preconditions, returnBody, regions, retryStatus, mode, millis);
+            return new Options(w, pw, preconditions, returnBody, regions, retryStatus, newMode);
         }
 
         /** Returns these options with a request for the merged record. */
         public Options returningBody() {
-            return new Options(w, pw, preconditions, true, regions, retryStatus, mode, startByMillis);
+            return new Options(w, pw, preconditions, true, regions, retryStatus, mode);
         }
     }
 

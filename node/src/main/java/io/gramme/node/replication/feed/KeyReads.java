@@ -1,5 +1,6 @@
 package io.gramme.node.replication.feed;
 
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.cluster.transport.FeedMessage.Notice;
 import io.gramme.node.replication.coordinator.ListResult;
@@ -199,7 +200,8 @@ final class KeyReads {
                 StrongRequest.Attempt.NO_RETRY,
                 BUDGET_MILLIS,
                 "feed",
-                new RequestTimeline());
+                new RequestTimeline(),
+                Deadline.NONE);
         ports.coordinator()
                 .execute(
                         request,

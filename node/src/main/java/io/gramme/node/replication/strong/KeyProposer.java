@@ -56,7 +56,7 @@ final class KeyProposer {
 
     private static final class Queued {
         final Proposal proposal;
-        final long deadlineNanos;
+        final StrongOperation.Job job;
         final Consumer<ProposalOutcome> onOutcome;
         /** Whether the base proved it new while it was queued. The horizon may pass it before it is batched. */
         boolean isNew;
@@ -66,9 +66,9 @@ final class KeyProposer {
         @Nullable
         StrongResult result;
 
-        Queued(Proposal proposal, long deadlineNanos, Consumer<ProposalOutcome> onOutcome) {
+        Queued(StrongOperation.Job job, Proposal proposal, Consumer<ProposalOutcome> onOutcome) {
             this.proposal = proposal;
-            this.deadlineNanos = deadlineNanos;
+            this.job = job;
             this.onOutcome = onOutcome;
         }
 
@@ -85,12 +85,12 @@ final class KeyProposer {
         this.key = key;
     }
 
-    void add(Proposal proposal, long deadlineNanos, Consumer<ProposalOutcome> onOutcome) {
+    void add(StrongOperation.Job job, Proposal proposal, Consumer<ProposalOutcome> onOutcome) {
         if (queue.size() >= MAX_QUEUED) {
             onOutcome.accept(new Undecided(Cause.OVERLOADED, false));
             return;
         }
-        Queued added = new Queued(proposal, deadlineNanos, onOutcome);
+        Queued added = new Queued(job, proposal, onOutcome);
         queue.add(added);
         markIfNew(added);
         if (!busy) {
@@ -217,7 +217,8 @@ final class KeyProposer {
         batched = new ArrayList<>(Math.min(MAX_BATCH, queue.size()));
         while (batched.size() < MAX_BATCH && !queue.isEmpty()) {
             Queued entry = queue.remove();
-            if (nowNanos - entry.deadlineNanos >= 0
+            if (nowNanos - entry.job.deadlineNanos() >= 0
+                    || entry.job.deadline().hasPassed()
                     || (!clocksCompared && entry.proposal.command().ttlMillis() > 0)) {
                 deferred.add(entry);
             } else {

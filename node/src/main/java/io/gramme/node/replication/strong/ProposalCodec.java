@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * The wire format of a forwarded attempt and its outcome.
  *
  * <pre>
- * proposal = kind | flags | fingerprint (8) | since | ttl | number (8) | fence | n ETag* | content
+ * proposal = kind | flags | fingerprint (8) | since | ttl | number (8) | fence | n ETag* | content | [start by (8)]
  * verdict  = 0 obstacle open | 1 value | 2 actor (8) version number (8) | 3 refusal value | 4 since
  *          | 5 actor (8) version number (8) owner | 6 since | 7 timestamp fence token deleted value
  * value    = 0 | 1 actor (8) version content
@@ -35,6 +35,9 @@ final class ProposalCodec {
     private static final int IF_ABSENT = 2;
     /** Needs {@link io.gramme.ring.FeatureLevel#OVERSIZE_PUTS}. */
     private static final int RESTORE = 4;
+
+    /** Needs {@link io.gramme.ring.FeatureLevel#DEADLINES}. */
+    private static final int START_TIME = 8;
 
     private static final int MAX_TAGS = 64;
     private static final int MAX_TAG_BYTES = 256;
@@ -53,25 +56,30 @@ final class ProposalCodec {
 
     private ProposalCodec() {}
 
-    static byte[] encode(Proposal proposal) {
+    /** @param startByMillis the time on the receiver's clock from which it must not create a version, or 0 for none */
+    static byte[] encode(Proposal proposal, long startByMillis) {
         StrongCommand command = proposal.command();
         ByteSink sink = new ByteSink(128 + command.content().value().length());
         sink.fixed8(command.kind().code());
         sink.fixed8((proposal.repeat() ? REPEAT : 0)
                 | (command.conditions().ifNoneMatchAny() ? IF_ABSENT : 0)
-                | (command.restore() ? RESTORE : 0));
+                | (command.restore() ? RESTORE : 0)
+                | (startByMillis != 0 ? START_TIME : 0));
         sink.fixed64(proposal.fingerprint()).varint(proposal.since());
         sink.varint(command.ttlMillis()).fixed64(command.amountOrToken()).varint(command.fencingToken());
         sink.varint(command.conditions().ifMatch().size());
         command.conditions().ifMatch().forEach(sink::text);
         ContentCodec.write(command.content(), 0, sink);
-        return sink.toByteArray();
+        return (startByMillis == 0 ? sink : sink.fixed64(startByMillis)).toByteArray();
     }
 
-    static Proposal decodeProposal(byte[] body) throws MalformedRecordException {
+    /** A decoded attempt, with its start time or 0. */
+    record Forwarded(Proposal proposal, long startByMillis) {}
+
+    static Forwarded decodeProposal(byte[] body) throws MalformedRecordException {
         ByteSource source = new ByteSource(body, 0);
         StrongCommand.Kind kind = readEnum(StrongCommand.Kind.values(), StrongCommand.Kind::code, source);
-        int flags = source.boundedInt(REPEAT | IF_ABSENT | RESTORE);
+        int flags = source.boundedInt(REPEAT | IF_ABSENT | RESTORE | START_TIME);
         long fingerprint = source.fixed64();
         long since = source.varint();
         long ttlMillis = source.varint();
@@ -82,11 +90,12 @@ final class ProposalCodec {
             tags.add(source.text(MAX_TAG_BYTES));
         }
         Content content = ContentCodec.read(false, 0, source);
+        long startByMillis = (flags & START_TIME) == 0 ? 0 : source.fixed64();
         source.requireEnd();
         Preconditions conditions = new Preconditions(tags, (flags & IF_ABSENT) != 0, false);
         StrongCommand command =
                 new StrongCommand(kind, content, ttlMillis, number, conditions, fence, (flags & RESTORE) != 0);
-        return new Proposal(command, fingerprint, since, (flags & REPEAT) != 0);
+        return new Forwarded(new Proposal(command, fingerprint, since, (flags & REPEAT) != 0), startByMillis);
     }
 
     static byte[] encode(ProposalOutcome outcome) {

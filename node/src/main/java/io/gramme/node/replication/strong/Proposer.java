@@ -27,10 +27,10 @@ final class Proposer {
     }
 
     /** @param onOutcome called once, possibly within this call */
-    void propose(Key key, Proposal proposal, long deadlineNanos, Consumer<ProposalOutcome> onOutcome) {
+    void propose(StrongOperation.Job job, Proposal proposal, Consumer<ProposalOutcome> onOutcome) {
         keyProposers
-                .computeIfAbsent(key, newKey -> new KeyProposer(dependencies, this, newKey))
-                .add(proposal, deadlineNanos, onOutcome);
+                .computeIfAbsent(job.key(), newKey -> new KeyProposer(dependencies, this, newKey))
+                .add(job, proposal, onOutcome);
     }
 
     DroppedReceipts droppedReceipts() {

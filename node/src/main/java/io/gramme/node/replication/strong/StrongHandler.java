@@ -1,6 +1,7 @@
 package io.gramme.node.replication.strong;
 
 import io.gramme.node.base.admission.AdmissionGate;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.metrics.AdmissionMetrics;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.runtime.Invariants;
@@ -125,9 +126,9 @@ final class StrongHandler {
 
     private void onPropose(Propose propose, Responder responder) {
         Route route = shard.route(propose.key());
-        Proposal proposal;
+        ProposalCodec.Forwarded forwarded;
         try {
-            proposal = ProposalCodec.decodeProposal(propose.body());
+            forwarded = ProposalCodec.decodeProposal(propose.body());
         } catch (MalformedRecordException e) {
             responder.refuse(new NotServed(Refusal.Reason.MALFORMED));
             return;
@@ -140,7 +141,12 @@ final class StrongHandler {
         } else {
             int hops = propose.relayed() ? 2 : 1;
             boolean mayBeCopy = route.ring().level().allows(FeatureLevel.UNMARKED_COPIES);
-            Job job = new Job(propose.key(), responder.deadlineNanos(), hops, false, mayBeCopy, new RequestTimeline());
+            Proposal proposal = forwarded.proposal();
+            Deadline deadline = proposal.command().isChange()
+                    ? shard.deadlineOf(responder, forwarded.startByMillis())
+                    : Deadline.NONE;
+            Job job = new Job(
+                    propose.key(), responder.deadlineNanos(), deadline, hops, false, mayBeCopy, new RequestTimeline());
             new StrongOperation(dependencies, proposer, job, proposal, outcome -> {
                         gate.leave(AdmissionMetrics.RequestOrigin.CLIENT);
                         responder.reply(new ForwardReply(ProposalCodec.encode(outcome)));
@@ -154,7 +160,13 @@ final class StrongHandler {
         StrongRequest.Attempt attempt = request.attempt();
         long deadlineNanos = shard.nowNanos() + request.budgetMillis() * 1_000_000L;
         Job job = new Job(
-                request.key(), deadlineNanos, 0, attempt.since() == null, attempt.mayBeCopy(), request.timeline());
+                request.key(),
+                deadlineNanos,
+                request.deadline(),
+                0,
+                attempt.since() == null,
+                attempt.mayBeCopy(),
+                request.timeline());
         new StrongOperation(
                         dependencies,
                         proposer,
@@ -195,7 +207,10 @@ final class StrongHandler {
 
     private StrongResult toResult(StrongRequest request, ProposalOutcome outcome) {
         if (outcome instanceof Undecided undecided) {
-            return request.failed(toFailure(request, undecided));
+            boolean isLate = undecided.cause() == Cause.TIMED_OUT
+                    && !undecided.mayBeApplied()
+                    && request.deadline().hasPassed();
+            return request.failed(isLate ? RequestFailure.late(request.deadline()) : toFailure(request, undecided));
         }
         StrongResult result = ((Decided) outcome).result();
         if (!(result instanceof StrongResult.OutsideReceiptWindow tooLate)) {

@@ -1,6 +1,7 @@
 package io.gramme.node.replication.strong;
 
 import io.gramme.common.time.Backoff;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.admission.ReadMemory;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.requests.RequestTimeline.ReplicaAction;
@@ -23,6 +24,7 @@ import io.gramme.node.store.causality.Sibling;
 import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
+import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -67,16 +69,27 @@ final class StrongOperation implements RequestTimer.Timed {
     /** Whether an attempt of this operation may have been applied, or may still be. */
     private boolean mayBeApplied;
 
+    /** Whether a peer found the change late while this node did not, which a wrong clock can cause. */
+    private boolean distrustsClocks;
+
     private ReadMemory.@Nullable Hold memory;
     private boolean ended;
 
     /**
+     * @param deadlineNanos when the response is due
+     * @param deadline the time until which a change may get its version
      * @param hops how often the request has been forwarded: 0, 1 or 2
      * @param choosesSince whether the client left {@code since} to this node
      * @param mayBeCopy whether a {@code too-late} result must allow for unmarked copies of the request
      */
     record Job(
-            Key key, long deadlineNanos, int hops, boolean choosesSince, boolean mayBeCopy, RequestTimeline phases) {}
+            Key key,
+            long deadlineNanos,
+            Deadline deadline,
+            int hops,
+            boolean choosesSince,
+            boolean mayBeCopy,
+            RequestTimeline phases) {}
 
     /** @param onEnd called once by the deadline, possibly at the start */
     StrongOperation(
@@ -158,6 +171,11 @@ final class StrongOperation implements RequestTimer.Timed {
     private void tryNextProposer() {
         Route route = dependencies.owners().route(job.key);
         if (ended || route == null) {
+            return;
+        }
+        if (job.deadline.hasPassed()) {
+            cause = Cause.TIMED_OUT;
+            giveUp();
             return;
         }
         int node = chooseProposer(route);
@@ -243,7 +261,7 @@ final class StrongOperation implements RequestTimer.Timed {
 
         void send() {
             if (local) {
-                proposer.propose(job.key, proposal, job.deadlineNanos, this::onOutcome);
+                proposer.propose(job, proposal, this::onOutcome);
                 return;
             }
             dependencies.shard().ports.metrics().forwarded();
@@ -252,7 +270,7 @@ final class StrongOperation implements RequestTimer.Timed {
                     route.partition(),
                     route.replicaSetVersion(),
                     job.key,
-                    ProposalCodec.encode(proposal),
+                    ProposalCodec.encode(proposal, startByMillis()),
                     job.hops > 0);
             dependencies
                     .owners()
@@ -262,6 +280,15 @@ final class StrongOperation implements RequestTimer.Timed {
                             propose,
                             (job.deadlineNanos - dependencies.shard().nowNanos()) / 1_000_000,
                             this);
+        }
+
+        /** Receipts recognise a replaced attempt, so each one may start until the request's deadline. */
+        private long startByMillis() {
+            return proposal.command().isChange()
+                            && !distrustsClocks
+                            && route.ring().level().allows(FeatureLevel.DEADLINES)
+                    ? dependencies.shard().startTimeAt(route, node, job.deadline.remainingMillis())
+                    : 0;
         }
 
         @Override
@@ -335,6 +362,10 @@ final class StrongOperation implements RequestTimer.Timed {
     private void onUndecided(Undecided undecided) {
         // An unreachable node reveals less about the cause than one that attempted the request.
         cause = undecided.cause() == Cause.NO_MAJORITY && cause == Cause.DISK_FULL ? cause : undecided.cause();
+        if (undecided.cause() == Cause.TIMED_OUT && !distrustsClocks) {
+            distrustsClocks = true;
+            tried.clear();
+        }
         if (undecided.mayBeApplied() && proposal.command().isChange()) {
             mayBeApplied = true;
             proposal = proposal.asRepeat();

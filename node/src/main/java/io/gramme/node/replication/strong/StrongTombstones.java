@@ -1,5 +1,6 @@
 package io.gramme.node.replication.strong;
 
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.replication.coordinator.StrongCommand;
@@ -78,7 +79,13 @@ final class StrongTombstones {
         Key key = waiting.keySet().iterator().next();
         StrongCommand command = Invariants.checkNotNull(waiting.remove(key), "the key is waiting");
         StrongRequest request = new StrongRequest(
-                key, command, StrongRequest.Attempt.NO_RETRY, TIMEOUT_MILLIS, "purge", new RequestTimeline());
+                key,
+                command,
+                StrongRequest.Attempt.NO_RETRY,
+                TIMEOUT_MILLIS,
+                "purge",
+                new RequestTimeline(),
+                Deadline.NONE);
         shard.prefetcher()
                 .whenCached(
                         key,

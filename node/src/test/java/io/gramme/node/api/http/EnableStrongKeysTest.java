@@ -2,6 +2,7 @@ package io.gramme.node.api.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.cluster.topology.PlanResult;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Ring;
@@ -49,8 +50,8 @@ class EnableStrongKeysTest {
         List<PlanResult> results = new ArrayList<>();
         IntStream.range(0, 3)
                 .mapToObj(cluster::node)
-                .forEach(node ->
-                        node.control().execute(() -> node.rebalancer().plans().enableStrongKeys(results::add)));
+                .forEach(node -> node.control()
+                        .execute(() -> node.rebalancer().plans().enableStrongKeys(Deadline.NONE, results::add)));
         cluster.runUntil("all requests complete", () -> results.size() == 3);
         assertThat(results).hasOnlyElementsOfType(PlanResult.Decided.class);
     }

@@ -2,7 +2,7 @@ package io.gramme.node.api.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.node.api.http.exchange.HttpExchange;
+import io.gramme.node.api.http.exchange.HttpCall;
 import io.gramme.node.api.http.exchange.Problem;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -91,7 +91,7 @@ class EventSourceTest {
     void reconnectsAfterARejectedConnection() {
         Map<String, String> headers = Map.of("Accept", EVENT_STREAM, "Pragma", "no-cache");
         SimRequest request = new SimRequest("GET", "/v1/changes/shop", headers, new byte[0]);
-        request.deliverTo(http -> HttpExchange.reject(http, Problem.of(503, "overloaded", "no connection"), "1"));
+        request.deliverTo(http -> HttpCall.reject(http, Problem.of(503, "overloaded", "no connection"), "1"));
         assertErrorEvent(request.response(), "overloaded");
     }
 

@@ -1,7 +1,7 @@
 package io.gramme.node.api.http;
 
 import io.gramme.node.api.http.data.DataApi;
-import io.gramme.node.api.http.exchange.HttpExchange;
+import io.gramme.node.api.http.exchange.HttpCall;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.stream.StreamClient;
 import io.gramme.node.api.http.stream.Streams;
@@ -213,7 +213,7 @@ public final class SimHttpCluster {
                 preprocessor.addCommonHeaders(http);
                 Problem invalid = request.validate();
                 if (invalid != null) {
-                    HttpExchange.reject(http, invalid, preprocessor.requestId());
+                    HttpCall.reject(http, invalid, preprocessor.requestId());
                 } else if (!preprocessor.handleOptions(http)) {
                     routes.accept(http);
                 }

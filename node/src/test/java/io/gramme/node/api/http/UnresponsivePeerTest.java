@@ -11,7 +11,9 @@ import io.gramme.node.api.http.admin.ReplicationLag;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.HttpSettings;
 import io.gramme.node.api.http.exchange.Json;
+import io.gramme.node.api.http.exchange.RequestGate;
 import io.gramme.node.app.Node;
+import io.gramme.node.app.NodeInspector;
 import io.gramme.node.base.metrics.HttpMetrics;
 import io.gramme.node.base.metrics.Staleness;
 import io.gramme.node.base.runtime.SeededRandomness;
@@ -53,6 +55,9 @@ class UnresponsivePeerTest {
 
     private JsonNode responseTo(String method, PeerOutcome outcome) {
         Node node = cluster.node(0);
+        HttpSettings settings = new HttpSettings("shop", 1_000, 1_000, "9.9", List.of());
+        RequestGate gate =
+                new RequestGate(new NodeInspector(node).pauses(0), (delayMillis, task) -> () -> {}, settings);
         AdminServices services = new AdminServices(
                 node.views(0),
                 "n1",
@@ -67,8 +72,9 @@ class UnresponsivePeerTest {
                 () -> BackupStatus.OFF,
                 List::of,
                 new AdminServices.Quorum(OptionalInt.empty(), OptionalInt.empty()),
-                new HttpSettings("shop", 1_000, 1_000, "9.9", List.of()),
+                settings,
                 cluster.clock(0),
+                gate,
                 new SeededRandomness(1));
         AtomicReference<ForwardedAdminReply> response = new AtomicReference<>();
         ForwardedCall call = new ForwardedCall(
@@ -76,8 +82,11 @@ class UnresponsivePeerTest {
                 new ForwardedAdminRequest(new byte[0], new byte[0]),
                 response::set);
         HttpExchange exchange = new HttpExchange(call, "id", HttpMetrics.NONE, services.clock());
-        assertThat(new AdminForwarder(services, transportWith(outcome)).tryForward(exchange, "n2"))
-                .isTrue();
+        AdminForwarder forwarder = new AdminForwarder(services, transportWith(outcome));
+        gate.admit(
+                exchange,
+                true,
+                admitted -> assertThat(forwarder.tryForward(admitted, "n2")).isTrue());
         return Objects.requireNonNull(
                 Json.parse(Objects.requireNonNull(response.get()).body()));
     }

@@ -7,6 +7,7 @@ import io.gramme.node.app.PurgeFixture;
 import io.gramme.node.app.RingChangeFixture;
 import io.gramme.node.app.SimCluster;
 import io.gramme.node.app.SimCluster.Process;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.cluster.buckets.BucketEditor.EditResult;
 import io.gramme.node.cluster.buckets.BucketEditor.Saved;
 import io.gramme.ring.FeatureLevel;
@@ -39,7 +40,9 @@ class BucketSpreadSimTest {
     /** Changes settings at a node. The returned list receives the outcome when the change completes. */
     private static List<EditResult> changeSettings(Process process, UnaryOperator<BucketSettings> change) {
         List<EditResult> results = new ArrayList<>();
-        process.node.control().execute(() -> process.node.bucketEditor(0).change(BUCKET, change, results::add));
+        process.node
+                .control()
+                .execute(() -> process.node.bucketEditor(0).change(BUCKET, change, Deadline.NONE, results::add));
         return results;
     }
 
@@ -189,7 +192,7 @@ class BucketSpreadSimTest {
             SimCluster cluster = new SimCluster(seed);
             List<Process> nodes = RingChangeFixture.startThreeNodes(cluster);
             Node first = nodes.get(0).node;
-            first.control().execute(() -> first.bucketEditor(0).replace(BUCKET, LWW, edited -> {}));
+            first.control().execute(() -> first.bucketEditor(0).replace(BUCKET, LWW, Deadline.NONE, edited -> {}));
             cluster.runUntil(
                     "the settings are everywhere", () -> nodes.stream().allMatch(BucketSpreadSimTest::hasSettings));
             Process joiningNode = RingChangeFixture.startJoiningNode(cluster, 4);

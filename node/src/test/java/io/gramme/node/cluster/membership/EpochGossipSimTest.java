@@ -7,6 +7,7 @@ import io.gramme.node.app.RingChangeFixture;
 import io.gramme.node.app.SimCluster;
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.cluster.topology.PlanEdit;
 import io.gramme.node.cluster.topology.PlanResult;
 import io.gramme.node.cluster.topology.PlanService;
@@ -42,8 +43,8 @@ class EpochGossipSimTest {
                 .control()
                 .execute(() -> plans.stage(
                         new PlanEdit.SetWeight("n1", 101),
-                        staged ->
-                                plans.commit(((PlanResult.Staged) staged).plan().etag(), false, result -> {})));
+                        staged -> plans.commit(
+                                ((PlanResult.Staged) staged).plan().etag(), false, Deadline.NONE, result -> {})));
         cluster.runUntil(
                 "all have the ring",
                 () -> nodes.stream().allMatch(node -> node.knownRing().epoch().equals(next)));

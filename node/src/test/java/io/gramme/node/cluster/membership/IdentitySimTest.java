@@ -8,6 +8,7 @@ import io.gramme.node.app.RingChangeFixture;
 import io.gramme.node.app.SimCluster;
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.sim.Crash;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.cluster.buckets.BucketEditor;
@@ -164,7 +165,9 @@ class IdentitySimTest {
     private static BucketEditor.EditResult edit(
             SimCluster cluster, Process process, byte[] bucket, BucketSettings settings) {
         List<BucketEditor.EditResult> results = new ArrayList<>();
-        process.node.control().execute(() -> process.node.bucketEditor(0).replace(bucket, settings, results::add));
+        process.node
+                .control()
+                .execute(() -> process.node.bucketEditor(0).replace(bucket, settings, Deadline.NONE, results::add));
         cluster.runUntil("edited", () -> !results.isEmpty());
         return results.get(0);
     }

@@ -6,6 +6,7 @@ import io.gramme.node.app.RingChangeFixture;
 import io.gramme.node.app.SimCluster;
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimLoad;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.sim.SimExecutor;
 import io.gramme.ring.MemberState;
 import io.gramme.ring.Ring;
@@ -57,9 +58,15 @@ class PlanServiceSimTest {
         assertThat(combinedPlan.warnings()).as("there is only one zone").isEmpty();
         assertThat(combinedPlan.cost().moves()).isGreaterThan(firstPlan.cost().moves());
         assertThat(combinedPlan.etag()).isNotEqualTo(firstPlan.etag());
-        assertThat(call(cluster, process, (service, callback) -> service.commit(firstPlan.etag(), false, callback)))
+        assertThat(call(
+                        cluster,
+                        process,
+                        (service, callback) -> service.commit(firstPlan.etag(), false, Deadline.NONE, callback)))
                 .isEqualTo(new PlanResult.EtagMismatch(combinedPlan.etag()));
-        assertThat(call(cluster, process, (plans, onResult) -> plans.commit(combinedPlan.etag(), false, onResult)))
+        assertThat(call(
+                        cluster,
+                        process,
+                        (plans, onResult) -> plans.commit(combinedPlan.etag(), false, Deadline.NONE, onResult)))
                 .isInstanceOf(PlanResult.Decided.class);
         assertThat(call(cluster, process, PlanService::show)).isInstanceOf(PlanResult.NothingStaged.class);
         RingChangeFixture.awaitBalanced(cluster, cluster.alive());
@@ -103,7 +110,10 @@ class PlanServiceSimTest {
         assertThat(twice.edits()).containsExactly("join n4", "leave n3");
         assertThat(twice.warnings()).containsExactly("leave n3 was already staged");
         assertThat(stage(cluster, process, new PlanEdit.Join("n4")).etag()).isEqualTo(once.etag());
-        assertThat(call(cluster, process, (service, onResult) -> service.commit(twice.etag(), false, onResult)))
+        assertThat(call(
+                        cluster,
+                        process,
+                        (service, onResult) -> service.commit(twice.etag(), false, Deadline.NONE, onResult)))
                 .isInstanceOf(PlanResult.Decided.class);
         assertThat(refusalText(cluster, process, new PlanEdit.Leave("n3"))).isEqualTo("n3 is already leaving");
     }
@@ -117,7 +127,7 @@ class PlanServiceSimTest {
         PlanResult secondResult = call(
                 cluster,
                 process,
-                (service, onResult) -> service.commit(halfWeightPlan.etag(), false, committed -> {
+                (service, onResult) -> service.commit(halfWeightPlan.etag(), false, Deadline.NONE, committed -> {
                     assertThat(committed).isInstanceOf(PlanResult.Decided.class);
                     service.stage(restoreWeight, onResult);
                 }));
@@ -144,10 +154,10 @@ class PlanServiceSimTest {
         cluster.run(Duration.ofSeconds(3));
         PlanView firstPlan = stage(cluster, nodes.get(0), new PlanEdit.Join("n4"));
         PlanView secondPlan = stage(cluster, nodes.get(1), new PlanEdit.Join("n5"));
-        List<PlanResult> first =
-                submit(nodes.get(0), (service, callback) -> service.commit(firstPlan.etag(), false, callback));
-        List<PlanResult> second =
-                submit(nodes.get(1), (plans, onResult) -> plans.commit(secondPlan.etag(), false, onResult));
+        List<PlanResult> first = submit(
+                nodes.get(0), (service, callback) -> service.commit(firstPlan.etag(), false, Deadline.NONE, callback));
+        List<PlanResult> second = submit(
+                nodes.get(1), (plans, onResult) -> plans.commit(secondPlan.etag(), false, Deadline.NONE, onResult));
         cluster.runUntil("both responses", () -> !first.isEmpty() && !second.isEmpty());
         assertThat(List.of(first.get(0), second.get(0)))
                 .hasAtLeastOneElementOfType(PlanResult.Decided.class)
@@ -182,7 +192,7 @@ class PlanServiceSimTest {
         assertThat(call(
                         cluster,
                         nodes.get(0),
-                        (service, onResult) -> service.commit(weightPlan.etag(), false, onResult)))
+                        (service, onResult) -> service.commit(weightPlan.etag(), false, Deadline.NONE, onResult)))
                 .isInstanceOf(PlanResult.Decided.class);
     }
 
@@ -196,9 +206,15 @@ class PlanServiceSimTest {
         PlanView plan = stage(cluster, nodes.get(0), new PlanEdit.Leave("n3"));
         assertThat(plan.needsAllowFewer()).isTrue();
         assertThat(plan.warnings()).isNotEmpty();
-        assertThat(call(cluster, nodes.get(0), (service, callback) -> service.commit(plan.etag(), false, callback)))
+        assertThat(call(
+                        cluster,
+                        nodes.get(0),
+                        (service, callback) -> service.commit(plan.etag(), false, Deadline.NONE, callback)))
                 .isInstanceOf(PlanResult.Refused.class);
-        assertThat(call(cluster, nodes.get(0), (plans, onResult) -> plans.commit(plan.etag(), true, onResult)))
+        assertThat(call(
+                        cluster,
+                        nodes.get(0),
+                        (plans, onResult) -> plans.commit(plan.etag(), true, Deadline.NONE, onResult)))
                 .isInstanceOf(PlanResult.Decided.class);
         RingChangeFixture.awaitBalanced(cluster, nodes.subList(0, 2));
         load.restrictTo(nodes.subList(0, 2)::contains);
@@ -214,7 +230,8 @@ class PlanServiceSimTest {
         Process fourth = RingChangeFixture.startJoiningNode(cluster, 4);
         cluster.run(Duration.ofSeconds(3));
         RingChangeFixture.commit(cluster, nodes.get(0), RingChangeFixture.joinPlan(fourth));
-        assertThat(call(cluster, nodes.get(2), PlanService::cancelMoves)).isInstanceOf(PlanResult.Decided.class);
+        assertThat(call(cluster, nodes.get(2), (service, callback) -> service.cancelMoves(Deadline.NONE, callback)))
+                .isInstanceOf(PlanResult.Decided.class);
         RingChangeFixture.awaitBalanced(cluster, cluster.alive());
         assertThat(nodes.get(0).knownRing().isOwner(0, 3)).isFalse();
     }
@@ -231,7 +248,7 @@ class PlanServiceSimTest {
                 .control()
                 .execute(() -> process.node.ringStore().onPeerHash(moving.epoch(), RingCodec.hash(moving) + 1));
 
-        List<PlanResult> results = submit(process, PlanService::cancelMoves);
+        List<PlanResult> results = submit(process, (service, callback) -> service.cancelMoves(Deadline.NONE, callback));
         cluster.run(Duration.ofMillis(100));
 
         assertThat(results)
@@ -248,11 +265,11 @@ class PlanServiceSimTest {
         nodes.get(2).kill();
         cluster.run(Duration.ofSeconds(20));
         List<PlanResult> oneLostResults =
-                submit(alone, (service, callback) -> service.recover(List.of("n2"), callback));
+                submit(alone, (service, callback) -> service.recover(List.of("n2"), Deadline.NONE, callback));
         cluster.runUntil("a response", () -> !oneLostResults.isEmpty());
         assertThat(oneLostResults.get(0)).as("a majority is left without n2").isInstanceOf(PlanResult.Refused.class);
         PlanResult bothLostResult =
-                call(cluster, alone, (plans, onResult) -> plans.recover(List.of("n2", "n3"), onResult));
+                call(cluster, alone, (plans, onResult) -> plans.recover(List.of("n2", "n3"), Deadline.NONE, onResult));
         assertThat(bothLostResult).isInstanceOf(PlanResult.Decided.class);
         cluster.runUntil("the higher term", () -> alone.knownRing().epoch().term() == 2);
         assertThat(Objects.requireNonNull(alone.knownRing().member(RingChangeFixture.index(alone)))

@@ -6,6 +6,7 @@ import io.gramme.node.app.RingChangeFixture;
 import io.gramme.node.app.SimCluster;
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.cluster.transport.PeerAddress;
 import io.gramme.node.replication.coordinator.ReadResult;
@@ -131,7 +132,9 @@ class RecoveredRingSimTest {
                                 survivor.node.views(0).current().peer(voter).liveness() == Liveness.ALIVE));
         List<String> names = lostVoters.stream().map(node -> node.spec.name).toList();
         List<PlanResult> results = new ArrayList<>();
-        survivor.node.control().execute(() -> survivor.node.rebalancer().plans().recover(names, results::add));
+        survivor.node
+                .control()
+                .execute(() -> survivor.node.rebalancer().plans().recover(names, Deadline.NONE, results::add));
         cluster.runUntil("a response", () -> !results.isEmpty());
         assertThat(results.get(0)).isInstanceOf(PlanResult.Decided.class);
     }

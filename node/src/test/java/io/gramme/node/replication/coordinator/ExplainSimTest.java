@@ -3,6 +3,7 @@ package io.gramme.node.replication.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.replication.coordinator.Explanation.Replica;
 import io.gramme.node.replication.coordinator.Explanation.Role;
 import io.gramme.node.replication.coordinator.TestCluster.TestNode;
@@ -95,7 +96,14 @@ class ExplainSimTest {
         CausalContext context =
                 CoordinationSimTest.written(node.put(KEY, "v", null)).context();
         WriteRequest delete = new WriteRequest(
-                KEY, new Mutation.Delete(1, false), context, null, WriteRequest.Options.DEFAULT, 2_000, "d");
+                KEY,
+                new Mutation.Delete(1, false),
+                context,
+                null,
+                WriteRequest.Options.DEFAULT,
+                2_000,
+                "d",
+                Deadline.NONE);
         CoordinationSimTest.written(node.put(delete));
         KeyReplicaState.Copy copy =
                 Objects.requireNonNull(ownerStates(explain(node)).get(0).copyIn(KeySpace.LIVE));

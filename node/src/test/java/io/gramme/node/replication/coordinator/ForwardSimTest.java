@@ -5,6 +5,7 @@ import static io.gramme.node.replication.coordinator.CoordinationSimTest.values;
 import static io.gramme.node.replication.coordinator.CoordinationSimTest.written;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.sim.SimClock;
 import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.replication.coordinator.FakeNetwork.Fault;
@@ -19,6 +20,9 @@ import org.junit.jupiter.api.Test;
 /** Writes that a node forwards because it is not an owner or may not assign timestamps. */
 class ForwardSimTest {
     private static final Key KEY = Key.of("cart", "alice");
+    /** A forward step of the clock looks like a suspend, after which changes are refused for a moment. */
+    private static final long STEP_WINDOW_MILLIS = 2_200;
+
     private static final long HOUR_MILLIS = 3_600_000;
 
     private final TestCluster cluster = new TestCluster(5);
@@ -72,7 +76,14 @@ class ForwardSimTest {
         }
         Content deletion = Content.deletion(SimClock.START_MILLIS);
         RequestFailure failed = failure(forwarder.put(new WriteRequest(
-                KEY, Mutation.of(deletion, false), null, null, WriteRequest.Options.DEFAULT, 2_000, "d")));
+                KEY,
+                Mutation.of(deletion, false),
+                null,
+                null,
+                WriteRequest.Options.DEFAULT,
+                2_000,
+                "d",
+                Deadline.NONE)));
         assertThat(failed.reason()).isEqualTo(RequestFailure.Reason.CONTEXT_REQUIRED);
         assertThat(failed.outcome()).isEqualTo(Outcome.NONE);
     }
@@ -107,6 +118,7 @@ class ForwardSimTest {
         TestNode skewedNode = cluster.owner(KEY, 0);
         skewedNode.peerTimeMillis = skewedNode.clock.wallMillis();
         skewedNode.clock.stepWall(HOUR_MILLIS);
+        cluster.runFor(STEP_WINDOW_MILLIS);
         written(skewedNode.put(KEY, "v", null));
         KeyRecord stored = Objects.requireNonNull(skewedNode.localRecord(KEY));
         long timestampMillis = HybridClock.millis(stored.siblings().get(0).hlc());
@@ -135,6 +147,7 @@ class ForwardSimTest {
         threeNodes.kill(threeNodes.owner(KEY, 2));
         skewedNode.peerTimeMillis = skewedNode.clock.wallMillis();
         skewedNode.clock.stepWall(HOUR_MILLIS);
+        threeNodes.runFor(STEP_WINDOW_MILLIS);
         WriteRequest.Options writeQuorumOne = new WriteRequest.Options(1, null, Preconditions.NONE, false);
         for (int i = 0; i < 2; i++) {
             RequestFailure failed = failure(skewedNode.put(TestCluster.request(KEY, "v", null, null, writeQuorumOne)));

@@ -3,6 +3,7 @@ package io.gramme.node.replication.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.replication.coordinator.ListResult.ListedKey;
 import io.gramme.node.replication.coordinator.ListResult.Page;
@@ -74,7 +75,8 @@ class ListSimTest {
             TestNode node = cluster.node(random.nextInt(cluster.nodes.size()));
             if (random.nextInt(3) == 0) {
                 Mutation delete = new Mutation.Delete(1, true);
-                node.put(new WriteRequest(key, delete, null, null, WriteRequest.Options.DEFAULT, 2_000, "d"));
+                node.put(new WriteRequest(
+                        key, delete, null, null, WriteRequest.Options.DEFAULT, 2_000, "d", Deadline.NONE));
             } else {
                 node.put(key, "v" + i, null);
             }
@@ -126,7 +128,14 @@ class ListSimTest {
             Mutation delete = new Mutation.Delete(1, true);
             CoordinationSimTest.written(cluster.node(0)
                     .put(new WriteRequest(
-                            Key.of("cart", "k" + i), delete, null, null, WriteRequest.Options.DEFAULT, 2_000, "d")));
+                            Key.of("cart", "k" + i),
+                            delete,
+                            null,
+                            null,
+                            WriteRequest.Options.DEFAULT,
+                            2_000,
+                            "d",
+                            Deadline.NONE)));
         }
         assertThat(listAll(cluster, cluster.node(0), "", 7).names())
                 .as("one owner down")

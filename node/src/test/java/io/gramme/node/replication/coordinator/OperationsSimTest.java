@@ -2,6 +2,7 @@ package io.gramme.node.replication.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.metrics.AdmissionMetrics;
 import io.gramme.node.base.runtime.sim.SimClock;
 import io.gramme.node.cluster.buckets.BucketSettings;
@@ -38,7 +39,7 @@ class OperationsSimTest {
 
     private static WriteResult delete(TestNode node, @Nullable CausalContext context, boolean force) {
         Mutation delete = new Mutation.Delete(SimClock.START_MILLIS, force);
-        return node.put(new WriteRequest(KEY, delete, context, null, Options.DEFAULT, 2_000, "d"));
+        return node.put(new WriteRequest(KEY, delete, context, null, Options.DEFAULT, 2_000, "d", Deadline.NONE));
     }
 
     private CausalContext write(TestNode node, String value, @Nullable CausalContext context) {
@@ -163,7 +164,8 @@ class OperationsSimTest {
                 null,
                 Options.DEFAULT,
                 300,
-                "w");
+                "w",
+                Deadline.NONE);
         RequestFailure failure = CoordinationSimTest.failure(first.put(request));
         assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN);
         assertThat(cluster.loop.nowNanos() - startNanos).isLessThanOrEqualTo(320_000_000L);

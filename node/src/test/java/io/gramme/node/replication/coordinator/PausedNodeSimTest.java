@@ -46,6 +46,7 @@ class PausedNodeSimTest {
             Randomness random = new SeededRandomness(seed);
             TestCluster cluster = new TestCluster(3 + random.nextInt(3));
             cluster.bucketSettings = LWW;
+            cluster.runFor(1);
             for (int round = 0; round < ROUNDS; round++) {
                 String expectedValue = runRound(cluster, random, round);
                 TestNode reader = cluster.node(random.nextInt(cluster.nodes.size()));
@@ -63,7 +64,7 @@ class PausedNodeSimTest {
         TestNode running = cluster.node((pausedIndex + 1) % cluster.nodes.size());
         WriteRequest retriedWrite = request("twice" + round, round);
         pause(cluster, paused);
-        paused.executor.execute(() -> paused.coordinator.execute(retriedWrite, result -> {}));
+        paused.executor.execute(() -> paused.enter(retriedWrite, result -> {}));
         written(running.put(retriedWrite));
         String expectedValue = "twice" + round;
         cluster.runFor(1_001 + random.nextInt(5_000));
@@ -72,7 +73,7 @@ class PausedNodeSimTest {
             written(running.put(KEY, expectedValue, null));
         }
         resume(cluster, paused);
-        cluster.runFor(random.nextInt(2) == 0 ? 0 : random.nextInt(3_000));
+        cluster.runFor(1_100 + random.nextInt(2_000));
         if (random.nextInt(2) == 0) {
             expectedValue = "fresh" + round;
             written(paused.put(request(expectedValue, 100 + round)));
@@ -81,52 +82,45 @@ class PausedNodeSimTest {
         return expectedValue;
     }
 
-    private static WriteRequest create(String value, long id) {
-        WriteRequest.Options ifAbsent =
-                new WriteRequest.Options(null, null, new Preconditions(List.of(), true, false), false);
-        return TestCluster.request(KEY, value, null, new RequestId(1, id), ifAbsent);
+    private static WriteRequest replace(String value, long id) {
+        WriteRequest.Options ifExists =
+                new WriteRequest.Options(null, null, new Preconditions(List.of("*"), false, false), false);
+        return TestCluster.request(KEY, value, null, new RequestId(1, id), ifExists);
     }
 
     @Test
-    void rejectsAnUnconditionalWriteWhoseReadSpannedAPause() {
+    void refusesAWriteWhoseTimeoutExpiredWhileItsConditionWasRead() {
         TestCluster cluster = new TestCluster(3);
-        cluster.bucketSettings = LWW;
-        TestNode node = cluster.node(0);
-        node.clock.stepWall(1_500);
-        RequestFailure refused = failure(cluster.<WriteResult>await(onResult -> {
-            node.coordinator.execute(request("v", 1), onResult);
-            node.clock.stepWall(1_500);
-        }));
-        assertThat(refused.reason()).isEqualTo(RequestFailure.Reason.OVERLOADED);
-        assertThat(refused.outcome()).isEqualTo(Outcome.NONE);
-        written(node.put(request("v", 1)));
-    }
-
-    @Test
-    void checksAConditionAgainIfItsReadSpannedAPause() {
-        TestCluster cluster = new TestCluster(3);
-        cluster.bucketSettings = LWW;
         TestNode first = cluster.owner(KEY, 0);
-        written(cluster.<WriteResult>await(onResult -> {
-            first.coordinator.execute(create("v", 1), onResult);
-            first.clock.stepWall(1_500);
+        written(first.put(request("old", 1)));
+
+        RequestFailure refused = failure(cluster.<WriteResult>await(onResult -> {
+            first.enter(replace("late", 2), onResult);
+            first.clock.stepWall(2_500);
         }));
-        assertThat(replicaReadCount(cluster)).isEqualTo(4);
+
+        assertThat(refused.reason()).isEqualTo(RequestFailure.Reason.QUORUM_TIMEOUT);
+        assertThat(refused.outcome()).isEqualTo(Outcome.NONE);
+        assertThat(values(cluster.owner(KEY, 1).get(KEY))).containsExactly("old");
     }
 
     @Test
     void competingConditionalWritesHaveOneWinnerAfterAPauseOfTheFirstOwner() {
+        WriteRequest.Options ifAbsent =
+                new WriteRequest.Options(null, null, new Preconditions(List.of(), true, false), false);
         for (int delayMillis = 0; delayMillis < 5; delayMillis++) {
             TestCluster cluster = new TestCluster(3);
             cluster.bucketSettings = LWW;
             TestNode first = cluster.owner(KEY, 0);
             List<WriteResult> results = new ArrayList<>();
-            cluster.owner(KEY, 1).coordinator.execute(create("before the pause", 1), results::add);
+            cluster.owner(KEY, 1)
+                    .enter(TestCluster.request(KEY, "before", null, new RequestId(1, 1), ifAbsent), results::add);
             cluster.runFor(1);
             first.clock.stepWall(1_500);
             cluster.runFor(delayMillis);
-            first.coordinator.execute(create("after the pause", 2), results::add);
+            first.enter(TestCluster.request(KEY, "after", null, new RequestId(1, 2), ifAbsent), results::add);
             cluster.runFor(1_000);
+
             assertThat(results)
                     .as("%d ms after the pause", delayMillis)
                     .hasSize(2)
@@ -136,25 +130,19 @@ class PausedNodeSimTest {
     }
 
     @Test
-    void readsFirstOnlyForRetryableLwwWritesSoonAfterAPause() {
+    void withinTheirTimeoutRefusesOnlyTheLwwWritesThatMayHaveBeenRetried() {
         TestCluster cluster = new TestCluster(3);
         TestNode node = cluster.node(0);
         node.clock.stepWall(1_500);
         written(node.put(request("siblings are kept", 1)));
         cluster.bucketSettings = LWW;
         written(node.put(KEY, "sent once", null));
-        assertThat(replicaReadCount(cluster)).isZero();
-        written(node.put(request("may be late", 2)));
-        long reads = replicaReadCount(cluster);
-        assertThat(reads).isPositive();
-        cluster.runFor(2_000);
-        written(node.put(request("is new", 3)));
-        assertThat(replicaReadCount(cluster)).isEqualTo(reads);
-    }
 
-    private static long replicaReadCount(TestCluster cluster) {
-        return cluster.network.log.stream()
-                .filter(line -> line.contains("ReplicaRead"))
-                .count();
+        RequestFailure refused = failure(node.put(request("may be late", 2)));
+
+        assertThat(refused.reason()).isEqualTo(RequestFailure.Reason.OVERLOADED);
+        assertThat(refused.outcome()).isEqualTo(Outcome.NONE);
+        cluster.runFor(500);
+        written(node.put(request("is new", 3)));
     }
 }

@@ -10,6 +10,7 @@ import static io.gramme.node.replication.coordinator.TestRegions.values;
 import static io.gramme.node.replication.coordinator.TestRegions.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.cluster.transport.RelayMessage.CopyStatus;
@@ -249,7 +250,9 @@ class RegionQuorumSimTest {
         regions.putOnlyIn("us", "a");
         WriteRequest.Options eachRegion = WriteRequest.Options.DEFAULT.withRegions(EACH);
 
-        euOwner().put(new WriteRequest(KEY, new Mutation.Delete(1, true), null, null, eachRegion, 2_000, "w"));
+        euOwner()
+                .put(new WriteRequest(
+                        KEY, new Mutation.Delete(1, true), null, null, eachRegion, 2_000, "w", Deadline.NONE));
 
         assertThat(values(regions.owner("us", 1).get(read(LOCAL, null)))).isEmpty();
     }

@@ -1,6 +1,7 @@
 package io.gramme.node.replication.coordinator;
 
 import io.gramme.node.base.admission.AdmissionGate;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.metrics.AdmissionMetrics;
 import io.gramme.node.base.metrics.CoordinatorMetrics;
 import io.gramme.node.base.metrics.ObjectiveMetrics;
@@ -223,6 +224,12 @@ public final class TestCluster {
             }));
         }
 
+        /** Starts a write with the deadline that a route would give it. */
+        public void enter(WriteRequest request, Consumer<WriteResult> onResult) {
+            Deadline deadline = shard.shard().pauses.deadline(Deadline.Limits.of(request.budgetMillis()));
+            coordinator.execute(request.withDeadline(deadline), onResult);
+        }
+
         private ClusterView buildView() {
             return new ClusterView(localRing == null ? null : localRing.seenBy(index), id, peers, mayCoordinate);
         }
@@ -299,7 +306,7 @@ public final class TestCluster {
         }
 
         WriteResult put(WriteRequest request) {
-            return await(callback -> coordinator.execute(request, callback));
+            return await(callback -> enter(request, callback));
         }
 
         ReadResult get(Key key) {
@@ -337,6 +344,6 @@ public final class TestCluster {
             @Nullable RequestId id,
             WriteRequest.Options options) {
         Content content = Content.value(ValueBytes.of(value), "text/plain", SimClock.START_MILLIS);
-        return new WriteRequest(key, Mutation.of(content, false), context, id, options, 2_000, "w");
+        return new WriteRequest(key, Mutation.of(content, false), context, id, options, 2_000, "w", Deadline.NONE);
     }
 }

@@ -11,6 +11,7 @@ import io.gramme.node.app.ExpiryFixture;
 import io.gramme.node.app.FeedConsumer;
 import io.gramme.node.app.Node;
 import io.gramme.node.app.PurgeFixture;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.replication.feed.FeedSelection;
 import java.time.Duration;
@@ -91,7 +92,7 @@ class ExpiryEventsSimTest {
         BucketSettings settings =
                 new BucketSettings(1, null, null, null, null, null, null, null, null).withExpiryEvents(true);
         Node node = fixture.node(A).node;
-        node.control().execute(() -> node.bucketEditor(0).replace(bucket, settings, edited -> {}));
+        node.control().execute(() -> node.bucketEditor(0).replace(bucket, settings, Deadline.NONE, edited -> {}));
         fixture.run(ONE_SECOND);
         FeedConsumer consumer = new FeedConsumer(fixture.cluster, new FeedSelection(bucket, new byte[0], 1, 1))
                 .open(fixture.node(B), NOW);

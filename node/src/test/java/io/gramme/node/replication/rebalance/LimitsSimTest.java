@@ -13,6 +13,7 @@ import io.gramme.node.app.RingChangeFixture;
 import io.gramme.node.app.SimCluster;
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimSnapshots;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.isolation.FailingKey;
 import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.runtime.sim.SimFiles;
@@ -132,7 +133,14 @@ class LimitsSimTest {
 
     private void delete(Key key) {
         WriteRequest request = new WriteRequest(
-                key, new Mutation.Delete(0, true), null, null, WriteRequest.Options.DEFAULT, 2_000, "delete");
+                key,
+                new Mutation.Delete(0, true),
+                null,
+                null,
+                WriteRequest.Options.DEFAULT,
+                2_000,
+                "delete",
+                Deadline.NONE);
         List<WriteResult> results = new ArrayList<>();
         nodes.get(0)
                 .node

@@ -15,6 +15,7 @@ import io.gramme.node.app.RingChangeFixture;
 import io.gramme.node.app.SimLoad;
 import io.gramme.node.app.StrongFixture;
 import io.gramme.node.app.StrongNode;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
 import io.gramme.node.cluster.transport.StrongMessage;
 import io.gramme.node.cluster.transport.TransferMessage.SealRequest;
@@ -421,7 +422,14 @@ class ReplicationFactorSimTest {
                 "text/plain",
                 coordinator.process().clock.wallMillis());
         WriteRequest request = new WriteRequest(
-                key, Mutation.of(content, false), null, null, WriteRequest.Options.DEFAULT, 5_000, "put");
+                key,
+                Mutation.of(content, false),
+                null,
+                null,
+                WriteRequest.Options.DEFAULT,
+                5_000,
+                "put",
+                Deadline.NONE);
         List<WriteResult> results = new ArrayList<>();
         Node node = coordinator.process().node;
         node.control().execute(() -> node.coordinator(0).execute(request, results::add));

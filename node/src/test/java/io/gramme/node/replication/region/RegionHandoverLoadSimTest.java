@@ -6,6 +6,7 @@ import io.gramme.node.app.Node;
 import io.gramme.node.app.RegionFixture;
 import io.gramme.node.app.StrongCommands;
 import io.gramme.node.app.StrongRegionFixture;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.replication.coordinator.StrongRequest;
@@ -129,7 +130,8 @@ class RegionHandoverLoadSimTest {
                 StrongRequest.Attempt.NO_RETRY,
                 2_000,
                 "test",
-                new RequestTimeline());
+                new RequestTimeline(),
+                Deadline.NONE);
         node.control()
                 .execute(() -> node.coordinator(0).execute(request, result -> {
                     if (result instanceof StrongResult.Applied applied) {

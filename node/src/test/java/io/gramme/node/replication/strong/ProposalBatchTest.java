@@ -262,7 +262,8 @@ class ProposalBatchTest {
             Proposal proposal = firstAttempt(command).asRepeat();
             ProposalOutcome outcome = new Decided(run(proposal));
 
-            assertThat(ProposalCodec.decodeProposal(ProposalCodec.encode(proposal)))
+            assertThat(ProposalCodec.decodeProposal(ProposalCodec.encode(proposal, 0))
+                            .proposal())
                     .isEqualTo(proposal);
             assertThat(ProposalCodec.decodeOutcome(ProposalCodec.encode(outcome)))
                     .isEqualTo(outcome);

@@ -9,6 +9,7 @@ import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.Json;
 import io.gramme.node.api.http.exchange.Problem;
+import io.gramme.node.api.http.exchange.RequestGate;
 import io.gramme.node.api.http.exchange.RequestIds;
 import io.gramme.node.api.http.exchange.RouteTable;
 import io.gramme.node.base.config.GrammeConfig.Permission;
@@ -44,6 +45,7 @@ public final class AdminApi {
     private final AccessControl access;
     private final AuditTrail auditTrail;
     private final AdminForwarder forwarder;
+    private final RequestGate gate;
     private final HealthProblemTracker healthTracker;
     private final RouteTable routes = new RouteTable();
 
@@ -56,6 +58,7 @@ public final class AdminApi {
             AuditTrail auditTrail) {
         this.services = services;
         this.forwarder = forwarder;
+        this.gate = services.gate();
         this.healthTracker = new HealthProblemTracker(services.views(), services.health(), services.clock());
         this.metrics = metrics;
         this.requestIds = new RequestIds(services.randomness());
@@ -93,14 +96,17 @@ public final class AdminApi {
     public void handle(HttpServerRequest request) {
         HttpExchange exchange = new HttpExchange(request, requestIds.next(), metrics, services.clock());
         exchange.setHeader(Headers.NODE, forwarder.localName());
-        exchange.setEpoch(services.views().current().epoch());
+        exchange.describeCluster(services.views().current());
         RouteTable.Entry entry = routes.find(exchange.path());
         if (entry != null) {
             audit(exchange, entry);
         }
-        if (!authorize(exchange)) {
-            return;
+        if (authorize(exchange)) {
+            gate.admit(exchange, true, this::forwardOrRoute);
         }
+    }
+
+    private void forwardOrRoute(HttpExchange exchange) {
         // The node that serves the request writes the audit event for its outcome.
         exchange.setObserver(HttpExchange.NO_OBSERVER);
         TargetNodeParameter target = TargetNodeParameter.of(exchange.query());
@@ -123,7 +129,8 @@ public final class AdminApi {
         exchange.setEpoch(services.views().current().epoch());
         if (!OperatorRoutes.ADMIN_ONLY_PATHS.contains(exchange.path())
                 || AccessControl.permits(exchange, Permission.ADMIN, null)) {
-            exchange.withErrorResponse(this::route).accept(exchange);
+            exchange.<HttpExchange>withErrorResponse(forwarded -> gate.admit(forwarded, true, this::route))
+                    .accept(exchange);
         }
     }
 

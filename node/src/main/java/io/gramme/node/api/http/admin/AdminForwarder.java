@@ -6,6 +6,7 @@ import io.gramme.node.api.http.exchange.AuthenticatedCaller;
 import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.Problem;
+import io.gramme.node.api.http.exchange.RepeatHeader;
 import io.gramme.node.base.config.GrammeConfig.Permission;
 import io.gramme.node.cluster.access.Grant;
 import io.gramme.node.cluster.membership.ClusterView;
@@ -56,8 +57,12 @@ public final class AdminForwarder {
     private final AdminServices services;
     private final Transport peers;
 
-    /** The target node of a request. */
-    private record Target(NodeId id, String name, boolean reachable) {}
+    /**
+     * The target node of a request.
+     *
+     * @param isMember whether it is in the ring, and therefore agrees with this node on the time
+     */
+    private record Target(NodeId id, String name, boolean reachable, boolean isMember) {}
 
     public AdminForwarder(AdminServices services, Transport peers) {
         this.services = services;
@@ -113,13 +118,13 @@ public final class AdminForwarder {
         for (Member member : ring == null ? List.<Member>of() : ring.members().all()) {
             if (member.name().equals(nameOrId) || member.id().toString().equals(nameOrId)) {
                 boolean reachable = view.peer(member.index()).reachable();
-                return new Target(member.id(), member.name(), reachable);
+                return new Target(member.id(), member.name(), reachable, true);
             }
         }
         for (JoiningNode joiningNode : services.unjoinedNodes().get()) {
             if (joiningNode.name().equals(nameOrId)
                     || joiningNode.id().toString().equals(nameOrId)) {
-                return new Target(joiningNode.id(), joiningNode.name(), true);
+                return new Target(joiningNode.id(), joiningNode.name(), true, false);
             }
         }
         return null;
@@ -138,8 +143,13 @@ public final class AdminForwarder {
         boolean isRead = exchange.isHead() || exchange.method().name().equals("GET");
         int timeoutMillis =
                 !target.reachable() ? DEAD_NODE_TIMEOUT_MILLIS : isRead ? READ_TIMEOUT_MILLIS : CHANGE_TIMEOUT_MILLIS;
-        ForwardedAdminRequest request =
-                new ForwardedAdminRequest(forwardedHead(exchange).encode(), body);
+        ForwardedRequestHead head = forwardedHead(exchange);
+        if (RepeatHeader.isMutating(exchange.method()) && target.isMember()) {
+            long startByMillis =
+                    services.clock().wallMillis() + exchange.deadline().remainingMillis();
+            head.headers().set(Headers.START_BY, Long.toString(startByMillis));
+        }
+        ForwardedAdminRequest request = new ForwardedAdminRequest(head.encode(), body);
         peers.request(
                 target.id(),
                 request,

@@ -1,6 +1,7 @@
 package io.gramme.node.api.http.admin;
 
 import io.gramme.node.api.http.exchange.HttpSettings;
+import io.gramme.node.api.http.exchange.RequestGate;
 import io.gramme.node.base.isolation.FailingKey;
 import io.gramme.node.base.metrics.Staleness;
 import io.gramme.node.base.runtime.Clock;
@@ -45,6 +46,7 @@ public record AdminServices(
         Quorum quorum,
         HttpSettings settings,
         Clock clock,
+        RequestGate gate,
         Randomness randomness) {
     /** The configured R and W; empty for a majority. */
     public record Quorum(OptionalInt r, OptionalInt w) {

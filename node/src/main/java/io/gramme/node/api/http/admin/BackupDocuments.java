@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.node.api.http.data.BucketSettingsJson;
 import io.gramme.node.api.http.exchange.Json;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.access.AccessTokenEditor;
 import io.gramme.node.cluster.backup.BackupRegistry;
@@ -182,12 +183,12 @@ public final class BackupDocuments {
     }
 
     /** Accepts the body of {@code PUT /v1/admin/backup}. */
-    public void enable(JsonNode json, Consumer<ReplicationResult> onReplicated) {
-        backup.enable(location(json), onReplicated);
+    public void enable(JsonNode json, Deadline deadline, Consumer<ReplicationResult> onReplicated) {
+        backup.enable(location(json), deadline, onReplicated);
     }
 
     /** Accepts the body of {@code PUT /v1/admin/backup/progress}. */
-    public void reportProgress(JsonNode json, Consumer<ReplicationResult> onReplicated) {
+    public void reportProgress(JsonNode json, Deadline deadline, Consumer<ReplicationResult> onReplicated) {
         JsonNode copied = json.path("copied");
         boolean isFraction = copied.isNumber() && copied.asDouble() >= 0 && copied.asDouble() <= 1;
         require(isFraction || !json.hasNonNull("copied"), "copied must be a number from 0 to 1");
@@ -199,13 +200,13 @@ public final class BackupDocuments {
                 json.hasNonNull("ranges") ? list(json, "ranges", BackupDocuments::range) : null,
                 isFraction ? copied.asDouble() : BackupReport.NO_COPY,
                 message(json, "problem"));
-        backup.onProgress(report, onReplicated);
+        backup.onProgress(report, deadline, onReplicated);
     }
 
     /** Accepts the body of {@code PUT /v1/admin/backup/verification}. */
-    public void reportVerification(JsonNode json, Consumer<ReplicationResult> onReplicated) {
+    public void reportVerification(JsonNode json, Deadline deadline, Consumer<ReplicationResult> onReplicated) {
         List<String> damaged = list(json, "damaged", object -> name(object, "each name in damaged", MAX_NAME_LENGTH));
-        backup.onVerified(damaged, message(json, "detail"), onReplicated);
+        backup.onVerified(damaged, message(json, "detail"), deadline, onReplicated);
     }
 
     private static String location(JsonNode json) {

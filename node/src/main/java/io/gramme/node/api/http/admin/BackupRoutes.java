@@ -5,13 +5,13 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.RouteTable;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.cluster.backup.BackupRegistry;
 import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.cluster.metadata.MetadataMap.ReplicationResult;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Ring;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** {@code /v1/admin/backup}: turns backups on and off, serves the agents and reports their progress. */
@@ -43,7 +43,7 @@ public final class BackupRoutes implements AdminRoutes {
     public void addTo(RouteTable routes) {
         routes.on("GET", PATH, ifSupported(exchange -> exchange.json(200, documents.status())));
         routes.on("PUT", PATH, edit(documents::enable));
-        routes.on("DELETE", PATH, ifSupported(exchange -> backup.disable(responder(exchange))));
+        routes.on("DELETE", PATH, ifSupported(exchange -> backup.disable(exchange.deadline(), responder(exchange))));
         routes.on("GET", SOURCE, ifSupported(this::source));
         routes.on("PUT", PROGRESS, edit(documents::reportProgress));
         routes.on("PUT", VERIFICATION, edit(documents::reportVerification));
@@ -82,10 +82,14 @@ public final class BackupRoutes implements AdminRoutes {
                         () -> exchange.json(200, documents.source()));
     }
 
-    private Consumer<HttpExchange> edit(BiConsumer<JsonNode, Consumer<ReplicationResult>> edit) {
+    private interface Edit {
+        void apply(JsonNode json, Deadline deadline, Consumer<ReplicationResult> onReplicated);
+    }
+
+    private Consumer<HttpExchange> edit(Edit edit) {
         return ifSupported(exchange -> OperatorRoutes.withBody(exchange, MAX_DOCUMENT_BYTES, json -> {
             try {
-                edit.accept(json, responder(exchange));
+                edit.apply(json, exchange.deadline(), responder(exchange));
             } catch (IllegalArgumentException e) {
                 exchange.problem(Problem.invalidParameter(String.valueOf(e.getMessage())));
             }
@@ -94,7 +98,9 @@ public final class BackupRoutes implements AdminRoutes {
 
     private Consumer<ReplicationResult> responder(HttpExchange exchange) {
         return exchange.withErrorResponse(replication -> {
-            if (replication.diskFull()) {
+            if (replication.late()) {
+                exchange.problem(Problem.late(exchange.deadline()));
+            } else if (replication.diskFull()) {
                 exchange.problem(
                         Problem.of(507, "disk-full", "this node's disk is full; send the request to another node"));
             } else {

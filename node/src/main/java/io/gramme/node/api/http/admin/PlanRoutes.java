@@ -147,7 +147,7 @@ public final class PlanRoutes implements AdminRoutes {
         if (query.problem() != null) {
             exchange.problem(query.problem());
         } else if (cancel) {
-            plans.cancelMoves(result -> respond(exchange, result));
+            plans.cancelMoves(exchange.deadline(), result -> respond(exchange, result));
         } else {
             plans.clear();
             exchange.empty(204);
@@ -166,7 +166,7 @@ public final class PlanRoutes implements AdminRoutes {
                     428, "context-required", "a commit must identify its plan: send If-Match with the plan's ETag"));
         } else {
             exchange.observer().onDetails(String.join(", ", plans.edits()));
-            plans.commit(tags.get(0), allowFewer, result -> respond(exchange, result));
+            plans.commit(tags.get(0), allowFewer, exchange.deadline(), result -> respond(exchange, result));
         }
     }
 
@@ -184,7 +184,7 @@ public final class PlanRoutes implements AdminRoutes {
                 exchange.problem(
                         Problem.invalidParameter("the body must list the lost nodes: {\"lost\": [\"n1\", ...]}"));
             } else {
-                plans.recover(lost, result -> respondToRecovery(exchange, result));
+                plans.recover(lost, exchange.deadline(), result -> respondToRecovery(exchange, result));
             }
             return null;
         });
@@ -203,7 +203,7 @@ public final class PlanRoutes implements AdminRoutes {
             exchange.problem(Problem.invalidParameter(String.valueOf(e.getMessage())));
             return;
         }
-        plans.recoverWithoutRegion(region, result -> respondToRecovery(exchange, result));
+        plans.recoverWithoutRegion(region, exchange.deadline(), result -> respondToRecovery(exchange, result));
     }
 
     private boolean hasStrongKeys() {
@@ -228,7 +228,7 @@ public final class PlanRoutes implements AdminRoutes {
     }
 
     private void enableStrongKeys(HttpExchange exchange) {
-        plans.enableStrongKeys(result -> {
+        plans.enableStrongKeys(exchange.deadline(), result -> {
             if (result instanceof PlanResult.Decided decided) {
                 exchange.json(200, decidedDocument(exchange, decided).put("strongKeys", true));
             } else {
@@ -258,6 +258,8 @@ public final class PlanRoutes implements AdminRoutes {
                     412,
                     "precondition-failed",
                     "a different plan is staged on this node, \"" + mismatch.etag() + "\": review it first");
+        } else if (result instanceof PlanResult.Late late) {
+            return Problem.late(late.deadline());
         } else if (result instanceof PlanResult.Superseded superseded) {
             return Problem.of(409, "conflict", superseded.text());
         } else if (result instanceof PlanResult.Unknown unknown) {

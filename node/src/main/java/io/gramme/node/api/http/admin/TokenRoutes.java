@@ -77,7 +77,7 @@ public final class TokenRoutes implements AdminRoutes {
                 if (result instanceof Merged merged) {
                     exchange.json(200, putPropagation(describe(merged), merged.applied()));
                 } else {
-                    exchange.problem(problem(result));
+                    exchange.problem(problem(exchange, result));
                 }
             }));
         } catch (IllegalArgumentException e) {
@@ -88,7 +88,7 @@ public final class TokenRoutes implements AdminRoutes {
 
     private static AccessTokenCreator caller(HttpExchange exchange) {
         return new AccessTokenCreator(
-                exchange.callerName(), () -> exchange.caller().isValid());
+                exchange.callerName(), () -> exchange.caller().isValid(), exchange.deadline());
     }
 
     private void list(HttpExchange exchange) {
@@ -169,7 +169,7 @@ public final class TokenRoutes implements AdminRoutes {
                         describe(json, request.spec(), applied.expiresMillis());
                         exchange.json(201, putPropagation(json, applied));
                     } else {
-                        exchange.problem(problem(result));
+                        exchange.problem(problem(exchange, result));
                     }
                 }));
     }
@@ -190,11 +190,11 @@ public final class TokenRoutes implements AdminRoutes {
             return;
         }
         String name = exchange.path().substring(TOKENS.length() + 1);
-        tokens.revoke(name, force, exchange.withErrorResponse(result -> {
+        tokens.revoke(name, force, exchange.deadline(), exchange.withErrorResponse(result -> {
             if (result instanceof Applied applied) {
                 exchange.json(200, putPropagation(Json.object().put("revoked", name), applied));
             } else {
-                exchange.problem(problem(result));
+                exchange.problem(problem(exchange, result));
             }
         }));
     }
@@ -219,13 +219,14 @@ public final class TokenRoutes implements AdminRoutes {
         names.forEach(array::add);
     }
 
-    private static Problem problem(EditResult result) {
+    private static Problem problem(HttpExchange exchange, EditResult result) {
         Refused refused = (Refused) result;
         return switch (refused.reason()) {
             case CONFLICT -> Problem.of(409, "conflict", refused.message());
             case NO_ADMIN_LEFT -> Problem.of(409, "no-admin-left", refused.message());
             case NO_MAJORITY -> Problem.of(503, "node-unreachable", refused.message());
             case DISK_FULL -> Problem.of(507, "disk-full", refused.message());
+            case LATE -> Problem.late(exchange.deadline());
             case UNKNOWN -> Problem.of(404, "no-such-token", refused.message());
         };
     }

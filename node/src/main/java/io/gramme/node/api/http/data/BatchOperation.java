@@ -11,6 +11,7 @@ import io.gramme.node.api.http.exchange.Query;
 import io.gramme.node.api.http.exchange.RepeatHeader;
 import io.gramme.node.api.http.exchange.RequestIds;
 import io.gramme.node.api.http.exchange.VerbatimJson;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.config.GrammeConfig.Permission;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.cluster.access.Grant;
@@ -60,9 +61,17 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Action act
             Mutation mutation,
             WriteOptions writeOptions,
             @Nullable RequestId id) implements Action {
-        WriteRequest request(Key key, int budgetMillis, String requestId, RequestTimeline phases) {
+        WriteRequest request(Key key, int budgetMillis, String requestId, RequestTimeline phases, Deadline deadline) {
             return new WriteRequest(
-                    key, mutation, writeOptions.context(), id, writeOptions.options(), budgetMillis, requestId, phases);
+                    key,
+                    mutation,
+                    writeOptions.context(),
+                    id,
+                    writeOptions.options(),
+                    budgetMillis,
+                    requestId,
+                    phases,
+                    deadline);
         }
     }
 

@@ -82,7 +82,7 @@ public final class BatchRoutes {
             } else if (responseType == null) {
                 exchange.problem(Problem.of(406, "not-acceptable", "offered: " + String.join(", ", offered)));
             } else {
-                services.unlessAbandoned(exchange, () -> run(exchange, body, isJsonLines, budgetMillis, responseType));
+                run(exchange, body, isJsonLines, budgetMillis, responseType);
             }
         });
     }
@@ -246,12 +246,9 @@ public final class BatchRoutes {
                         get.regions());
                 execute(index, operation, request, result -> readDocument(operation, key, result));
             } else if (operation.action() instanceof BatchOperation.Write write) {
-                WriteRequest request = write.request(key, remainingMillis(), exchange.requestId(), phases[index]);
+                WriteRequest request =
+                        write.request(key, remainingMillis(), exchange.requestId(), phases[index], exchange.deadline());
                 execute(index, operation, request, result -> writeDocument(operation, key, result));
-            } else if (services.clock().monotonicNanos() - deadlineNanos >= 0) {
-                // Starting a change without time to finish it would only make its outcome unknown.
-                String detail = "the batch's timeout expired before this operation started; send it in another batch";
-                complete(index, key, failureDocument(operation, Problem.of(504, "quorum-timeout", detail)));
             } else {
                 BatchOperation.Strong strong = (BatchOperation.Strong) operation.action();
                 StrongRequest request = new StrongRequest(
@@ -260,7 +257,8 @@ public final class BatchRoutes {
                         strong.attempt(),
                         remainingMillis(),
                         exchange.requestId(),
-                        phases[index]);
+                        phases[index],
+                        exchange.deadline());
                 execute(index, operation, request, result -> strongDocument(operation, request, result));
             }
         }

@@ -64,7 +64,10 @@ public final class BucketRoutes {
             case "PUT" -> change(exchange, bucket, false);
             case "PATCH" -> change(exchange, bucket, true);
             case "DELETE" ->
-                editor.reset(bucket, exchange.withErrorResponse(result -> respondDeleted(exchange, result)));
+                editor.reset(
+                        bucket,
+                        exchange.deadline(),
+                        exchange.withErrorResponse(result -> respondDeleted(exchange, result)));
             default -> exchange.methodNotAllowed("GET, HEAD, PUT, PATCH, DELETE");
         }
     }
@@ -108,6 +111,7 @@ public final class BucketRoutes {
                     before -> patch
                             ? BucketSettingsJson.apply(before, json, replicas).settings()
                             : document.settings(),
+                    exchange.deadline(),
                     exchange.withErrorResponse(result -> respondChanged(exchange, bucket, result)));
         });
     }
@@ -120,7 +124,7 @@ public final class BucketRoutes {
             putPendingNodes(exchange, saved);
             exchange.json(saved.created() ? 201 : 200, json);
         } else {
-            exchange.problem(problem(result));
+            exchange.problem(problem(exchange, result));
         }
     }
 
@@ -129,12 +133,14 @@ public final class BucketRoutes {
             putPendingNodes(exchange, saved);
             exchange.empty(204);
         } else {
-            exchange.problem(problem(result));
+            exchange.problem(problem(exchange, result));
         }
     }
 
-    private static Problem problem(EditResult result) {
-        if (result instanceof BucketEditor.NeedsUpgrade needsUpgrade) {
+    private static Problem problem(HttpExchange exchange, EditResult result) {
+        if (result instanceof BucketEditor.Late) {
+            return Problem.late(exchange.deadline());
+        } else if (result instanceof BucketEditor.NeedsUpgrade needsUpgrade) {
             return Problem.of(409, "older-members", needsUpgrade.reason());
         }
         return result instanceof BucketEditor.Refused refused

@@ -5,11 +5,13 @@ import io.gramme.node.api.http.audit.AuditTrail;
 import io.gramme.node.api.http.exchange.AccessControl;
 import io.gramme.node.api.http.exchange.Call;
 import io.gramme.node.api.http.exchange.Headers;
+import io.gramme.node.api.http.exchange.HttpCall;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.HttpSettings;
 import io.gramme.node.api.http.exchange.HttpText;
 import io.gramme.node.api.http.exchange.KvPath;
 import io.gramme.node.api.http.exchange.Problem;
+import io.gramme.node.api.http.exchange.RequestGate;
 import io.gramme.node.api.http.exchange.RequestHead;
 import io.gramme.node.api.http.exchange.RequestIds;
 import io.gramme.node.base.admission.ReadMemory;
@@ -52,6 +54,7 @@ public final class DataApi {
     private final BatchRoutes batches;
     private final AccessControl access;
     private final AuditTrail auditTrail;
+    private final RequestGate gate;
     private RingRoutes.LagSource lagSource = region -> null;
     private Consumer<HttpExchange> findHandler = DataApi::noSuchRoute;
     private Consumer<HttpExchange> streamHandler = DataApi::noSuchRoute;
@@ -79,6 +82,7 @@ public final class DataApi {
         this.batches = new BatchRoutes(services);
         this.access = access;
         this.auditTrail = auditTrail;
+        this.gate = new RequestGate(services.pauses(), services.timers(), services.settings());
     }
 
     /** Sets the handler that upgrades connections to client streams. */
@@ -112,7 +116,7 @@ public final class DataApi {
 
     private HttpExchange newExchange(Call call) {
         HttpExchange exchange = new HttpExchange(call, requestIds.next(), metrics, services.clock());
-        exchange.setEpoch(services.views().current().epoch());
+        exchange.describeCluster(services.views().current());
         exchange.timing().setRecentRequests(services.recentRequests());
         if (services.tracer().isEnabled()) {
             exchange.timing()
@@ -131,14 +135,19 @@ public final class DataApi {
     public void handle(Call call) {
         HttpExchange exchange = newExchange(call);
         String path = exchange.path();
-        if (path.startsWith(BucketRoutes.PATH + "/")) {
-            auditTrail.observe(exchange, BucketRoutes.PATH + "/");
-        } else if (path.startsWith(IndexRoutes.PATH)) {
-            auditTrail.observe(exchange, IndexRoutes.PATH);
+        String adminPrefix = path.startsWith(BucketRoutes.PATH + "/")
+                ? BucketRoutes.PATH + "/"
+                : path.startsWith(IndexRoutes.PATH) ? IndexRoutes.PATH : null;
+        if (adminPrefix != null) {
+            auditTrail.observe(exchange, adminPrefix);
         }
-        if (!access.authenticate(exchange) || rejectIfNotServing(exchange, path)) {
-            return;
+        if (access.authenticate(exchange) && !rejectIfNotServing(exchange, path)) {
+            gate.admit(exchange, adminPrefix != null, this::route);
         }
+    }
+
+    private void route(HttpExchange exchange) {
+        String path = exchange.path();
         if (path.startsWith(KvPath.KV_PREFIX)) {
             values.handle(exchange);
         } else if (path.startsWith(KvPath.ITEMS_PREFIX)) {
@@ -196,7 +205,7 @@ public final class DataApi {
     public static void rejectInvalid(HttpServerRequest request, String requestId) {
         Throwable cause = request.decoderResult().cause();
         if (cause instanceof RequestHead.RejectedException rejected) {
-            HttpExchange.reject(request, rejected.problem(), requestId);
+            HttpCall.reject(request, rejected.problem(), requestId);
             return;
         }
         String name = cause == null ? "" : cause.getClass().getSimpleName();
@@ -212,7 +221,7 @@ public final class DataApi {
                                 400,
                                 "malformed-request",
                                 "this is not a valid HTTP/1.1 request" + decoderErrorSuffix(cause));
-        HttpExchange.reject(request, problem, requestId);
+        HttpCall.reject(request, problem, requestId);
     }
 
     /** Returns the decoder's error message, if it is short and safe to show. */

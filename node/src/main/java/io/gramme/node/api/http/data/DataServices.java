@@ -4,6 +4,7 @@ import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.HttpSettings;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.Query;
+import io.gramme.node.base.admission.PauseDetector;
 import io.gramme.node.base.admission.ReadMemory;
 import io.gramme.node.base.requests.RecentRequests;
 import io.gramme.node.base.runtime.Clock;
@@ -19,7 +20,6 @@ import io.gramme.ring.Key;
 import io.vertx.core.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * The dependencies of the data routes on one event loop.
@@ -31,6 +31,7 @@ import java.util.function.Consumer;
  * @param contextKeys the cluster's keys for encoded contexts and cursors, newest first
  * @param clock the wall clock for expiry and dates
  * @param timers this loop's timers
+ * @param pauses this loop's pause detector
  * @param randomness the source of generated keys and request ids
  * @param recentRequests this loop's record of slow requests
  * @param tracer starts traces on this loop
@@ -44,33 +45,13 @@ public record DataServices(
         HttpSettings settings,
         Clock clock,
         Timers timers,
+        PauseDetector pauses,
         Randomness randomness,
         ReadMemory readMemory,
         RecentRequests recentRequests,
         Tracer tracer) {
     /** The largest R, W, PR or PW that a request may name. The coordinator checks the value against N. */
     static final int MAX_QUORUM = 16;
-
-    private static final long CLOSE_WAIT_MILLIS = 2;
-
-    /**
-     * Starts a change, unless its client has given up during a pause of this node, and may have made later changes
-     * through another. The end of such a client's connection follows its request in the socket.
-     */
-    void unlessAbandoned(HttpExchange exchange, Runnable change) {
-        if (!coordinator.wasJustPaused()) {
-            change.run();
-            return;
-        }
-        Consumer<Runnable> guarded = exchange.withErrorResponse(Runnable::run);
-        timers.schedule(CLOSE_WAIT_MILLIS, () -> {
-            if (exchange.isAbandoned()) {
-                exchange.problem(Problem.of(503, "overloaded", "the client gave up while this node was paused"));
-            } else {
-                guarded.accept(change);
-            }
-        });
-    }
 
     /** Returns a request's time budget: its {@code timeout} parameter, or the node's default. */
     int budgetMillis(Query query) {

@@ -110,7 +110,11 @@ public final class IndexRoutes {
             case "GET", "HEAD" -> get(exchange, index);
             case "PUT" -> exchange.readBody(MAX_DOCUMENT_BYTES, body -> create(exchange, index, body));
             case "DELETE" ->
-                indexes.drop(bucket, name, exchange.withErrorResponse(result -> onDropped(exchange, index, result)));
+                indexes.drop(
+                        bucket,
+                        name,
+                        exchange.deadline(),
+                        exchange.withErrorResponse(result -> onDropped(exchange, index, result)));
             default -> exchange.methodNotAllowed("GET, HEAD, PUT, DELETE");
         }
     }
@@ -137,7 +141,7 @@ public final class IndexRoutes {
             exchange.problem(Problem.invalidParameter(String.valueOf(e.getMessage())));
             return;
         }
-        indexes.create(index.name(), spec, exchange.withErrorResponse(result -> {
+        indexes.create(index.name(), spec, exchange.deadline(), exchange.withErrorResponse(result -> {
             if (result instanceof ShardIndexes.Saved saved) {
                 IndexSpec defined = Objects.requireNonNull(saved.spec());
                 status(index.name(), defined, saved.pending(), exchange.withErrorResponse(status -> {
@@ -145,7 +149,7 @@ public final class IndexRoutes {
                     exchange.json(saved.changed() ? 201 : 200, status);
                 }));
             } else {
-                exchange.problem(problem(index, result));
+                exchange.problem(problem(exchange, index, result));
             }
         }));
     }
@@ -185,12 +189,14 @@ public final class IndexRoutes {
             saved.pending().forEach(json.putArray("pendingNodes")::add);
             exchange.json(200, json);
         } else {
-            exchange.problem(problem(index, result));
+            exchange.problem(problem(exchange, index, result));
         }
     }
 
-    private Problem problem(IndexName index, EditResult result) {
-        if (result instanceof ShardIndexes.NeedsUpgrade needsUpgrade) {
+    private Problem problem(HttpExchange exchange, IndexName index, EditResult result) {
+        if (result instanceof ShardIndexes.Late) {
+            return Problem.late(exchange.deadline());
+        } else if (result instanceof ShardIndexes.NeedsUpgrade needsUpgrade) {
             return Problem.of(409, "older-members", needsUpgrade.reason());
         } else if (result instanceof ShardIndexes.Refused refused) {
             return Problem.of(409, "conflict", refused.reason()).withCode("index-definition");

@@ -125,11 +125,12 @@ final class KvWrites {
             return;
         }
         WriteRequest request = write.request(
-                key, budgetMillis, exchange.requestId(), exchange.timing().markDispatched(key.bucket(), key));
-        services.unlessAbandoned(exchange, () -> execute(exchange, request, keyGenerated));
-    }
+                key,
+                budgetMillis,
+                exchange.requestId(),
+                exchange.timing().markDispatched(key.bucket(), key),
+                exchange.deadline());
 
-    private void execute(HttpExchange exchange, WriteRequest request, boolean keyGenerated) {
         services.coordinator().execute(request, exchange.withErrorResponse(result -> {
             if (mayBeHedged(request)) {
                 exchange.setHeader(Headers.TIME, Long.toString(services.clock().wallMillis()));
@@ -190,7 +191,6 @@ final class KvWrites {
                 RepeatHeader.retryStatus(exchange.header(Headers.REPEAT), exchange.copyRisk());
         return WriteOptions.parse(
                         query, context, conditions, attempt, services.clock().wallMillis())
-                .startingBy(exchange.header(Headers.START_BY))
                 .orProblem(WriteHeaders.rejectStrongHeaders(exchange));
     }
 

@@ -5,6 +5,7 @@ import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.RepeatHeader;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.config.GrammeConfig.Permission;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.replication.coordinator.KeyWait;
@@ -100,10 +101,7 @@ final class StrongCalls {
 
     /** Executes a change. If it is applied, sets the version header and leaves the rest to the callback. */
     void change(HttpExchange exchange, StrongRequest request, Consumer<StrongResult.Applied> onApplied) {
-        services.unlessAbandoned(exchange, () -> execute(exchange, request, onApplied));
-    }
 
-    private void execute(HttpExchange exchange, StrongRequest request, Consumer<StrongResult.Applied> onApplied) {
         services.coordinator().execute(request, exchange.withErrorResponse(result -> {
             if (result instanceof StrongResult.Applied applied) {
                 putVersion(exchange, applied.version());
@@ -128,6 +126,7 @@ final class StrongCalls {
     static StrongRequest request(
             HttpExchange exchange, Key key, StrongCommand command, Attempt attempt, int budgetMillis) {
         RequestTimeline phases = exchange.timing().markDispatched(key.bucket(), key);
-        return new StrongRequest(key, command, attempt, budgetMillis, exchange.requestId(), phases);
+        Deadline deadline = command.isChange() ? exchange.deadline() : Deadline.NONE;
+        return new StrongRequest(key, command, attempt, budgetMillis, exchange.requestId(), phases, deadline);
     }
 }

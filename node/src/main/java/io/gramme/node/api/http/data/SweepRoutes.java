@@ -92,10 +92,12 @@ public final class SweepRoutes {
                 && AccessControl.permits(
                         exchange, Permission.WRITE, request.selection().bucket())) {
             WriteRequest.Options options = new WriteRequest.Options(w, null, Preconditions.NONE, false, regions);
-            services.unlessAbandoned(
-                    exchange,
-                    () -> Sweep.clear(
-                            ports, request, options, responder(exchange, request, SweepRoutes::clearDocument)));
+            Sweep.clear(
+                    ports,
+                    request,
+                    options,
+                    exchange.deadline(),
+                    responder(exchange, request, SweepRoutes::clearDocument));
         }
     }
 

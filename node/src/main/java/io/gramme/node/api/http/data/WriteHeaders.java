@@ -2,7 +2,6 @@ package io.gramme.node.api.http.data;
 
 import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.HttpExchange;
-import io.gramme.node.api.http.exchange.KvPath;
 import io.gramme.node.api.http.exchange.Problem;
 import io.vertx.core.http.HttpHeaders;
 import java.util.List;
@@ -15,8 +14,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class WriteHeaders {
     private static final String PROBLEM_TYPE = "unsupported-header";
-    private static final String START_BY_SCOPE =
-            "Gramme-Start-By applies only to a single write of a plain key, item or document";
     private static final List<String> METHOD_OVERRIDE_HEADERS =
             List.of("X-HTTP-Method-Override", "X-HTTP-Method", "X-Method-Override");
 
@@ -33,9 +30,7 @@ final class WriteHeaders {
 
     /** Rejects the headers of a single write on a batch. */
     static @Nullable Problem rejectOperationHeaders(HttpExchange exchange) {
-        if (exchange.header(Headers.START_BY) != null) {
-            return unsupported(START_BY_SCOPE);
-        }
+
         return rejectAny(
                 exchange,
                 OPERATION_HEADERS,
@@ -85,11 +80,7 @@ final class WriteHeaders {
                 && !exchange.method().name().equals("PATCH")) {
             return unsupported("Gramme-Sequence applies only to PATCH; use Idempotency-Key to identify other writes");
         }
-        if (exchange.header(Headers.START_BY) != null
-                && !exchange.path().startsWith(KvPath.KV_PREFIX)
-                && !exchange.path().startsWith("/v1/items/")) {
-            return unsupported(START_BY_SCOPE);
-        }
+
         String trailer = exchange.header("Trailer");
         if (trailer != null && trailer.toLowerCase(Locale.ROOT).contains("gramme-")) {
             return unsupported("Trailer: Gramme-* headers must be sent before the body");

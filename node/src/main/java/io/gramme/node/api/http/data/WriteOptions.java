@@ -45,7 +45,7 @@ record WriteOptions(
                 new Preconditions(conditions.ifMatch(), conditions.ifNoneMatchAny(), rejectSiblings);
         WriteRequest.Mode mode = query.flag("oversize") ? WriteRequest.Mode.OVERSIZE : WriteRequest.Mode.ORDINARY;
         WriteRequest.Options options = new WriteRequest.Options(
-                w, pw, preconditions, query.flag("returnbody"), query.regions(), retryStatus, mode, 0);
+                w, pw, preconditions, query.flag("returnbody"), query.regions(), retryStatus, mode);
         boolean deleteWithoutContext = query.flag("force");
         Problem problem = query.problem() != null ? query.problem() : context.problem();
         if (problem == null) {
@@ -83,23 +83,6 @@ record WriteOptions(
         return problem != null || other == null
                 ? this
                 : new WriteOptions(options, context, expiryMillis, deleteWithoutContext, other);
-    }
-
-    /** Returns these options with the time in a {@code Gramme-Start-By} header, if there is one. */
-    WriteOptions startingBy(@Nullable String header) {
-        if (header == null) {
-            return this;
-        }
-        long millis;
-        try {
-            millis = Long.parseLong(header.strip());
-        } catch (NumberFormatException e) {
-            millis = 0;
-        }
-        return millis > 0
-                ? new WriteOptions(options.startingBy(millis), context, expiryMillis, deleteWithoutContext, problem)
-                : orProblem(Problem.invalidParameter(
-                        "Gramme-Start-By is " + header + "; use milliseconds since 1970, as in Gramme-Time"));
     }
 
     /** Returns these options for a write of a restore. */

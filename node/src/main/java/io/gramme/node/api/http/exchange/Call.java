@@ -43,6 +43,16 @@ public interface Call {
     /** Whether the client is waiting for 100 Continue and has declared a body larger than {@code bytes}. */
     boolean expectsContinueAbove(long bytes);
 
+    /** The time since which the request may have waited behind others on its connection. */
+    default long queuedSinceNanos(long dispatchedNanos) {
+        return dispatchedNanos;
+    }
+
+    /** Whether a body follows, which is lost unless the current task begins to read it. */
+    default boolean isBodyPending() {
+        return false;
+    }
+
     /** Reads the body. The reader is notified once, of either its end or a failure. */
     void readBody(BodyReader reader);
 

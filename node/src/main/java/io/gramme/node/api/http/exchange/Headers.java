@@ -17,6 +17,9 @@ public final class Headers {
     /** The cluster time in milliseconds, in the response to a change that a client may hedge. */
     public static final CharSequence TIME = HttpHeaders.createOptimized("Gramme-Time");
 
+    /** The same time in every response, once the cluster accepts {@link #START_BY} on any change. */
+    static final CharSequence CLOCK = HttpHeaders.createOptimized("Gramme-Clock");
+
     public static final CharSequence START_BY = HttpHeaders.createOptimized("Gramme-Start-By");
     public static final CharSequence REPLIES = HttpHeaders.createOptimized("Gramme-Replies");
     public static final CharSequence DURABLE = HttpHeaders.createOptimized("Gramme-Durable");

@@ -4,6 +4,7 @@ import io.gramme.node.base.admission.ReadMemory;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
@@ -15,6 +16,8 @@ import java.util.function.BiConsumer;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A request that arrived on one of this node's HTTP connections.
@@ -22,6 +25,11 @@ import org.jspecify.annotations.Nullable;
  * @param memory counts the unsent response, or {@code null} if it is not a response of the data routes
  */
 public record HttpCall(HttpServerRequest request, @Nullable ReadMemory memory) implements Call {
+    /** Set by the node on a pipelined request: the monotonic time since which its connection has been busy. */
+    public static final CharSequence QUEUED_SINCE = HttpHeaders.createOptimized("Gramme-Queued-Since");
+
+    private static final Logger LOG = LoggerFactory.getLogger("io.gramme.http");
+
     /** How long an oversized body is still read after the response has been sent. */
     private static final long LINGER_MILLIS = 2_000;
 
@@ -94,7 +102,23 @@ public record HttpCall(HttpServerRequest request, @Nullable ReadMemory memory) i
     }
 
     @Override
+    public long queuedSinceNanos(long dispatchedNanos) {
+        String since = request.getHeader(QUEUED_SINCE);
+        return since == null ? dispatchedNanos : Long.parseLong(since);
+    }
+
+    @Override
+    public boolean isBodyPending() {
+        String length = request.getHeader(HttpHeaders.CONTENT_LENGTH);
+        return length == null ? request.headers().contains(HttpHeaders.TRANSFER_ENCODING) : Long.parseLong(length) > 0;
+    }
+
+    @Override
     public void readBody(BodyReader reader) {
+        if (!isBodyPending()) {
+            reader.onFullBody(new byte[0]);
+            return;
+        }
         if (expectsContinue()) {
             response().writeContinue();
         }
@@ -150,6 +174,43 @@ public record HttpCall(HttpServerRequest request, @Nullable ReadMemory memory) i
 
     @Override
     public void onInternalError(RuntimeException fault) {
-        HttpExchange.onInternalError(request, fault);
+        onInternalError(request, fault);
+    }
+
+    /** Rejects a request that has no exchange, and closes its connection. */
+    public static void reject(HttpServerRequest request, Problem problem, String requestId) {
+        Problem reported = RepeatHeader.adjustOutcome(
+                CopyRisk.of(request.method(), request.path(), request::getHeader)
+                        .adjustOutcome(problem, request.getHeader(Headers.SEQUENCE) != null),
+                request.method(),
+                request.getHeader(Headers.REPEAT));
+        if (problem.status() == 503) {
+            request.response().putHeader(HttpHeaders.RETRY_AFTER, "1");
+        }
+        request.response()
+                .setStatusCode(problem.status())
+                .putHeader(Headers.REQUEST_ID, requestId)
+                .putHeader(HttpHeaders.CONTENT_TYPE, Headers.PROBLEM_JSON)
+                .putHeader(HttpHeaders.CONNECTION, "close");
+        byte[] body = EventSourceErrors.convert(request, Json.bytes(reported.document("request", "", requestId)));
+        request.response()
+                .end(Buffer.buffer(body))
+                .onComplete(done -> request.connection().close());
+    }
+
+    /** Handles an exception from a handler, which is a bug: logs the stack trace and responds with the request id. */
+    public static void onInternalError(HttpServerRequest request, RuntimeException fault) {
+        String id = String.valueOf(request.response().headers().get(Headers.REQUEST_ID));
+        LOG.error(
+                "request {} {} failed unexpectedly{}",
+                id,
+                request.method().name(),
+                HttpExchange.traceSuffix(request.getHeader(Headers.TRACEPARENT)),
+                fault);
+        if (!request.response().headWritten()) {
+            Problem bug = Problem.of(
+                    500, "internal-error", "this is a bug in Gramme; search the node's log for request " + id);
+            reject(request, RepeatHeader.isMutating(request.method()) ? bug.withUnknownOutcome() : bug, id);
+        }
     }
 }

@@ -1,32 +1,33 @@
 package io.gramme.node.api.http.exchange;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.background.Task;
 import io.gramme.node.base.metrics.HttpMetrics;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.base.traces.TraceContext;
 import io.gramme.node.cluster.access.Grant;
+import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.ring.Epoch;
-import io.vertx.core.buffer.Buffer;
+import io.gramme.ring.FeatureLevel;
+import io.gramme.ring.Ring;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One HTTP request and its response. Responding after the connection has closed does nothing. Confined to the
  * connection's event loop.
  */
 public final class HttpExchange {
-    private static final Logger LOG = LoggerFactory.getLogger("io.gramme.http");
     private static final int SWITCHING_PROTOCOLS = 101;
 
     private final Call call;
@@ -45,6 +46,9 @@ public final class HttpExchange {
     private boolean streamRecorded;
     private ValueEncoding encoding = ValueEncoding.AUTO;
     private final TimedRequest timing;
+    private @Nullable Deadline deadline;
+    private Consumer<Runnable> bodyGate = Runnable::run;
+    private boolean reportsClock;
 
     public HttpExchange(HttpServerRequest request, String requestId, HttpMetrics metrics, Clock clock) {
         this(new HttpCall(request, null), requestId, metrics, clock);
@@ -59,50 +63,13 @@ public final class HttpExchange {
         this.timing = new TimedRequest(clock, startNanos);
         this.query = call.query();
         call.setHeader(Headers.REQUEST_ID, requestId);
-        call.onDisconnect(() -> responded = true);
-    }
-
-    /** Rejects a request that has no exchange, and closes its connection. */
-    public static void reject(HttpServerRequest request, Problem problem, String requestId) {
-        Problem reported = RepeatHeader.adjustOutcome(
-                CopyRisk.of(request.method(), request.path(), request::getHeader)
-                        .adjustOutcome(problem, request.getHeader(Headers.SEQUENCE) != null),
-                request.method(),
-                request.getHeader(Headers.REPEAT));
-        if (problem.status() == 503) {
-            request.response().putHeader(HttpHeaders.RETRY_AFTER, "1");
-        }
-        request.response()
-                .setStatusCode(problem.status())
-                .putHeader(Headers.REQUEST_ID, requestId)
-                .putHeader(HttpHeaders.CONTENT_TYPE, Headers.PROBLEM_JSON)
-                .putHeader(HttpHeaders.CONNECTION, "close");
-        byte[] body = EventSourceErrors.convert(request, Json.bytes(reported.document("request", "", requestId)));
-        request.response()
-                .end(Buffer.buffer(body))
-                .onComplete(done -> request.connection().close());
+        call.onDisconnect(this::abandon);
     }
 
     /** Formats the request's trace id for a log message; empty if it has none. */
     public static String traceSuffix(@Nullable String traceparent) {
         TraceContext context = TraceContext.of(traceparent);
         return context == null ? "" : " (trace " + context.traceId() + ")";
-    }
-
-    /** Handles an exception from a handler, which is a bug: logs the stack trace and responds with the request id. */
-    public static void onInternalError(HttpServerRequest request, RuntimeException fault) {
-        String id = String.valueOf(request.response().headers().get(Headers.REQUEST_ID));
-        LOG.error(
-                "request {} {} failed unexpectedly{}",
-                id,
-                request.method().name(),
-                traceSuffix(request.getHeader(Headers.TRACEPARENT)),
-                fault);
-        if (!request.response().headWritten()) {
-            Problem bug = Problem.of(
-                    500, "internal-error", "this is a bug in Gramme; search the node's log for request " + id);
-            reject(request, RepeatHeader.isMutating(request.method()) ? bug.withUnknownOutcome() : bug, id);
-        }
     }
 
     /**
@@ -193,15 +160,10 @@ public final class HttpExchange {
         return responded;
     }
 
-    /** Whether the client has closed its connection or cancelled the request. Call before responding. */
-    public boolean isAbandoned() {
-        return call.isFinished();
-    }
-
     /** Registers the task to run if the client disconnects before the response is complete. It may run twice. */
     public void onDisconnect(Runnable task) {
         call.onDisconnect(() -> {
-            responded = true;
+            abandon();
             task.run();
         });
     }
@@ -231,6 +193,28 @@ public final class HttpExchange {
     /** Like {@link #copyRisk()}, for one change of a batch. */
     public CopyRisk copyRisk(boolean hasId) {
         return call instanceof HttpCall ? CopyRisk.of(hasId, this::header) : CopyRisk.NONE;
+    }
+
+    /** Returns the deadline of a change. It starts again when the body has been read. */
+    public Deadline deadline() {
+        return Objects.requireNonNull(deadline, "only a change that has passed the request gate has a deadline");
+    }
+
+    void setDeadline(Deadline newDeadline) {
+        deadline = newDeadline;
+    }
+
+    void beforeBodyHandler(Consumer<Runnable> gate) {
+        bodyGate = gate;
+    }
+
+    /** When this node began to read the request. */
+    long firstReadNanos() {
+        return call.queuedSinceNanos(startNanos);
+    }
+
+    Call call() {
+        return call;
     }
 
     /** Returns the request's timing. */
@@ -308,6 +292,13 @@ public final class HttpExchange {
         return encoding;
     }
 
+    /** Reports the ring version and, if every member accepts a start time on any change, the node's clock. */
+    public void describeCluster(ClusterView view) {
+        Ring ring = view.ring();
+        setEpoch(view.epoch());
+        reportsClock = ring != null && ring.level().allows(FeatureLevel.DEADLINES);
+    }
+
     /** Sets the ring version reported in the response. By default it is the newest known version. */
     public void setEpoch(Epoch version) {
         if (!version.equals(Epoch.NONE)) {
@@ -378,7 +369,7 @@ public final class HttpExchange {
             return;
         }
         responded = true;
-        putEpoch();
+        putClusterHeaders();
         if (call.header(Headers.TIMING) != null) {
             call.setHeader(Headers.SERVER_TIMING, timing.serverTiming());
         }
@@ -420,11 +411,14 @@ public final class HttpExchange {
 
     /** Starts a streamed response; {@link #endStream} completes it. */
     HttpServerResponse stream(int status) {
-        putEpoch();
+        putClusterHeaders();
         return request().response().setStatusCode(status);
     }
 
-    private void putEpoch() {
+    private void putClusterHeaders() {
+        if (reportsClock) {
+            call.setHeader(Headers.CLOCK, Long.toString(clock.wallMillis()));
+        }
         if (!epoch.equals(Epoch.NONE)) {
             call.setHeader(Headers.RING_EPOCH, formatEpoch(epoch));
         }
@@ -473,11 +467,15 @@ public final class HttpExchange {
 
     /** @param tooLargeMessage builds the error message, given the size of the body, such as {@code 20000 bytes} */
     public void readBody(int maxBytes, UnaryOperator<String> tooLargeMessage, Consumer<byte[]> onBody) {
-        new RequestBody(this, call, maxBytes, tooLargeMessage, onBody).read();
+        new RequestBody(this, call, maxBytes, tooLargeMessage, body -> bodyGate.accept(() -> onBody.accept(body)))
+                .read();
     }
 
-    /** Ends the exchange without a response, because the request's body was cut short. */
+    /** Ends the exchange without a response, because the client has gone or its body was cut short. */
     void abandon() {
         responded = true;
+        if (deadline != null) {
+            deadline.abandon();
+        }
     }
 }

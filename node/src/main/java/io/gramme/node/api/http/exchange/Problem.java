@@ -1,6 +1,7 @@
 package io.gramme.node.api.http.exchange;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.FailedNode;
@@ -47,6 +48,11 @@ public record Problem(
 
     public static Problem invalidParameter(String detail) {
         return of(400, "invalid-parameter", detail);
+    }
+
+    /** Returns the refusal of a change whose deadline has passed. */
+    public static Problem late(Deadline deadline) {
+        return of(RequestFailure.late(deadline));
     }
 
     /** Converts a coordinator's failure. */

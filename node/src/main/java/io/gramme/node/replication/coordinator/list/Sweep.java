@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator.list;
 
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.base.runtime.Timers;
@@ -45,6 +46,7 @@ public final class Sweep {
     private final WriteRequest.@Nullable Options deleteOptions;
     private final Consumer<SweepResult> onResult;
     private final long deadlineNanos;
+    private final Deadline deadline;
     private ListPosition position;
     private Epoch epoch = Epoch.NONE;
     private int pages;
@@ -56,8 +58,9 @@ public final class Sweep {
     /** The dependencies, all confined to the caller's event loop. */
     public record Ports(Coordinator coordinator, Clock clock, Timers timers) {}
 
-    private Sweep(Ports ports, ListRequest request, Consumer<SweepResult> onResult) {
+    private Sweep(Ports ports, ListRequest request, Deadline deadline, Consumer<SweepResult> onResult) {
         this.ports = ports;
+        this.deadline = deadline;
         this.request = request;
         this.deleteOptions = request.clearOptions();
         this.onResult = onResult;
@@ -67,7 +70,7 @@ public final class Sweep {
 
     /** Counts keys. The request must ask for sizes; its limit is ignored. */
     public static void count(Ports ports, ListRequest request, Consumer<SweepResult> onResult) {
-        new Sweep(ports, request, onResult).nextPage();
+        new Sweep(ports, request, Deadline.NONE, onResult).nextPage();
     }
 
     /**
@@ -76,8 +79,12 @@ public final class Sweep {
      * counter has changed since it was listed refuses that context, and is deleted with the context of a new read.
      */
     public static void clear(
-            Ports ports, ListRequest request, WriteRequest.Options options, Consumer<SweepResult> onResult) {
-        new Sweep(ports, request.forClear(options), onResult).nextPage();
+            Ports ports,
+            ListRequest request,
+            WriteRequest.Options options,
+            Deadline deadline,
+            Consumer<SweepResult> onResult) {
+        new Sweep(ports, request.forClear(options), deadline, onResult).nextPage();
     }
 
     private int remainingMillis() {
@@ -197,7 +204,8 @@ public final class Sweep {
                     null,
                     options,
                     budgetMillis,
-                    request.requestId());
+                    request.requestId(),
+                    deadline);
             inFlight++;
             ports.coordinator().execute(write, result -> {
                 // A delete that times out could not be counted, so none starts without twice the time that this one

@@ -60,11 +60,6 @@ public final class Coordinators implements Coordinator {
     }
 
     @Override
-    public boolean wasJustPaused() {
-        return shards.get(homeShard).shard().pauses.recentPauseNumber() != 0;
-    }
-
-    @Override
     public @Nullable KeyWait openWait(Key key, Runnable onWake) {
         Ring ring = views.current().ring();
         if (ring == null || !ring.level().allows(FeatureLevel.WAKE_UPS)) {

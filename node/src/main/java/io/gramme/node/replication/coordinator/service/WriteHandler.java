@@ -24,7 +24,6 @@ import io.gramme.node.replication.coordinator.relay.Relays;
 import io.gramme.node.replication.coordinator.shard.Failures;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
-import io.gramme.node.replication.coordinator.write.DelayedAttempts;
 import io.gramme.node.replication.coordinator.write.ForwardCodec;
 import io.gramme.node.replication.coordinator.write.ForwardOperation;
 import io.gramme.node.replication.coordinator.write.ForwardReplyCodec;
@@ -81,7 +80,7 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
                     ForwardOperation.forwardIfDiskFull(localWrites, route, request, onResult);
             localWrites.start(store, route, request, onLocalResult);
         } else {
-            DelayedAttempts.forward(localWrites, route, request, onResult);
+            new ForwardOperation(localWrites, route, request, onResult).start();
         }
     }
 
@@ -121,7 +120,10 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
         WriteRequest request;
         try {
             request = ForwardCodec.decode(
-                    forward.body(), (int) remainingMillis, new RequestTimeline(nowNanos, nowNanos, span));
+                    forward.body(),
+                    (int) remainingMillis,
+                    new RequestTimeline(nowNanos, nowNanos, span),
+                    startByMillis -> shard.deadlineOf(responder, startByMillis));
         } catch (MalformedRecordException e) {
             responder.refuse(new NotServed(Refusal.Reason.MALFORMED));
             return;

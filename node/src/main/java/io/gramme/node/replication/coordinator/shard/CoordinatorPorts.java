@@ -12,7 +12,9 @@ import io.gramme.node.base.traces.Tracer;
 import io.gramme.node.cluster.buckets.BucketViews;
 import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.cluster.transport.Transport;
+import io.gramme.ring.NodeId;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 
 /**
  * The dependencies of one shard's coordinator. All are confined to the shard's event loop.
@@ -20,6 +22,7 @@ import java.util.function.LongSupplier;
  * @param gate limits concurrent requests
  * @param peerClockMillis this node's estimate of its peers' wall clock, negative if unknown; a node whose own clock is
  *     far ahead of it issues no timestamps
+ * @param agreedMillisAt estimates the cluster time as one peer sees it
  * @param recentRequests is notified of every request for a key of the shard
  * @param tracer continues traces that other nodes started
  */
@@ -34,6 +37,7 @@ public record CoordinatorPorts(
         ReadMemory readMemory,
         CoordinatorMetrics metrics,
         LongSupplier peerClockMillis,
+        ToLongFunction<NodeId> agreedMillisAt,
         RecentRequests recentRequests,
         Tracer tracer,
         KeyGuard guard) {
@@ -60,6 +64,7 @@ public record CoordinatorPorts(
                 new ReadMemory(Long.MAX_VALUE),
                 metrics,
                 peerClockMillis,
+                peer -> clock.wallMillis(),
                 recentRequests,
                 Tracer.OFF,
                 KeyGuard.NONE);

@@ -1,5 +1,7 @@
 package io.gramme.node.replication.coordinator.shard;
 
+import io.gramme.node.base.admission.Deadline;
+import io.gramme.node.base.admission.PauseDetector;
 import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.traces.OpenSpan;
@@ -267,6 +269,21 @@ public final class Shard {
                 ports.clock().localWallMillis(), ports.peerClockMillis().getAsLong());
     }
 
+    /** Returns the start time of a request that a member must begin within the given time, on that member's clock. */
+    public long startTimeAt(Route route, int node, long withinMillis) {
+        Member member = route.ring().member(node);
+        return withinMillis
+                + (member == null
+                        ? ports.clock().wallMillis()
+                        : ports.agreedMillisAt().applyAsLong(member.id()));
+    }
+
+    /** Returns the deadline of a change that a peer has forwarded, with its start time or 0. */
+    public Deadline deadlineOf(Responder responder, long startByMillis) {
+        long budgetMillis = (responder.deadlineNanos() - nowNanos()) / 1_000_000;
+        return pauses.deadline(responder.arrivalNanos(), new Deadline.Limits(budgetMillis, 0, startByMillis));
+    }
+
     /** Returns this shard's in-flight requests to a node, as a local estimate of its load. */
     public int requestsInFlight(int node) {
         return node < requestsInFlight.length ? requestsInFlight[node] : 0;
@@ -333,7 +350,7 @@ public final class Shard {
 
         /** Peers close their connections to a paused node, and accept new ones as soon as it resumes. */
         private boolean isCausedByPause(PeerOutcome outcome) {
-            return !(outcome instanceof Failure.TimedOut) && pauses.recentPauseNumber() != 0;
+            return !(outcome instanceof Failure.TimedOut) && pauses.wasJustPaused();
         }
 
         private void observe(PeerOutcome outcome) {

@@ -1,6 +1,7 @@
 package io.gramme.node.replication.coordinator.write;
 
 import io.gramme.common.bytes.ByteSink;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.replication.coordinator.Mutation;
@@ -21,6 +22,7 @@ import io.gramme.node.store.document.Patch;
 import io.gramme.ring.Key;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,14 +61,15 @@ public final class ForwardCodec {
 
     private ForwardCodec() {}
 
-    static byte[] encode(WriteRequest request, @Nullable RequestId id) {
+    /** @param startByMillis the time on the receiver's clock from which it must not create a version, or 0 for none */
+    static byte[] encode(WriteRequest request, @Nullable RequestId id, long startByMillis) {
         Content content = request.mutation().content();
         CausalContext context = request.context();
         WriteRequest.Options options = request.options();
         Preconditions preconditions = options.preconditions();
         ByteSink sink = new ByteSink(256 + content.value().length());
-        if (options.startByMillis() != 0) {
-            sink.fixed8(VERSION_WITH_START).fixed64(options.startByMillis());
+        if (startByMillis != 0) {
+            sink.fixed8(VERSION_WITH_START).fixed64(startByMillis);
         }
         if (options.mode() != Mode.ORDINARY) {
             sink.fixed8(VERSION_WITH_MODE).fixed8(MODES.indexOf(options.mode()));
@@ -109,9 +112,11 @@ public final class ForwardCodec {
 
     /**
      * @param phases records the write's timings on this node
+     * @param deadlineFor returns the write's deadline, given its start time or 0
      * @throws MalformedRecordException if the body was not produced by {@link #encode}
      */
-    public static WriteRequest decode(byte[] body, int budgetMillis, RequestTimeline phases)
+    public static WriteRequest decode(
+            byte[] body, int budgetMillis, RequestTimeline phases, LongFunction<Deadline> deadlineFor)
             throws MalformedRecordException {
         ByteSource source = new ByteSource(body, 0);
         int version = source.fixed8();
@@ -153,9 +158,10 @@ public final class ForwardCodec {
         source.requireEnd();
         Preconditions preconditions =
                 new Preconditions(tags, hasFlag(flags, IF_NONE_MATCH_ANY), hasFlag(flags, REJECT_SIBLINGS));
-        WriteRequest.Options options = new WriteRequest.Options(
-                w, pw, preconditions, hasFlag(flags, RETURN_BODY), regions, attempt, mode, startByMillis);
-        return new WriteRequest(key, mutation, context, id, options, budgetMillis, requestId, phases);
+        WriteRequest.Options options =
+                new WriteRequest.Options(w, pw, preconditions, hasFlag(flags, RETURN_BODY), regions, attempt, mode);
+        return new WriteRequest(
+                key, mutation, context, id, options, budgetMillis, requestId, phases, deadlineFor.apply(startByMillis));
     }
 
     private static RegionQuorum readRegions(ByteSource source) throws MalformedRecordException {

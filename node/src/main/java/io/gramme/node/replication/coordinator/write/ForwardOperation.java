@@ -2,6 +2,7 @@ package io.gramme.node.replication.coordinator.write;
 
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.runtime.Timers.Timer;
+import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.cluster.membership.Condition;
 import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.cluster.transport.ForwardMessage.Forward;
@@ -41,12 +42,11 @@ import org.jspecify.annotations.Nullable;
  * send competing writes of a key to the same owner, which evaluates their conditions one at a time.
  *
  * <p>If a candidate fails, the next one is tried. This is safe even after an ambiguous failure, because the request id
- * makes the write idempotent. A slow candidate gets only a share of the time budget; then the next one is tried in
- * parallel, and the first success wins.
+ * makes the write idempotent. A slow candidate gets only a share of the time budget.
  *
- * <p>A plain write without a condition is hedged much sooner (decision 77). Its first attempt must start within the
- * {@linkplain ForwardDelays hedge delay}, and the next attempt then replaces it. A client that hedges by itself has set
- * such a time already.
+ * <p>Each attempt must start before the next one replaces it, and the client gets a success only when no attempt can
+ * start any more. Otherwise a delayed attempt could undo the client's next write (decision 77). A plain write without
+ * a condition is replaced after the much shorter {@linkplain ForwardDelays hedge delay}.
  *
  * <p>A write of a document goes only to owners, in the order of the replica set, so that patches share commits. A patch
  * without a request id is never repeated after an ambiguous failure. Nor is a sender's patch, because its sender would
@@ -83,6 +83,16 @@ public final class ForwardOperation {
     private boolean refusedLocally;
     private int reachableCandidates;
     private boolean mayHedge;
+
+    /** Whether the newest attempt may still start. */
+    private boolean isAttemptOpen;
+
+    /** Whether a start time was refused too early, which shows that this node misjudges its peers' clocks. */
+    private boolean distrustsClocks;
+
+    /** The success of a replaced attempt. */
+    private @Nullable WriteResult lateSuccess;
+
     private boolean done;
 
     public ForwardOperation(
@@ -149,9 +159,6 @@ public final class ForwardOperation {
     public void start() {
         boolean changesDocument = localWrites.changesDocument(request);
         RequestFailure refusal = WriteConditions.checkDeleteContext(request, route);
-        if (refusal == null && changesDocument) {
-            refusal = PatchRetries.refusalAfterLongPause(request, shard, route);
-        }
         if (refusal != null) {
             finish(refusal);
             return;
@@ -182,7 +189,6 @@ public final class ForwardOperation {
 
     private boolean isHedgeable() {
         return route.ring().level().allows(FeatureLevel.START_TIMES)
-                && request.options().startByMillis() == 0
                 && request.valueBytes() <= MAX_HEDGED_BYTES
                 && !request.timeline().crossesRegions();
     }
@@ -200,61 +206,76 @@ public final class ForwardOperation {
         return route.view().peer(node).conditions().contains(Condition.DISK_FULL);
     }
 
+    /** Continues once the previous attempt can no longer start. */
     private void tryNext() {
+        isAttemptOpen = false;
         if (done) {
             return;
         }
         long remainingMillis = (deadlineNanos - shard.nowNanos()) / 1_000_000 - MARGIN_MILLIS;
-        if (nextCandidate == candidates.size() || remainingMillis <= 0 || (mayBeApplied && !mayRepeat)) {
+        BucketSettings bucket = shard.ports.buckets().settings(request.key().bucket());
+        RequestFailure late = WriteConditions.checkDeadline(request, bucket, shard, route);
+        if (lateSuccess != null) {
+            finish(lateSuccess);
+        } else if (late != null
+                || nextCandidate == candidates.size()
+                || remainingMillis <= 0
+                || (mayBeApplied && !mayRepeat)) {
             if (pending == 0 || remainingMillis <= 0) {
-                finish(finalFailure(remainingMillis <= 0));
+                finish(late != null ? late : finalFailure(remainingMillis <= 0));
             }
-            return;
-        }
-        int node = candidates.get(nextCandidate++);
-        mayHedge &= nextCandidate == 1;
-        if (node == route.preferences().self()) {
-            coordinateLocally((int) remainingMillis);
         } else {
-            forward(node, remainingMillis);
+            int node = candidates.get(nextCandidate++);
+            mayHedge &= nextCandidate == 1;
+            isAttemptOpen = true;
+            if (node == route.preferences().self()) {
+                coordinateLocally((int) remainingMillis);
+            } else {
+                forward(node, remainingMillis);
+            }
         }
     }
 
     private void forward(int node, long remainingMillis) {
-        long shareMillis = remainingMillis / (isSuspectOrDead(node) ? SUSPECT_BUDGET_DIVISOR : ALIVE_BUDGET_DIVISOR);
-        long hedgeMillis = localWrites.forwardDelays.hedgeDelayMillis();
-        ForwardAttempt attempt = new ForwardAttempt(node, mayHedge && hedgeMillis < shareMillis);
-        long startByMillis = attempt.isHedged
-                ? shard.ports.clock().wallMillis() + hedgeMillis
-                : request.options().startByMillis();
-        byte[] bytes = ForwardCodec.encode(requestToForward(startByMillis), id);
-        shard.ports.metrics().forwarded();
-        pending++;
         long budgetMillis = request.timeline().crossesRegions()
                 ? remainingMillis
                 : Math.min(remainingMillis, shard.settings.replicaTimeoutMillis());
-        Forward forward = new Forward(route.partition(), bytes);
-        shard.send(route, node, Shard.withTraceContext(route, attempt.timing, forward), budgetMillis, attempt);
+        long windowMillis = Math.min(budgetMillis, request.deadline().remainingMillis());
         if (nextCandidate < candidates.size() && mayRepeat) {
-            long timeoutMillis = attempt.isHedged ? hedgeMillis : shareMillis;
-            attempt.timeout = shard.ports.timers().schedule(timeoutMillis, attempt::onTimeout);
+            int divisor = isSuspectOrDead(node) ? SUSPECT_BUDGET_DIVISOR : ALIVE_BUDGET_DIVISOR;
+            windowMillis = Math.min(windowMillis, remainingMillis / divisor);
         }
+        long hedgeMillis = localWrites.forwardDelays.hedgeDelayMillis();
+        ForwardAttempt attempt = new ForwardAttempt(node, mayHedge && hedgeMillis < windowMillis);
+        windowMillis = attempt.isHedged ? hedgeMillis : Math.max(0, windowMillis);
+        // Without a start time, the budget of the message ends the attempt, unless the network delays it.
+        boolean hasStartTime = route.ring().level().allows(FeatureLevel.START_TIMES) && !distrustsClocks;
+        byte[] bytes = ForwardCodec.encode(
+                requestToForward(), id, hasStartTime ? shard.startTimeAt(route, node, windowMillis) : 0);
+        shard.ports.metrics().forwarded();
+        pending++;
+        var forward = Shard.withTraceContext(route, attempt.timing, new Forward(route.partition(), bytes));
+        if (mayRepeat) {
+            attempt.timeout = shard.ports.timers().schedule(windowMillis, attempt::onTimeout);
+        }
+        shard.send(route, node, forward, distrustsClocks ? windowMillis : budgetMillis, attempt);
     }
 
     /** Marks the next attempt as a repeat if another one may have been applied. */
     private WriteRequest.Options nextOptions() {
         WriteRequest.Options options = request.options();
-        boolean isRepeat = mayBeApplied || PatchRetries.mayBeDuplicate(request, shard);
-        return isRepeat && !options.retryStatus().isRepeat() ? options.withRetryStatus(RetryStatus.REPEAT) : options;
+        return mayBeApplied && !options.retryStatus().isRepeat()
+                ? options.withRetryStatus(RetryStatus.REPEAT)
+                : options;
     }
 
     /** Omits the options that members may not know at the cluster's feature level. */
-    private WriteRequest requestToForward(long startByMillis) {
+    private WriteRequest requestToForward() {
         FeatureLevel level = route.ring().level();
         WriteRequest.Options options = level.allows(FeatureLevel.FORWARDED_REPEATS)
                 ? nextOptions()
                 : request.options().withRetryStatus(RetryStatus.FIRST);
-        options = options.startingBy(level.allows(FeatureLevel.START_TIMES) ? startByMillis : 0);
+
         return request.withOptions(MessageRegistry.maySend(Relay.class, level) ? options : options.withRegions(null));
     }
 
@@ -299,7 +320,7 @@ public final class ForwardOperation {
             timing.failed(shard.nowNanos(), failure.reason());
             boolean isAmbiguous = failure.kind() == PeerFailure.Kind.AMBIGUOUS;
             mayBeApplied |= isAmbiguous;
-            if (isAmbiguous && isHedged && timeout != null && !failedOver) {
+            if (isAmbiguous && timeout != null && !failedOver) {
                 // The node may start the write until the timeout, and it would then override the client's next one.
                 pending--;
                 return;
@@ -320,31 +341,47 @@ public final class ForwardOperation {
             try {
                 WriteResult result =
                         reply instanceof ForwardReply forwarded ? ForwardReplyCodec.decode(forwarded.body()) : null;
-                if (isHedged && (failedOver || hasExpired(result))) {
-                    onReplaced();
-                } else if (result instanceof RequestFailure failure && failure.concernsOtherRegions()) {
-                    // Another coordinator would fail too, and its time would run out before it could report why.
-                    finish(mayBeApplied ? failure.withOutcome(Outcome.UNKNOWN) : failure);
-                } else if (result instanceof RequestFailure failure && (failedOver || mayTryAnother(failure))) {
-                    diskFull |= failure.reason() == Reason.DISK_FULL;
-                    failOver(failure.detail());
-                } else if (result != null) {
-                    if (!failedOver && !request.timeline().crossesRegions()) {
-                        localWrites.forwardDelays.onCompleted(shard.nowNanos() - startNanos);
-                    }
-                    finish(result);
-                } else {
+                if (result instanceof RequestFailure failure) {
+                    onRefused(failure);
+                } else if (result == null) {
                     onNoResult();
+                } else if (failedOver && isAttemptOpen) {
+                    lateSuccess = result;
+                } else {
+                    onDecided(result);
                 }
             } catch (MalformedRecordException e) {
                 onNoResult();
             }
         }
 
-        /**
-         * Even a success is ignored, because the hedge could otherwise be applied after the client's next write. The
-         * node gets another turn, in case no other accepts the write.
-         */
+        private void onRefused(RequestFailure failure) {
+            boolean hasExpired = failure.reason() == Reason.ATTEMPT_EXPIRED;
+            if (isHedged && (failedOver || hasExpired)) {
+                onReplaced();
+            } else if (failure.concernsOtherRegions()) {
+                // Another coordinator would fail too, and its time would run out before it could report why.
+                finish(mayBeApplied ? failure.withOutcome(Outcome.UNKNOWN) : failure);
+            } else if (failedOver || mayTryAnother(failure)) {
+                if (hasExpired && !failedOver && !distrustsClocks) {
+                    distrustsClocks = true;
+                    candidates.add(nextCandidate, node);
+                }
+                diskFull |= failure.reason() == Reason.DISK_FULL;
+                failOver(hasExpired ? "slow" : failure.detail());
+            } else {
+                onDecided(failure);
+            }
+        }
+
+        private void onDecided(WriteResult result) {
+            if (!failedOver && !request.timeline().crossesRegions()) {
+                localWrites.forwardDelays.onCompleted(shard.nowNanos() - startNanos);
+            }
+            finish(result);
+        }
+
+        /** The node gets another turn, in case no other accepts the write. */
         private void onReplaced() {
             if (!failedOver) {
                 localWrites.forwardDelays.onHedged();
@@ -363,7 +400,7 @@ public final class ForwardOperation {
                 failedOver = true;
                 failed.add(new FailedNode(route.view().name(node), reason));
                 tryNext();
-            } else if (nextCandidate == candidates.size() && pending == 0) {
+            } else if (!isAttemptOpen && pending == 0) {
                 tryNext();
             }
         }
@@ -383,7 +420,8 @@ public final class ForwardOperation {
                 nextOptions(),
                 budgetMillis,
                 request.requestId(),
-                request.timeline());
+                request.timeline(),
+                request.deadline());
         pending++;
         localWrites.start(store, route, localRequest, result -> {
             pending--;
@@ -396,15 +434,12 @@ public final class ForwardOperation {
         });
     }
 
-    private static boolean hasExpired(@Nullable WriteResult result) {
-        return result instanceof RequestFailure failure && failure.reason() == Reason.ATTEMPT_EXPIRED;
-    }
-
     /** Whether the node applied nothing for a local reason, so that another node may succeed. */
     private static boolean mayTryAnother(RequestFailure failure) {
         return failure.outcome() == Outcome.NONE
                 && switch (failure.reason()) {
-                    case OVERLOADED, STARTING, DRAINING, DISK_FULL -> true;
+                    case OVERLOADED, STARTING, DRAINING, DISK_FULL, ATTEMPT_EXPIRED -> true;
+                    case QUORUM_TIMEOUT -> failure.needed() == 0;
                     default -> false;
                 };
     }
@@ -415,7 +450,9 @@ public final class ForwardOperation {
             return;
         }
         done = true;
-        if (mayBeApplied && result instanceof RequestFailure failure && failure.outcome() == Outcome.NONE) {
+        if (lateSuccess != null) {
+            onResult.accept(lateSuccess);
+        } else if (mayBeApplied && result instanceof RequestFailure failure && failure.outcome() == Outcome.NONE) {
             onResult.accept(finalFailure(false));
         } else {
             onResult.accept(result);

@@ -60,20 +60,9 @@ public final class LocalWrites {
         if (level == null || refusal != null) {
             write.onResult().accept(Invariants.checkNotNull(refusal, "a quorum without level and failure"));
         } else if (write.request().changesDocument(write.bucket())) {
-            submitPatch(write, route, level);
-        } else {
-            new WriteOperation(write, route, level, patches).start();
-        }
-    }
-
-    /** A document's receipts recognise a late attempt, so the time matters only for dropping expired work. */
-    private void submitPatch(ClientWrite write, Route route, ConsistencyLevel level) {
-        RequestFailure expired =
-                WriteConditions.checkStart(write.request(), shard.ports.clock().wallMillis(), route);
-        if (expired == null) {
             patches.submit(write, route, level);
         } else {
-            write.onResult().accept(expired);
+            new WriteOperation(write, route, level, patches).start();
         }
     }
 

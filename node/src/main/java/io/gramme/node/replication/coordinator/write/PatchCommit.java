@@ -156,8 +156,7 @@ final class PatchCommit {
     }
 
     private boolean mayBeOutdated() {
-        return mayLackRenewal
-                || patches.stream().anyMatch(patch -> PatchRetries.mayBeDuplicate(patch.request(), shard));
+        return mayLackRenewal || patches.stream().anyMatch(patch -> PatchRetries.mayBeDuplicate(patch.request()));
     }
 
     /**
@@ -314,10 +313,12 @@ final class PatchCommit {
 
     private @Nullable RequestFailure checkConditions(DocumentEditor editor, PendingPatch patch, long wallMillis) {
         WriteRequest request = patch.request();
-        RequestFailure retryRefusal =
-                PatchRetries.refusalWithoutReceipt(request, editor.hasEvictedRecentReceipt(), shard, route);
-        if (retryRefusal != null) {
-            return retryRefusal;
+        RequestFailure late = WriteConditions.checkDeadline(request, patch.write.bucket(), shard, route);
+        RequestFailure refusal = late != null
+                ? late
+                : PatchRetries.refusalWithoutReceipt(request, editor.hasEvictedRecentReceipt(), route);
+        if (refusal != null) {
+            return refusal;
         }
         boolean needsContext = request.mutation() instanceof Mutation.Put
                 && request.context() == null
@@ -391,7 +392,8 @@ final class PatchCommit {
                 request.options().returningBody(),
                 request.budgetMillis(),
                 request.requestId(),
-                request.timeline());
+                request.timeline(),
+                request.deadline());
         return leadPatch.write.forSharedCommit(
                 withBody, result -> included.forEach(patch -> patch.respond(resultOf(patch, result))), onEnd);
     }

@@ -90,7 +90,7 @@ final class VersionAssigner {
         if (retry != null) {
             return new AlreadyApplied(retry);
         }
-        RequestFailure expired = WriteConditions.checkStart(request, wallMillis, route);
+        RequestFailure expired = WriteConditions.checkDeadline(request, bucket, shard, route);
         if (expired != null) {
             return new Refused(expired);
         }

@@ -1,5 +1,7 @@
 package io.gramme.node.replication.coordinator.write;
 
+import io.gramme.node.base.admission.Deadline;
+import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.Preconditions;
@@ -9,6 +11,7 @@ import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.quorum.Route;
 import io.gramme.node.replication.coordinator.shard.Failures;
+import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.HybridClock;
 import io.gramme.node.store.causality.KeyRecord;
@@ -31,6 +34,8 @@ final class WriteConditions {
     /** Longer than the time within which a proxy's copy of a write is expected. */
     private static final long COPY_WINDOW_MILLIS = 60_000;
 
+    private static final int PAUSED_RETRY_MILLIS = 1_000;
+
     private WriteConditions() {}
 
     /** Rejects a delete that has neither a context nor force. Returns {@code null} for any other write. */
@@ -46,17 +51,25 @@ final class WriteConditions {
     }
 
     /**
-     * Rejects an attempt that its sender has replaced with a hedge. In an LWW bucket, its fresh timestamp would override
-     * the writes that followed the hedge. Returns {@code null} for any other write.
+     * Refuses a write that is late, and returns {@code null} for any other. Call it in the task that creates the version.
+     *
+     * <p>A write with a request id may have been retried elsewhere during a pause of this node, even within its timeout.
+     * This node could not tell, and the write would override later ones if its timestamp decides.
      */
-    static @Nullable RequestFailure checkStart(WriteRequest request, long wallMillis, Route route) {
-        long startByMillis = request.options().startByMillis();
-        if (startByMillis == 0 || wallMillis < startByMillis) {
-            return null;
+    static @Nullable RequestFailure checkDeadline(
+            WriteRequest request, BucketSettings bucket, Shard shard, Route route) {
+        Deadline deadline = request.deadline();
+        if (deadline.hasPassed()) {
+            return RequestFailure.late(deadline);
         }
-        String detail = "the time in Gramme-Start-By passed " + (wallMillis - startByMillis)
-                + " ms ago; retry without it, or with a later one";
-        return Failures.refused(Reason.ATTEMPT_EXPIRED, detail, 0, route);
+        boolean timestampDecides = bucket.siblings() == BucketSettings.Siblings.LWW || request.changesDocument(bucket);
+        if (request.id() != null
+                && timestampDecides
+                && (deadline.spansPause() || deadline.spansPauseOf(shard.pauses))) {
+            String detail = "this node was paused, and the write may have been retried through another node meanwhile";
+            return Failures.refused(Reason.OVERLOADED, detail, PAUSED_RETRY_MILLIS, route);
+        }
+        return null;
     }
 
     /** Converts a document's refusal. Members of an older release cannot decode a cause. */

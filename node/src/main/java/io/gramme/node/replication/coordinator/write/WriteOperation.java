@@ -1,7 +1,6 @@
 package io.gramme.node.replication.coordinator.write;
 
 import io.gramme.node.base.runtime.Invariants;
-import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
@@ -32,12 +31,10 @@ final class WriteOperation {
     private final PatchQueues patchQueues;
     private final WritePreparation preparation;
     private State state = State.NEW;
-    /** The number of the pause after which the quorum read started, 0 for none. */
-    private int pauseBeforeRead;
 
     private enum State {
         NEW,
-        /** Reading a quorum, for a precondition or for writes that this node missed during a pause. */
+        /** Reading a quorum, for a precondition or a delete without a context. */
         READING,
         /** Reading another owner's copy, because the local one is unreadable. */
         RECOVERING,
@@ -56,7 +53,7 @@ final class WriteOperation {
     }
 
     void start() {
-        if (WriteConditions.needsRead(write.request()) || mayBeDelayedAttempt()) {
+        if (WriteConditions.needsRead(write.request())) {
             readQuorum();
         } else {
             coordinate(null, null);
@@ -69,28 +66,13 @@ final class WriteOperation {
         state = next;
     }
 
-    /**
-     * Whether this may be a delayed attempt of a write that succeeded elsewhere while this node was paused. In an LWW
-     * bucket, its fresh timestamp would override newer writes. A quorum read detects this, because the replicas know
-     * the request id.
-     */
-    private boolean mayBeDelayedAttempt() {
-        if (write.request().id() == null || write.bucket().siblings() != BucketSettings.Siblings.LWW) {
-            return false;
-        }
-        int pause = shard.pauses.recentPauseNumber();
-        return pause != 0 && pause != pauseBeforeRead;
-    }
-
-    /** Reads R replicas, to evaluate a precondition or to detect a delayed attempt. */
     private void readQuorum() {
         transitionTo(State.READING);
-        pauseBeforeRead = shard.pauses.recentPauseNumber();
+
         preparation.readQuorum(null, false, outcome -> {
             if (outcome instanceof QuorumRead.Merged read) {
                 KeyRecord merged = read.merged();
-                CausalContext context = merged == null ? CausalContext.EMPTY : merged.context();
-                coordinate(merged, WriteConditions.needsRead(write.request()) ? context : null);
+                coordinate(merged, merged == null ? CausalContext.EMPTY : merged.context());
             } else {
                 refuse(((QuorumRead.Failed) outcome).failure());
             }
@@ -104,10 +86,7 @@ final class WriteOperation {
      * @param context the context to use if the client sent none
      */
     private void coordinate(@Nullable KeyRecord quorumRecord, @Nullable CausalContext context) {
-        if (mayBeDelayedAttempt()) {
-            onPausedDuringRead();
-            return;
-        }
+
         LocalCopy copy = shard.localCopy(write.store(), route, write.key(), level.count());
         if (!copy.isWritable()) {
             refuse(Failures.refused(Reason.QUORUM_FAILED, "this node does not currently hold the partition", 0, route));
@@ -137,12 +116,7 @@ final class WriteOperation {
             patchQueues.submit(write, route, level);
             return;
         }
-        if (pauseBeforeRead != 0
-                && DelayedAttempts.mayBeForgotten(write, base.record())
-                && !assigner.isAppliedIn(base)) {
-            refuse(PatchRetries.pausedFailure(route));
-            return;
-        }
+
         VersionAssigner.AssignResult assigned = assigner.assign(base, context);
         if (assigned instanceof VersionAssigner.Refused refused) {
             refuse(refused.failure());
@@ -154,20 +128,6 @@ final class WriteOperation {
             Replication.replicateNew(write, level, round, created);
         } else {
             Replication.replicateDuplicate(write, level, round, ((VersionAssigner.AlreadyApplied) assigned).write());
-        }
-    }
-
-    /**
-     * Starts a conditional write again while it has time. A refusal would send it to the next owner, which would check
-     * its condition at the same time as this node checks those of later writes.
-     */
-    private void onPausedDuringRead() {
-        if (!write.request().options().preconditions().isEmpty() && write.remainingMillis() > 0) {
-            transitionTo(State.OVER);
-            new WriteOperation(write, route, level, patchQueues).start();
-        } else {
-            String detail = "this node was paused and may have missed newer writes";
-            refuse(Failures.refused(Reason.OVERLOADED, detail, RETRY_AFTER_MILLIS, route));
         }
     }
 

@@ -12,6 +12,7 @@ import io.gramme.node.api.http.data.DataServices;
 import io.gramme.node.api.http.data.ValueResponses;
 import io.gramme.node.api.http.exchange.AccessControl;
 import io.gramme.node.api.http.exchange.HttpSettings;
+import io.gramme.node.base.admission.PauseDetector;
 import io.gramme.node.base.admission.ReadMemory;
 import io.gramme.node.base.metrics.HttpMetrics;
 import io.gramme.node.base.metrics.ObjectiveMetrics;
@@ -67,7 +68,6 @@ final class StreamFixture implements Coordinator {
     final Streams streams;
     final List<Key> writtenKeys = new ArrayList<>();
     int listCount;
-    boolean wasJustPaused;
 
     StreamFixture() {
         SimTimers timers = new SimTimers(loop, executor, clock);
@@ -81,6 +81,7 @@ final class StreamFixture implements Coordinator {
                 new HttpSettings("c", 2_000, HttpSettings.VALUE_LIMIT_BYTES, "v", List.of()),
                 clock,
                 timers,
+                new PauseDetector(clock, timers),
                 new SeededRandomness(1),
                 memory,
                 new RecentRequests(ServiceLevels.DEFAULT, ObjectiveMetrics.NONE),
@@ -234,11 +235,6 @@ final class StreamFixture implements Coordinator {
         } else {
             writtenKeys.add(request.key());
         }
-    }
-
-    @Override
-    public boolean wasJustPaused() {
-        return wasJustPaused;
     }
 
     @Override

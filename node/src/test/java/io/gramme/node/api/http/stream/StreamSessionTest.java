@@ -105,7 +105,9 @@ class StreamSessionTest {
     void afterAPauseDropsTheChangesThatTheClientHasGivenUp() {
         StreamFixture.Client client = connect();
         fixture.views.publish(initialRing().with(FeatureLevel.SUPPORTED));
-        fixture.wasJustPaused = true;
+        fixture.executor.pause();
+        fixture.run(500);
+        fixture.executor.resume();
 
         for (boolean givesUp : List.of(true, false)) {
             for (Frame.Request change : changes()) {

@@ -2,6 +2,7 @@ package io.gramme.node.replication.coordinator.list;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.runtime.sim.SimClock;
 import io.gramme.node.base.runtime.sim.SimExecutor;
@@ -108,7 +109,7 @@ class SweepTest {
 
     @Test
     void aFailedDeleteEndsTheStepBeforeItsPageEvenAtTheEndOfTheSelection() {
-        Sweep.clear(ports, request(2_000), WriteRequest.Options.DEFAULT, results::add);
+        Sweep.clear(ports, request(2_000), WriteRequest.Options.DEFAULT, Deadline.NONE, results::add);
         completeList(5, 7, 0);
         completeDeletes(WRITTEN);
         completeList(100, null, 0);
@@ -123,7 +124,7 @@ class SweepTest {
 
     @Test
     void reportsFailedDeletesThatMayHaveTakenEffect() {
-        Sweep.clear(ports, request(2_000), WriteRequest.Options.DEFAULT, results::add);
+        Sweep.clear(ports, request(2_000), WriteRequest.Options.DEFAULT, Deadline.NONE, results::add);
         completeList(4, null, 0);
         pendingDeletes.remove().accept(WRITTEN);
         pendingDeletes.remove().accept(FAILURE);
@@ -135,7 +136,7 @@ class SweepTest {
 
     @Test
     void startsNoDeleteThatWouldTimeOut() {
-        Sweep.clear(ports, request(2_000), WriteRequest.Options.DEFAULT, results::add);
+        Sweep.clear(ports, request(2_000), WriteRequest.Options.DEFAULT, Deadline.NONE, results::add);
         completeList(100, null, 0);
         loop.runFor(Duration.ofMillis(1_100));
         completeDeletes(WRITTEN);
@@ -145,7 +146,7 @@ class SweepTest {
 
     @Test
     void aStepWithoutProgressReportsItsFailure() {
-        Sweep.clear(ports, request(2_000), WriteRequest.Options.DEFAULT, results::add);
+        Sweep.clear(ports, request(2_000), WriteRequest.Options.DEFAULT, Deadline.NONE, results::add);
         completeList(3, null, 0);
         completeDeletes(FAILURE);
 

@@ -2,6 +2,7 @@ package io.gramme.node.replication.coordinator.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.Preconditions;
@@ -87,15 +88,27 @@ class ForwardCodecTest {
         assertEncoding(
                 PUT,
                 null,
-                Options.DEFAULT.startingBy(0x1234),
+                Options.DEFAULT,
+                0x1234,
                 "050000000000001234010162016b00000000000000000100000000000000020000000172d00fd00f0401016101620176");
     }
 
     private static void assertEncoding(Mutation mutation, @Nullable CausalContext context, Options options, String hex)
             throws MalformedRecordException {
-        WriteRequest request = new WriteRequest(Key.of("b", "k"), mutation, context, ID, options, 500, "r");
-        assertThat(HexFormat.of().formatHex(ForwardCodec.encode(request, ID))).isEqualTo(hex);
-        assertThat(ForwardCodec.decode(HexFormat.of().parseHex(hex), 500, request.timeline()))
+        assertEncoding(mutation, context, options, 0, hex);
+    }
+
+    private static void assertEncoding(
+            Mutation mutation, @Nullable CausalContext context, Options options, long startByMillis, String hex)
+            throws MalformedRecordException {
+        WriteRequest request =
+                new WriteRequest(Key.of("b", "k"), mutation, context, ID, options, 500, "r", Deadline.NONE);
+        assertThat(HexFormat.of().formatHex(ForwardCodec.encode(request, ID, startByMillis)))
+                .isEqualTo(hex);
+        assertThat(ForwardCodec.decode(HexFormat.of().parseHex(hex), 500, request.timeline(), decodedMillis -> {
+                    assertThat(decodedMillis).isEqualTo(startByMillis);
+                    return Deadline.NONE;
+                }))
                 .isEqualTo(request);
     }
 }
