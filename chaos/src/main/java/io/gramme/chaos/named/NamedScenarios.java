@@ -122,6 +122,7 @@ public final class NamedScenarios {
         add("lww-forgotten-attempt", FIVE_NODES, StallScenarios::forgottenAttempt);
         add("read-after-a-long-pause", FIVE_NODES, StallScenarios::readAfterLongPause);
         add("forward-to-a-stalled-owner", FIVE_NODES, StallScenarios::forwardToStalledOwner);
+        add("conditional-forward-to-a-stalled-owner", FIVE_NODES, StallScenarios::conditionalForwardToStalledOwner);
         add("forward-to-the-only-owner", FIVE_NODES, StallScenarios::forwardToOnlyOwner);
         add("forward-over-a-lost-connection", FIVE_NODES, StallScenarios::forwardOverLostConnection);
         add("clock-jump-on-lww", FIVE_NODES, TimeScenarios::clockJumpsByAnHour);

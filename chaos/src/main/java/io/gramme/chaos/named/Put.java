@@ -14,6 +14,7 @@ import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.RequestId;
 import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.ring.Key;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Builds and executes a scenario's write. By default it has no context and uses the default options. */
@@ -29,6 +30,7 @@ final class Put {
     private boolean returnBody;
     private long ttlMillis;
     private long startByMillis;
+    private Preconditions conditions = Preconditions.NONE;
     private int budgetMillis = Cluster.BUDGET_MILLIS;
 
     Put(ScenarioFixture fixture, int machine, @Nullable String value) {
@@ -79,6 +81,11 @@ final class Put {
         return this;
     }
 
+    Put ifExists() {
+        conditions = new Preconditions(List.of("*"), false, false);
+        return this;
+    }
+
     Put budgetMillis(int millis) {
         budgetMillis = millis;
         return this;
@@ -90,7 +97,7 @@ final class Put {
                 ? Content.deletion(nowMillis)
                 : Content.value(ValueBytes.of(value), "text/plain", nowMillis);
         Content withExpiry = ttlMillis == 0 ? content : content.expiringAt(nowMillis + ttlMillis);
-        WriteRequest.Options options = new WriteRequest.Options(w, pw, Preconditions.NONE, returnBody);
+        WriteRequest.Options options = new WriteRequest.Options(w, pw, conditions, returnBody);
         return fixture.cluster()
                 .node(machine)
                 .write(

@@ -3,7 +3,9 @@ package io.gramme.chaos.named;
 import io.gramme.chaos.cluster.Call;
 import io.gramme.node.app.RingChangeFixture;
 import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.node.store.causality.CausalContext;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -66,6 +68,35 @@ final class StallScenarios {
             long elapsedNanos = fixture.cluster().simulation().loop().nowNanos() - startNanos;
             fixture.check(elapsedNanos < HEDGED_WITHIN_NANOS, "the forwarded write took %d ns", elapsedNanos);
             overwriteAndResume(fixture, fixture.owner(slot), 100 * (slot + 1));
+        }
+    }
+
+    /**
+     * A conditional write fails over from a paused owner, which resumes within the write's timeout. That owner's clock
+     * is wrong in either direction, but too little to be corrected.
+     */
+    static void conditionalForwardToStalledOwner(ScenarioFixture fixture) throws IOException {
+        int first = fixture.owner(0);
+        int forwarder = fixture.owner(1);
+        fixture.put(forwarder, "first").w(3).mustSucceed();
+        for (long stepMillis : new long[] {-900, 1_800}) {
+            fixture.machine(first).clock().stepWall(stepMillis);
+            fixture.runSeconds(12);
+            fixture.put(forwarder, "quick").ifExists().budgetMillis(300).mustSucceed();
+            fixture.machine(first).pause();
+            fixture.put(forwarder, "old").ifExists().budgetMillis(1_000).mustSucceed();
+            for (int i = 1; i <= OVERWRITES; i++) {
+                CausalContext seen = fixture.get(forwarder).execute() instanceof ReadResult.Found found
+                        ? found.view().context()
+                        : CausalContext.EMPTY;
+                fixture.put(forwarder, "v" + i)
+                        .id((int) stepMillis + i)
+                        .context(seen)
+                        .mustSucceed();
+            }
+            fixture.machine(first).resume();
+            fixture.converge();
+            fixture.get(forwarder).mustReturn("v" + OVERWRITES);
         }
     }
 

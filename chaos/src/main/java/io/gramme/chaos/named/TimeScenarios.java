@@ -102,6 +102,9 @@ final class TimeScenarios {
         fixture.put(fixture.owner(0), "before").w(3).mustSucceed();
         fixture.runSeconds(30);
         fixture.machine(fixture.owner(0)).clock().stepWall(HOUR_MILLIS);
+        // The step looks like a suspend, after which the node refuses changes for a moment.
+        fixture.put(fixture.owner(0), "jumping").w(3).execute();
+        fixture.cluster().run(Duration.ofMillis(2_200));
         fixture.put(fixture.owner(0), "jumped").w(3).mustSucceed();
         fixture.runSeconds(30);
         fixture.put(fixture.owner(0), "still jumped").w(3).mustSucceed();

@@ -35,6 +35,10 @@ info:
     Every response carries `Gramme-Request-Id`, the API's level in `Gramme-Api` (1, since release 0.5.0), and a suggested
     `Gramme-Since` for the next strong change. `docs/reference/client-rules.md` has the rules for a correct client.
 
+    Any change, on either port, that cannot start within its timeout fails with 504 `quorum-timeout` and the outcome `none`.
+    It may also have a `Gramme-Start-By`, if responses carry the node's time in `Gramme-Clock`, as they do from feature level
+    7 on. Below that level, older nodes accept a start time only on a single write of a plain key, item or document.
+
     If a request has a `Gramme-Timing` header with any value, the response's `Server-Timing` header breaks down the latency
     by replica. Nodes that export traces honour `traceparent` (W3C Trace Context).
 
@@ -2607,7 +2611,7 @@ components:
     ifAbsent: {name: If-None-Match, in: header, schema: {type: string, const: "*"}, description: The key must not exist.}
     idempotencyKey: {name: Idempotency-Key, in: header, schema: {type: string}, description: "Identifies the write across retries. A retry creates no second sibling, even if it goes to another node."}
     writeRepeat: {name: Gramme-Repeat, in: header, schema: {type: string}, description: "`true` after an attempt with an unknown outcome, or `late` from 50 seconds after the first attempt. A document that may have dropped the write's receipt then responds with 409 `too-late`."}
-    startBy: {name: Gramme-Start-By, in: header, schema: {type: integer, format: int64}, description: "A time in the form of `Gramme-Time`. If the write has not started by then, it fails with 408 `attempt-expired`, so that a hedge can safely replace it."}
+    startBy: {name: Gramme-Start-By, in: header, schema: {type: integer, format: int64}, description: "A time in the form of `Gramme-Time` or `Gramme-Clock`. If the change has not started by then, it fails with 408 `attempt-expired`, so that another attempt can safely replace it."}
     patchId: {name: Idempotency-Key, in: header, schema: {type: string}, description: "Identifies the patch across retries, so that it counts once."}
     sequence: {name: Gramme-Sequence, in: header, schema: {type: string}, description: "`SENDER:NUMBER`, in place of `Idempotency-Key`. The sender has 1 to 64 ASCII letters, digits, `_` or `-`, and the number is from 1 to 2^63-1. A number below the sender's latest on this key fails with 409 `conflict`."}
     patchTtl: {name: ttl, in: query, schema: {type: string}, description: "Time to live with its unit, such as `30m`. It applies only if the patch creates the document or has `renew`; other patches keep the expiry time."}

@@ -14,6 +14,8 @@ import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.HybridClock;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.ring.Key;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
@@ -86,6 +88,41 @@ class ForwardSimTest {
                 Deadline.NONE)));
         assertThat(failed.reason()).isEqualTo(RequestFailure.Reason.CONTEXT_REQUIRED);
         assertThat(failed.outcome()).isEqualTo(Outcome.NONE);
+    }
+
+    private static WriteRequest create(String value) {
+        WriteRequest.Options ifAbsent =
+                new WriteRequest.Options(null, 2, new Preconditions(List.of(), true, false), false);
+        return TestCluster.request(KEY, value, null, null, ifAbsent);
+    }
+
+    @Test
+    void ownersWhoseClocksAreAheadOfEveryStartTimeStillAcceptWrites() {
+        for (int slot = 0; slot < 3; slot++) {
+            cluster.owner(KEY, slot).clock.stepWall(5_000);
+        }
+        cluster.runFor(STEP_WINDOW_MILLIS);
+
+        assertThat(measureMillis(() -> written(forwarder.put(create("conditional")))))
+                .isLessThan(50);
+        assertThat(measureMillis(() -> written(forwarder.put(KEY, "hedged", null))))
+                .isLessThan(50);
+    }
+
+    @Test
+    void aReplacedAttemptsSuccessWaitsUntilTheNextAttemptCannotStart() {
+        cluster.nodes.forEach(other -> forwarder.setLiveness(other, Liveness.ALIVE));
+        dropRequestsToOwner(1);
+        cluster.nodes.forEach(other -> other.logWriter.pause());
+        List<WriteResult> results = new ArrayList<>();
+        forwarder.enter(create("v").withBudget(1_000), results::add);
+        cluster.runFor(550);
+        cluster.nodes.forEach(other -> other.logWriter.resume());
+
+        cluster.runFor(100);
+        assertThat(results).isEmpty();
+        cluster.runFor(100);
+        assertThat(results).singleElement().isInstanceOf(WriteResult.Written.class);
     }
 
     @Test
