@@ -12,15 +12,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
 
-/** nginx or HAProxy on loopback, with two upstream servers. The second is used only after the first has failed. */
-final class ProxyProcess implements AutoCloseable {
-    private static final Path MANUAL = Path.of("../docs/how-to/use-a-load-balancer.md");
+/** nginx or HAProxy on loopback. */
+public final class ProxyProcess implements AutoCloseable {
+    private static final Path MANUAL = Path.of("docs/how-to/use-a-load-balancer.md");
 
     private final Process process;
     private final int port;
 
-    enum Program {
+    public enum Program {
         NGINX("/usr/sbin/nginx", "proxy_set_header Host"),
         HAPROXY("/usr/sbin/haproxy", "backend gramme");
 
@@ -36,13 +37,13 @@ final class ProxyProcess implements AutoCloseable {
             return Files.isExecutable(Path.of(path));
         }
 
-        /** Returns the manual's settings, without its servers. */
+        /** Returns the manual's settings, without its servers. Tests run in their module's directory. */
         String recommendedSettings() throws IOException {
-            String manual = Files.readString(MANUAL);
+            String manual = Files.readString(
+                    Files.exists(MANUAL) ? MANUAL : Path.of("..").resolve(MANUAL));
             int start = manual.indexOf("\n" + firstLineInManual);
             assertThat(start).isPositive();
-            return manual.substring(start, manual.indexOf("```", start))
-                    .replaceAll("(?m)^ +(default-)?server .*\n", "");
+            return manual.substring(start, manual.indexOf("```", start)).replaceAll("(?m)^ +server .*\n", "");
         }
 
         /** Returns settings that resend a change after a lost response. */
@@ -53,8 +54,40 @@ final class ProxyProcess implements AutoCloseable {
         }
     }
 
+    /** Starts a proxy with two upstream servers. The second is used only after the first has failed. */
     ProxyProcess(RealCluster cluster, Program program, String settings, int firstPort, int secondPort)
             throws IOException {
+        this(
+                cluster,
+                program,
+                settings.replaceAll("(?m)^ +default-server .*\n", ""),
+                twoServers(program, firstPort, secondPort));
+    }
+
+    private static String twoServers(Program program, int firstPort, int secondPort) {
+        return program == Program.NGINX
+                ? "server 127.0.0.1:%d; server 127.0.0.1:%d backup;".formatted(firstPort, secondPort)
+                : """
+                  # Only a request whose body has arrived before it is forwarded can be resent.
+                  option http-buffer-request
+                  balance roundrobin
+                  server first 127.0.0.1:%d
+                  server second 127.0.0.1:%d
+                """.formatted(firstPort, secondPort);
+    }
+
+    /** Starts a proxy in front of all nodes, with the manual's settings. */
+    public static ProxyProcess asRecommended(RealCluster cluster, Program program) throws IOException {
+        String servers = cluster.nodes().stream()
+                .map(node -> program == Program.NGINX
+                        ? "server " + node.data().getAuthority() + " max_fails=10;"
+                        : "  server " + node.name() + " " + node.data().getAuthority() + " port "
+                                + node.admin().getPort())
+                .collect(Collectors.joining("\n"));
+        return new ProxyProcess(cluster, program, program.recommendedSettings(), servers);
+    }
+
+    private ProxyProcess(RealCluster cluster, Program program, String settings, String servers) throws IOException {
         this.port = cluster.freePort();
         Path directory = Files.createTempDirectory(cluster.directory(), "proxy");
         String text = program == Program.NGINX ? """
@@ -62,14 +95,12 @@ final class ProxyProcess implements AutoCloseable {
                 http {
                   access_log off; proxy_http_version 1.1;
                   client_body_temp_path a; proxy_temp_path b; fastcgi_temp_path c; uwsgi_temp_path d; scgi_temp_path e;
-                  upstream gramme { server 127.0.0.1:%3$d; server 127.0.0.1:%4$d backup; }
+                  upstream gramme { %3$s }
                   server { listen 127.0.0.1:%1$d; %2$s }
                 }
                 """ : """
                 defaults
                   mode http
-                  # Only a request whose body has arrived before it is forwarded can be resent.
-                  option http-buffer-request
                   timeout connect 5s
                   timeout client 2m
                   timeout server 2m
@@ -77,11 +108,9 @@ final class ProxyProcess implements AutoCloseable {
                   bind 127.0.0.1:%1$d
                   default_backend gramme
                 %2$s
-                  balance roundrobin
-                  server first 127.0.0.1:%3$d
-                  server second 127.0.0.1:%4$d
+                %3$s
                 """;
-        Path file = Files.writeString(directory.resolve("conf"), text.formatted(port, settings, firstPort, secondPort));
+        Path file = Files.writeString(directory.resolve("conf"), text.formatted(port, settings, servers));
         List<String> command = program == Program.NGINX
                 ? List.of(program.path, "-p", directory.toString(), "-c", file.toString(), "-e", "stderr")
                 : List.of(program.path, "-db", "-f", file.toString());
@@ -89,6 +118,8 @@ final class ProxyProcess implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("log").toFile())
                 .start();
+        // Otherwise the proxy would keep running after a signal ends this process.
+        Runtime.getRuntime().addShutdownHook(new Thread(process::destroy, "proxy"));
         Await.until(
                 program + " to listen",
                 Duration.ofSeconds(30),
@@ -106,7 +137,7 @@ final class ProxyProcess implements AutoCloseable {
         }
     }
 
-    URI address() {
+    public URI address() {
         return URI.create("http://127.0.0.1:" + port);
     }
 
