@@ -14,6 +14,8 @@ const SLOW_TIMEOUT_MS = 30_000;
 const SLOW_ATTEMPT_MS = 10_000;
 /** Lets the node's own timeout arrive first, because it names the replicas that failed. */
 const GRACE_MS = 50;
+/** A node that has resumed from a pause refuses changes for this long. */
+const RECOVERY_MS = 1000;
 const NOT_SERVING = new Set(["starting", "draining", "region-not-serving"]);
 const NOT_TLS = new Set<unknown>(["EPROTO", "ERR_SSL_WRONG_VERSION_NUMBER", "ERR_SSL_PACKET_LENGTH_TOO_LONG"]);
 const MAX_SAVED_RETRIES = 100;
@@ -60,7 +62,7 @@ interface Check {
   replaces(elapsedMs: number): boolean;
 }
 
-/** The attempts of one call: their endpoints, time limits and pauses (rules 3 to 5 and 14). */
+/** The attempts of one call: their endpoints, time limits and pauses (rules 3 to 5, 14 and 15). */
 export class Attempts {
   /** The `Gramme-Since` of the last response. */
   since: string | undefined;
@@ -75,6 +77,10 @@ export class Attempts {
   #failsOver = false;
   /** Until then, a node may still start the last attempt. */
   #mayStartUntil = 0;
+  /** The start time of the last attempt, if its endpoint accepts one on any change. */
+  #startBy = -Infinity;
+  #expiredEarlyAt: number | undefined;
+  #excused = 0;
 
   constructor(cluster: AttemptContext, options: CallOptions, {isSlow, waitMs = 0, avoid}: Partial<Call> = {}) {
     const timeoutMs = options.timeoutMs ?? Math.max(cluster.timeoutMs, isSlow ? SLOW_TIMEOUT_MS : 0);
@@ -105,8 +111,8 @@ export class Attempts {
     const limitMs = Math.min(Math.ceil(this.#limitMs), MAX_ATTEMPT_MS, remainingMs);
     const latency = cluster.hedging?.latencyOf(call);
     const hedge = this.#planHedge(call, endpoint, latency, time, limitMs);
-    this.#mayStartUntil = hedge?.startBy === undefined ? 0 : time + hedge.delayMs;
-    const exchange = this.#start(call, endpoint, limitMs, hedge?.startBy);
+    const startBy = this.#planStart(call, endpoint, time + (hedge?.delayMs ?? limitMs), hedge !== undefined);
+    const exchange = this.#start(call, endpoint, limitMs, startBy);
 
     return new Promise((resolve, reject) => {
       let isOver = false;
@@ -152,6 +158,22 @@ export class Attempts {
     });
   }
 
+  /** Returns the start time of a change on the node's clock, given the time at which this client gives up on it. */
+  #planStart({method}: Call, endpoint: Endpoint, end: number, mayHedge: boolean): number | undefined {
+    const isChange = method !== "GET" && method !== "HEAD";
+    const isFenced = isChange && endpoint.acceptsStartTimes && this.#expiredEarlyAt === undefined;
+    this.#startBy = isFenced ? end : -Infinity;
+    this.#mayStartUntil = isChange && mayHedge ? end : 0;
+    return isFenced || (isChange && mayHedge) ? endpoint.timeAt(end) : undefined;
+  }
+
+  /** Returns whether the last attempt expired before its start time. If so, later attempts have none. */
+  onExpired(): boolean {
+    const isEarly = now() < this.#startBy;
+    this.#expiredEarlyAt = isEarly ? now() : this.#expiredEarlyAt;
+    return isEarly;
+  }
+
   /** Calls back when the check replaces the attempt or the time limit ends. Returns a function that cancels this. */
   #watch(endpoint: Endpoint, exchange: Exchange, check: Check | undefined, timeoutMs: number, onEnd: () => void) {
     const startedAt = now();
@@ -192,7 +214,7 @@ export class Attempts {
     return {pauseMs: () => POLL_CHECK_MS, replaces};
   }
 
-  /** Returns when a hedge may replace the attempt. A change must start by then, on the node's clock. */
+  /** Returns when a hedge may replace the attempt. */
   #planHedge(call: Call, endpoint: Endpoint, latency: Latency | undefined, time: number, limitMs: number) {
     const {endpoints, hedging, maxAttempts} = this.#cluster;
     const delayMs = Math.ceil((latency?.delayMs ?? Infinity) * 2 ** this.#hedges);
@@ -200,8 +222,7 @@ export class Attempts {
     if (!mayHedge || delayMs > limitMs / 2 || !hedging?.hasToken) {
       return undefined;
     }
-    const startBy = call.change && endpoint.timeAt(time + delayMs);
-    if (call.change && (startBy === undefined || !endpoints.hasAlternative(this.#tried, time))) {
+    if (call.change && !(endpoint.hasRecentTime(time + delayMs) && endpoints.hasAlternative(this.#tried, time))) {
       return undefined;
     }
     // In a burst, all endpoints can be late at first, so the check is repeated.
@@ -216,7 +237,7 @@ export class Attempts {
       const isOverdue = call.change && elapsedMs > limitMs / 10 && endpoints.all.every(({isStalled}) => isStalled);
       return (isOverdue || endpoints.hasAlternative(this.#tried, now())) && this.#beginHedge();
     };
-    return {delayMs, startBy, check: {pauseMs, replaces}};
+    return {delayMs, check: {pauseMs, replaces}};
   }
 
   #beginHedge(): boolean {
@@ -263,9 +284,7 @@ export class Attempts {
     }
     this.since = headers["gramme-since"];
     this.#cluster.onSince(this.since);
-    if (headers["gramme-time"] !== undefined) {
-      endpoint.onTime(headers["gramme-time"]);
-    }
+    endpoint.readClock(headers);
     const reply = {status, headers, body, chunks, endpoint, abort: () => exchange.abort()};
     if (status < 400 || call.method === "HEAD") {
       endpoint.onResponded();
@@ -282,7 +301,7 @@ export class Attempts {
     } else {
       endpoint.onResponded();
     }
-    if (type === "attempt-expired") {
+    if (type === "attempt-expired" && !this.onExpired()) {
       // The retry stands for the hedge that was about to be sent.
       this.#beginHedge();
       this.#failsOver = true;
@@ -299,7 +318,9 @@ export class Attempts {
   /** Pauses and returns true if the call may make another attempt after this error. */
   async retries(error: GrammeError, isChange: boolean): Promise<boolean> {
     const cluster = this.#cluster;
-    if (!error.retryable || ++this.#failures >= cluster.maxAttempts) {
+    const isExcused = error.status === 504 && now() - (this.#expiredEarlyAt ?? -Infinity) < RECOVERY_MS;
+    this.#excused += isExcused ? 1 : 0;
+    if (!error.retryable || ++this.#failures - this.#excused >= cluster.maxAttempts) {
       return false;
     }
     if (error.status === 504) {
@@ -310,7 +331,7 @@ export class Attempts {
     const backoff = isImmediate ? 0 : backoffMs(this.#failures) + (isRateLimited ? (error.retryAfterMs ?? 1000) : 0);
     const pauseMs = Math.max(backoff, error.outcome === "none" ? 0 : Math.ceil(this.#mayStartUntil - now()));
     const end = Math.min(this.#deadline, isChange ? this.#startedAt + RETRY_WINDOW_MS : Infinity);
-    if (now() + pauseMs >= end || !(this.#failsOver || isRateLimited || cluster.budget.allowsRetry())) {
+    if (now() + pauseMs >= end || !(this.#failsOver || isExcused || isRateLimited || cluster.budget.allowsRetry())) {
       return false;
     }
     if (pauseMs > 0) {

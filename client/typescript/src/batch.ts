@@ -7,6 +7,7 @@ import {expected, localError, problemError, withOutcome, type GrammeError} from 
 import type {CallOptions, Fields} from "./options.js";
 import {jsonOf, request} from "./request.js";
 
+const EXPIRED = 408;
 const MAX_OPERATIONS = 1000;
 const MAX_PART_LENGTH = 1 << 20;
 
@@ -123,6 +124,9 @@ async function attempt(cluster: Cluster, attempts: Attempts, slots: Slot[], sign
   if (results?.length !== slots.length) {
     throw withOutcome(localError("undecodable", `${reply.endpoint.name} omitted results of a batch`), "unknown");
   }
+  if (results.some(({status}) => status === EXPIRED)) {
+    attempts.onExpired();
+  }
   return results.map((result) => ({...result, node: reply.endpoint.name}));
 }
 
@@ -132,13 +136,23 @@ function settle(cluster: Cluster, slots: Slot[], results: (WireResult | GrammeEr
   let cause: GrammeError | undefined;
   // An operation is not retried after a later one on its key has finished, because that would reverse their order.
   const finishedPaths = new Set<string>();
+  // Only reads can finish after an expiry, and those on its key are sent again with it.
+  const expiredPaths = new Set<string>();
+  const followsExpiry = slots.map(({operation: {path}}, index) => {
+    const result = results[index];
+    return (result?.status === EXPIRED ? expiredPaths.add(path) : expiredPaths).has(path);
+  });
   for (const [index, slot] of [...slots.entries()].reverse()) {
     const result = results[index] as (WireResult & {node: string}) | GrammeError;
     const {operation, change} = slot;
     const error = result instanceof Error ? result : failureOf(result, operation);
     if (!error) {
       slot.result = decoded(operation, result as WireResult);
-      finishedPaths.add(operation.path);
+      if (followsExpiry[index]) {
+        unresolved.push(slot);
+      } else {
+        finishedPaths.add(operation.path);
+      }
       continue;
     }
     change?.onFailed(error);

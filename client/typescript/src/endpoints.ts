@@ -1,3 +1,4 @@
+import type {HeaderMap} from "./transport.js";
 import {now} from "./waiting.js";
 
 const FIRST_REST_MS = 250;
@@ -15,6 +16,8 @@ export class Endpoint {
   isStalled = false;
   stalledAt = -Infinity;
   respondedAt = -Infinity;
+  /** Whether any change may have a start time, and not only one that may be hedged. */
+  acceptsStartTimes = false;
   #restMs = 0;
   #time = 0;
   #timeReceivedAt = -Infinity;
@@ -43,15 +46,23 @@ export class Endpoint {
     return this.isStalled || this.restsUntil > time;
   }
 
-  onTime(header: string): void {
-    this.#time = Number(header);
-    this.#timeReceivedAt = Number.isSafeInteger(this.#time) ? now() : -Infinity;
+  readClock(headers: HeaderMap): void {
+    const time = Number(headers["gramme-clock"] ?? headers["gramme-time"]);
+    this.acceptsStartTimes = Number.isSafeInteger(time) && headers["gramme-clock"] !== undefined;
+    if (Number.isSafeInteger(time)) {
+      this.#time = time;
+      this.#timeReceivedAt = now();
+    }
+  }
+
+  /** Whether the reading of the clock is precise enough for a hedge. */
+  hasRecentTime(time: number): boolean {
+    return time - this.#timeReceivedAt < TIME_LIFETIME_MS;
   }
 
   /** Returns a time that the node's clock has certainly reached. Timers can fire a millisecond early. */
-  timeAt(time: number): number | undefined {
-    const ageMs = time - this.#timeReceivedAt;
-    return ageMs < TIME_LIFETIME_MS ? this.#time + Math.floor(ageMs) - 1 : undefined;
+  timeAt(time: number): number {
+    return this.#time + Math.floor(time - this.#timeReceivedAt) - 1;
   }
 
   /** Only one call per rest probes an endpoint that has failed. */

@@ -74,6 +74,10 @@ export function localError(type: string, message: string, cause?: unknown): Gram
 export function problemError(problem: Record<string, unknown>, origin: Partial<Failure>): GrammeError {
   const text = (name: string) => (typeof problem[name] === "string" ? problem[name] : undefined);
   const type = text("type")?.split("/").pop() ?? "internal";
+  if (type === "attempt-expired") {
+    // Start times are the client's own concern. To a program, an expiry is a timeout.
+    return problemError({...problem, type: "quorum-timeout", status: 504}, {...origin, status: 504});
+  }
   // The node's remedies name HTTP headers, which a caller of this client does not set.
   const detail =
     type === "lock-held"

@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator, Mapping
 from typing import TYPE_CHECKING, Any, Generic
 
 from ._bucket import AsyncBucket, AsyncCollection, Bucket, Collection
-from ._call import Attempts, Call, Kind, Progress
+from ._call import EXPIRED, Attempts, Call, Kind, Progress
 from ._codecs import V
 from ._core import Core, new_id
 from ._effects import Op, T
@@ -82,7 +82,7 @@ class _Operation(Progress):
         return False
 
     def fail(self, error: GrammeError) -> bool:
-        self.result.error = error
+        self.result.error, self.result._value = error, None
         return self.on_failure(error)
 
 
@@ -239,7 +239,7 @@ class _Batch(Bound[M]):
             _fail_all(pending, error)
             return pending if error.retryable else []
         last_of_key = {each.path: each for each in pending}
-        unresolved = []
+        unresolved, expired_keys = [], set()
         results = json.loads(response.body)["results"]
         has_progressed = any("problem" not in result for result in results)
         for each, result in zip(pending, results, strict=True):
@@ -248,8 +248,12 @@ class _Batch(Bound[M]):
                 self._core.since = each.since = int(result["version"])
             failure = each.result.error
             was_skipped = failure and failure.type == "response-too-large" and has_progressed
-            # A retry must not overtake a later operation on its key.
-            if (starts_over or was_skipped or (failure and failure.retryable)) and last_of_key[each.path] is each:
+            if result["status"] == EXPIRED:
+                attempts.on_expired()
+                expired_keys.add(each.path)
+            # A retry must not overtake a later operation on its key. After an expiry, those can only have read.
+            is_unresolved = starts_over or was_skipped or (failure and failure.retryable)
+            if each.path in expired_keys or (is_unresolved and last_of_key[each.path] is each):
                 unresolved.append(each)
         return unresolved
 

@@ -1,8 +1,9 @@
-"""Attempts, retries and outcomes: rules 3 to 6, 8, 9 and 14 of the rules for clients."""
+"""Attempts, retries and outcomes: rules 3 to 6, 8, 9, 14 and 15 of the rules for clients."""
 
 from __future__ import annotations
 
 import json
+import math
 import random
 from enum import Enum, auto
 from functools import partial
@@ -20,7 +21,9 @@ SLOW = 10
 _RETRY_WINDOW_SECONDS = 50
 _SINCE_MAX_AGE_SECONDS = 5
 _MAX_RESTARTS = 32
-_EXPIRED = 408
+EXPIRED = 408
+_RECOVERY_SECONDS = 1
+"""A node that has resumed from a pause refuses changes for this long."""
 _REFUSALS = {"precondition-failed", "fenced", "not-a-number", "conflict", "lock-held", "lock-lost"}
 _NOT_SERVING = {"starting", "draining", "region-not-serving"}
 
@@ -77,6 +80,10 @@ class Attempts:
     _hedges = 0
     _not_before = 0.0
     """Until then, a node may still start an attempt that has failed."""
+    _start_by = -math.inf
+    """The start time of the last attempt, if its endpoint accepts one on any change."""
+    _expired_early: float | None = None
+    _excused = 0
 
     def __init__(self, core: Core, scale: float = 1, timeout: float | None = None, pool: Pool = Pool.CALLS) -> None:
         self._core, self._pool = core, pool
@@ -102,8 +109,12 @@ class Attempts:
         self._authorization = core.settings.authorization()
         headers = call.headers | self._authorization
         latency = self._latency_of(call)
-        delay = self._hedge_delay(call, latency, headers, now, limit) if latency else None
+        delay = self._hedge_delay(call, latency, now, limit) if latency else None
         limit = delay or limit
+        is_fenced = call.kind is not Kind.READ and endpoint.accepts_start_times and self._expired_early is None
+        self._start_by = now + limit if is_fenced else -math.inf
+        if is_fenced or (delay and call.kind is not Kind.READ):
+            headers["Gramme-Start-By"] = str(endpoint.time_at(now + limit))
         result = yield Send(
             endpoint.url,
             call.method,
@@ -117,7 +128,7 @@ class Attempts:
             partial(core.should_leave, endpoint) if call.wait else None,
         )
         elapsed = monotonic() - now
-        is_late = result.status == _EXPIRED if isinstance(result, Response) else elapsed >= 0.9 * limit
+        is_late = result.status == EXPIRED if isinstance(result, Response) else elapsed >= 0.9 * limit
         if isinstance(result, NoResponse) and result.unparsable and call.fallback_type and "Accept" not in call.headers:
             call.headers["Accept"] = call.fallback_type
             return (yield from self.send(call))
@@ -142,6 +153,8 @@ class Attempts:
         if (self._fails_over or isinstance(error, TransportError)) and not (endpoint.is_stalled or is_only_late):
             endpoint.avoid(now + elapsed, at_least=elapsed)
             endpoint.is_stalled = is_late and len(core.endpoints) > 1
+        if is_late and isinstance(result, Response) and self.on_expired():
+            raise error
         if core.hedging and delay and is_late:
             self._hedges += 1
             self._fails_over = True
@@ -153,31 +166,33 @@ class Attempts:
             core.hedging.on_overload()
         raise error
 
+    def on_expired(self) -> bool:
+        """Returns whether the last attempt expired before its start time. If so, later attempts have none."""
+        now = monotonic()
+        if now < self._start_by:
+            self._expired_early = now
+        return now < self._start_by
+
     def _latency_of(self, call: Call) -> Latency | None:
         hedging = self._core.hedging
         if not hedging or call.wait or call.kind is Kind.STRONG:
             return None
         return hedging.latency_of(call.method, call.target, call.headers, call.body)
 
-    def _hedge_delay(
-        self, call: Call, latency: Latency, headers: dict[str, str], now: float, limit: float
-    ) -> float | None:
-        """Returns the shorter limit of an attempt that a hedge may replace, and adds the start time of a change."""
+    def _hedge_delay(self, call: Call, latency: Latency, now: float, limit: float) -> float | None:
+        """Returns the shorter limit of an attempt that a hedge may replace."""
         core, endpoint = self._core, self.endpoint
         if latency.delay is None or self._failures > self._hedges or self._hedges >= MAX_HEDGES:
             return None
         delay: float = latency.delay * 2**self._hedges
-        start_by = None if call.kind is Kind.READ else endpoint.time_at(now + delay)
         if (
             delay > limit / 2
             or self._failures + 1 >= core.settings.max_attempts
-            or (call.kind is not Kind.READ and start_by is None)
+            or (call.kind is not Kind.READ and not endpoint.has_recent_time(now + delay))
             or not core.has_alternative(endpoint, now)
             or not (core.hedging and core.hedging.has_token())
         ):
             return None
-        if start_by is not None:
-            headers["Gramme-Start-By"] = str(start_by)
         return delay
 
     def _on_response(self, call: Call, response: Response, latency: Latency | None, now: float, elapsed: float) -> None:
@@ -187,8 +202,10 @@ class Attempts:
         endpoint.responded = now
         if endpoint.is_stalled:
             endpoint.end_stall()
-        if time is not None:
-            endpoint.time, endpoint.time_received = int(time), now
+        clock = response.headers.get("Gramme-Clock")
+        if reading := clock or time:
+            endpoint.time, endpoint.time_received = int(reading), now
+        endpoint.accepts_start_times = bool(clock)
         if latency and (response.status <= 300 or response.status == 404):
             latency.add(elapsed, may_hedge=call.kind is Kind.READ or time is not None)
 
@@ -201,13 +218,17 @@ class Attempts:
         core = self._core
         self._failures += 1
         self._tried += (self.endpoint.url,)
-        if not error.retryable or self._failures >= core.settings.max_attempts:
+        early = self._expired_early
+        is_excused = early is not None and error.status == 504 and monotonic() - early < _RECOVERY_SECONDS
+        self._excused += is_excused
+        if not error.retryable or self._failures - self._excused >= core.settings.max_attempts:
             return False
         fails_over, self._fails_over = self._fails_over, False
         at_once = fails_over and len(self._tried) < len(core.endpoints)
         seconds = max(0 if at_once else backoff(self._failures) + retry_after(error), self._not_before - monotonic())
         end = self._deadline if kind is Kind.READ else min(self._deadline, self._started + _RETRY_WINDOW_SECONDS)
-        if monotonic() + seconds >= end or not (fails_over or error.status == 429 or core.take_retry_token()):
+        is_free = fails_over or is_excused or error.status == 429
+        if monotonic() + seconds >= end or not (is_free or core.take_retry_token()):
             return False
         yield Sleep(seconds)
         return monotonic() < end

@@ -40,16 +40,21 @@ class Endpoint:
     """Whether it gets no turns until it has responded to a probe."""
     responded: float = -math.inf
     time: int = 0
-    """Its last `Gramme-Time`."""
+    """Its last `Gramme-Clock` or `Gramme-Time`."""
     time_received: float = -math.inf
+    accepts_start_times: bool = False
+    """Whether any change may have a start time, and not only one that may be hedged."""
 
     def is_avoided(self, now: float) -> bool:
         return self.is_stalled or self.rests_until > now
 
-    def time_at(self, now: float) -> int | None:
+    def has_recent_time(self, now: float) -> bool:
+        """Whether the reading of the clock is precise enough for a hedge."""
+        return now - self.time_received < _TIME_LIFETIME_SECONDS
+
+    def time_at(self, now: float) -> int:
         """Returns a time that the node's clock has certainly reached."""
-        age = now - self.time_received
-        return self.time + int(age * 1000) if age < _TIME_LIFETIME_SECONDS else None
+        return self.time + int((now - self.time_received) * 1000)
 
     def end_stall(self) -> None:
         self.is_stalled, self.rests_until = False, -math.inf

@@ -114,6 +114,9 @@ _BY_STATUS: dict[int, type[GrammeError]] = {
 
 def from_problem(problem: Mapping[str, Any], status: int) -> GrammeError:
     name = str(problem.get("type", "invalid-response")).rpartition("/")[2]
+    if name == "attempt-expired":
+        # Start times are the client's own concern. To a program, an expiry is a timeout.
+        name, status = "quorum-timeout", 504
     outcome = problem.get("outcome")
     detail = problem.get("detail", f"the node responded with status {status}")
     if status == 401:

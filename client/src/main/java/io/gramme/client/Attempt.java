@@ -1,6 +1,7 @@
 package io.gramme.client;
 
 import io.gramme.client.transport.RawAnswer;
+import java.time.Duration;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -12,12 +13,21 @@ final class Attempt implements BiConsumer<@Nullable RawAnswer, @Nullable Throwab
     final long startNanos;
     /** Counts from 1. */
     final int number;
+    /** The time after which the next attempt may begin. */
+    final Duration timeout;
 
     ClientTracer.@Nullable AttemptSpan span;
     boolean isRepeat;
 
     /** The end of the hedge delay. */
     long dueNanos;
+
+    /** Whether it has a start time, and its node accepts one on any change. */
+    boolean isFenced;
+    /** Whether its start time passes before the next attempt begins, whose response then counts instead. */
+    boolean isReplaceable;
+
+    long startByNanos;
 
     boolean mayHedge;
     boolean wasExtended;
@@ -29,15 +39,16 @@ final class Attempt implements BiConsumer<@Nullable RawAnswer, @Nullable Throwab
 
     /** Whether the attempt timeout has expired. */
     boolean isLate;
-    /** Whether it has a result, or a hedge has replaced it. */
+    /** Whether it has a result, or another attempt has replaced it. */
     boolean hasEnded;
 
-    Attempt(RequestExecution request, RegionNodes nodes, Node node, long startNanos, int number) {
+    Attempt(RequestExecution request, RegionNodes nodes, Node node, int number, Duration timeout) {
         this.request = request;
         this.nodes = nodes;
         this.node = node;
-        this.startNanos = startNanos;
+        this.startNanos = request.nowNanos();
         this.number = number;
+        this.timeout = timeout;
     }
 
     @Override

@@ -24,13 +24,13 @@ record AttemptFeedback(
             return;
         }
         int status = response.status();
-        boolean hasTime = !call.isRead() && recordTime(response.header("gramme-time"), nowNanos);
+        node.readClock(response, nowNanos);
         if (ErrorMapper.isRetryable(status) || call.isClearOrCount()) {
             onRetryableError(response, nowNanos);
         } else {
             node.onCompleted(nowNanos - startNanos, nowNanos);
             if (kind != null && (status < 400 || call.isRead())) {
-                kind.onCompleted(nowNanos - startNanos, hasTime);
+                kind.onCompleted(nowNanos - startNanos, response.header("gramme-time") != null);
             }
         }
         if (call.isPatch()) {
@@ -41,17 +41,6 @@ record AttemptFeedback(
             requests.regions().onFailure(nodes);
         } else if (status < 300 && !call.isRead() && call.key() != null) {
             requests.regions().onWriteAcknowledged(nodes);
-        }
-    }
-
-    private boolean recordTime(@Nullable String header, long nowNanos) {
-        try {
-            if (header != null) {
-                node.onTime(Long.parseLong(header), nowNanos);
-            }
-            return header != null;
-        } catch (NumberFormatException e) {
-            return false;
         }
     }
 

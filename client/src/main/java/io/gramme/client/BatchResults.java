@@ -1,9 +1,11 @@
 package io.gramme.client;
 
 import io.gramme.client.json.Json;
+import io.gramme.client.json.JsonObject;
 import io.gramme.client.transport.RawAnswer;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +22,22 @@ final class BatchResults {
         } catch (IOException notJson) {
             return List.of();
         }
+    }
+
+    /** Returns the response, or an expiry of the whole request if one of its operations has expired. */
+    static RawAnswer asOneExpiry(RawAnswer response) {
+        boolean mayHaveExpired = new String(response.body(), StandardCharsets.ISO_8859_1).contains("attempt-expired");
+        List<Json> results = mayHaveExpired ? parse(response) : List.of();
+        if (results.stream().noneMatch(result -> status(result) == ErrorMapper.ATTEMPT_EXPIRED)) {
+            return response;
+        }
+        boolean hasNoEffect = results.stream()
+                .allMatch(result -> result.at("problem").at("outcome").text("").equals("none"));
+        JsonObject problem = new JsonObject()
+                .put("detail", "the batch did not start in time")
+                .put("outcome", hasNoEffect ? "none" : "unknown");
+        byte[] body = problem.toString().getBytes(StandardCharsets.UTF_8);
+        return new RawAnswer(ErrorMapper.ATTEMPT_EXPIRED, response.headers(), body);
     }
 
     static int status(Json result) {

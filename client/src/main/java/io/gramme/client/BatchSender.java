@@ -167,7 +167,7 @@ record BatchSender(CallExecutor calls) {
         String body = part.stream()
                 .map(operation -> operation.json(isRepeat))
                 .collect(Collectors.joining(",", BODY_PREFIX, BODY_SUFFIX));
-        return new Call("POST", "/v1/batch", "", headers, body.getBytes(StandardCharsets.UTF_8), null);
+        return new Call("POST", Paths.BATCH, "", headers, body.getBytes(StandardCharsets.UTF_8), null);
     }
 
     private record Results(List<Json> entries, FinalResponse response) {}

@@ -25,8 +25,15 @@ public record Call(
     /** The longest timeout that a node accepts. */
     private static final long MAX_TIMEOUT_MILLIS = 60_000;
 
+    private static final int MAX_SMALL_BODY_BYTES = 64 << 10;
+
     boolean isRead() {
         return method.equals("GET") || method.equals("HEAD");
+    }
+
+    /** Whether the body may need longer to arrive than a stalled node needs to be noticed. */
+    boolean isLarge() {
+        return body.length > MAX_SMALL_BODY_BYTES;
     }
 
     boolean isPatch() {

@@ -138,9 +138,11 @@ final class ErrorMapper {
         String requestId = response.header("gramme-request-id");
         String contextToken = response.header("gramme-context");
         Outcome defaultOutcome = response.status() >= 500 ? Outcome.UNKNOWN : Outcome.NONE;
+        // Start times are the client's own concern. To a program, an expiry is a timeout.
+        boolean hasExpired = response.status() == ATTEMPT_EXPIRED;
         return new Failure(
-                response.status(),
-                type.substring(type.lastIndexOf('/') + 1),
+                hasExpired ? 504 : response.status(),
+                hasExpired ? "quorum-timeout" : type.substring(type.lastIndexOf('/') + 1),
                 json.at("detail").text("status " + response.status()),
                 Outcome.parse(json.at("outcome").text(""), defaultOutcome),
                 json.at("retryable").truth(isRetryable(response.status())),

@@ -315,7 +315,7 @@ public final class GrammeClient implements AutoCloseable {
         }
 
         /**
-         * Sets how long to wait for a node before starting a parallel attempt on another node. The default is 1 second.
+         * Sets how long to wait for a node before starting another attempt on another node. The default is 1 second.
          */
         public Builder attemptTimeout(Duration timeout) {
             attemptTimeout = timeout;

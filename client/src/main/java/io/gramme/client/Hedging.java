@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class Hedging {
-    static final String START_BY_HEADER = "Gramme-Start-By";
     /** The hedges of one request. */
     static final int MAX_HEDGES = 2;
 
@@ -21,8 +20,6 @@ final class Hedging {
     private static final long MIN_DELAY_NANOS = 15_000_000;
     /** Each hedge of a patch leaves a receipt in its document, so they must stay rare. */
     private static final long MIN_PATCH_DELAY_NANOS = 100_000_000;
-    /** A larger value may need longer than the delay to arrive. */
-    private static final int MAX_BODY_BYTES = 64 << 10;
 
     private final boolean isEnabled;
     private final RetryBudget budget;
@@ -45,7 +42,7 @@ final class Hedging {
                 || call.isClearOrCount()
                 || call.usesIndex()
                 || call.isSettlingRead()
-                || (!call.isRead() && (call.key() == null || call.body().length > MAX_BODY_BYTES))) {
+                || (!call.isRead() && (call.key() == null || call.isLarge()))) {
             return null;
         }
         String name = nameOf(call);

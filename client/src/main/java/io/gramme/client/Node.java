@@ -1,6 +1,7 @@
 package io.gramme.client;
 
 import io.gramme.client.transport.NodeLoad;
+import io.gramme.client.transport.RawAnswer;
 import java.net.URI;
 
 /** The client's view of one node: its load, its availability and when to probe it again. Thread-safe. */
@@ -31,10 +32,11 @@ final class Node {
     private boolean failsPatches;
     private long nextPatchTrialNanos;
     private long respondedNanos;
-    /** The node's last {@code Gramme-Time}, or 0 for none. */
+    /** The node's last {@code Gramme-Clock} or {@code Gramme-Time}, or 0 for none. */
     private long timeMillis;
 
     private long timeReceivedNanos;
+    private boolean acceptsStartTimes;
 
     Node(URI address, int maxInFlight) {
         this.address = address;
@@ -110,15 +112,34 @@ final class Node {
         markUp();
     }
 
-    synchronized void onTime(long millis, long nowNanos) {
-        timeMillis = millis;
-        timeReceivedNanos = nowNanos;
+    /** Records the node's time, if the response has it. */
+    synchronized void readClock(RawAnswer response, long nowNanos) {
+        String clock = response.header("gramme-clock");
+        String time = clock == null ? response.header("gramme-time") : clock;
+        try {
+            if (time != null) {
+                timeMillis = Long.parseLong(time);
+                timeReceivedNanos = nowNanos;
+            }
+            acceptsStartTimes = clock != null;
+        } catch (NumberFormatException e) {
+            acceptsStartTimes = false;
+        }
     }
 
-    /** Returns a time that the node's clock has certainly reached at a time of this client, or 0 if none is known. */
+    /** Whether any change may have a start time, and not only one that may be hedged. */
+    synchronized boolean acceptsStartTimes() {
+        return acceptsStartTimes;
+    }
+
+    /** Whether the reading of the clock is precise enough for a hedge. */
+    synchronized boolean hasRecentTime(long nanos) {
+        return timeMillis > 0 && nanos - timeReceivedNanos <= TIME_LIFETIME_NANOS;
+    }
+
+    /** Returns a time that the node's clock has certainly reached at a time of this client. */
     synchronized long timeMillisAt(long nanos) {
-        long ageNanos = nanos - timeReceivedNanos;
-        return timeMillis == 0 || ageNanos > TIME_LIFETIME_NANOS ? 0 : timeMillis + Math.floorDiv(ageNanos, 1_000_000);
+        return timeMillis + Math.floorDiv(nanos - timeReceivedNanos, 1_000_000);
     }
 
     /** Returns the time since the node last completed a request. */

@@ -10,6 +10,7 @@ final class Paths {
     static final String FIND = "/v1/find/";
     static final String BUCKETS = "/v1/buckets/";
     static final String INDEXES = "/v1/indexes/";
+    static final String BATCH = "/v1/batch";
     static final String CLEAR = "/v1/clear/";
     static final String COUNT = "/v1/count/";
     static final String CHANGES = "/v1/changes/";

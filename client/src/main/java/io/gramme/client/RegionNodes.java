@@ -350,6 +350,7 @@ final class RegionNodes {
             node.onUnavailable(startNanos, wire.nanos());
             someUnavailable = true;
         } else {
+            node.readClock(response, wire.nanos());
             node.onProbeResponse(startNanos, wire.nanos());
         }
     }

@@ -5,7 +5,6 @@ import io.gramme.ring.Key;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -18,14 +17,12 @@ import org.jspecify.annotations.Nullable;
  * Executes one logical request: its first attempt, hedges, backoff, and retries on other nodes.
  *
  * <p>An attempt that is rejected or gets no response is retried on another node, within the attempt limit, the retry
- * budget and the deadline. A slow attempt is not cancelled: it runs until the deadline, and a parallel attempt starts
- * if one is allowed. If all nodes were slow, cancelling nearly finished attempts would let no request complete. The
- * first non-retryable response wins. All attempts of a write share one idempotency key, so it remains one write however
- * many nodes execute it.
+ * budget and the deadline. One that exceeds the {@linkplain Hedging hedge delay} or the attempt timeout is not cancelled,
+ * but gets a parallel attempt if one is allowed. All attempts of a write share one idempotency key.
  *
- * <p>An attempt that exceeds the {@linkplain Hedging hedge delay} gets a parallel one. The hedge of a write replaces its
- * attempt, whose response is then ignored: a hedge that was still in flight could be applied after the caller's next
- * write. The replaced attempt cannot, because its {@code Gramme-Start-By} has passed (decision 77).
+ * <p>The first non-retryable response wins, but no attempt of a write may be applied after the caller's next write. An
+ * attempt whose {@linkplain StartTimes start time} has passed is therefore replaced by the next, and its response is
+ * ignored (decision 77). A response waits for the other attempts whose start time has yet to come.
  *
  * <p>A write is sent in its repeat form once an earlier attempt may have had an effect. For a strong key, {@link
  * StrongChange} decides what the response proves about the other attempts.
@@ -54,6 +51,7 @@ final class RequestExecution {
     private final ClientTracer.@Nullable RequestSpan span;
     private final long deadlineNanos;
     private final Hedging.@Nullable Kind kind;
+    private final StartTimes startTimes;
     private final CompletableFuture<FinalResponse> result = new CompletableFuture<>();
     private final Set<Node> triedNodes = new HashSet<>();
     private final List<Attempt> inFlight = new ArrayList<>();
@@ -66,6 +64,8 @@ final class RequestExecution {
 
     private int retries;
     private int hedges;
+    private int doublings;
+    private int maxAttempts;
     private boolean isPaused;
 
     /** An attempt whose connection failed, and which a node may still start until its due time. */
@@ -75,6 +75,7 @@ final class RequestExecution {
     private @Nullable Runnable cancelWait;
     private Outcome worstOutcome = Outcome.NONE;
     private @Nullable GrammeException lastFailure;
+    private @Nullable FinalResponse finalResponse;
 
     /** See {@link RequestDispatcher#run} for the parameters. */
     RequestExecution(
@@ -89,6 +90,8 @@ final class RequestExecution {
         this.repeatCall = repeatCall;
         this.deadlineNanos = deadlineNanos;
         this.kind = requests.hedging().kindOf(call);
+        this.startTimes = new StartTimes(call);
+        this.maxAttempts = requests.settings().maxAttempts();
     }
 
     CompletableFuture<FinalResponse> start() {
@@ -142,7 +145,7 @@ final class RequestExecution {
     }
 
     private synchronized void startNextAttempt() {
-        if (result.isDone()) {
+        if (result.isDone() || finalResponse != null) {
             return;
         }
         long remainingMillis = remainingMillis();
@@ -207,7 +210,14 @@ final class RequestExecution {
 
     /** Sends an attempt to a node on which a slot is already reserved. */
     private void send(RegionNodes nodes, Node node, long remainingMillis) {
-        Attempt attempt = new Attempt(this, nodes, node, requests.wire().nanos(), sentCount + 1);
+        for (Attempt earlier : inFlight) {
+            if (earlier.isReplaceable && !earlier.hasEnded) {
+                replace(earlier);
+                doublings++;
+            }
+        }
+        Duration timeout = requests.settings().attemptTimeout().multipliedBy(1L << doublings);
+        Attempt attempt = new Attempt(this, nodes, node, sentCount + 1, timeout);
         attempt.span = span == null ? null : span.onAttempt(node.address(), call.method(), sentCount);
         Key key = call.key();
         if (key != null && call.needsSequenceNumber()) {
@@ -226,14 +236,15 @@ final class RequestExecution {
         inFlight.add(attempt);
         Map<String, String> headers = attempt.span == null ? Map.of() : attempt.span.headers();
         long delayNanos = kind == null ? 0 : kind.delayNanos() << hedges;
-        long limitNanos = Math.min(attemptTimeout().toNanos(), remainingMillis * 1_000_000 / 2);
+        long limitNanos = Math.min(timeout.toNanos(), remainingMillis * 1_000_000 / 2);
         if (delayNanos > 0 && delayNanos < limitNanos) {
             attempt.dueNanos = attempt.startNanos + delayNanos;
-            headers = prepareHedge(attempt, headers);
+            attempt.mayHedge = mayHedge(attempt);
             attempt.cancelTimeout = requests.wire().after(Duration.ofNanos(delayNanos), attempt);
         } else {
-            startTimeout(attempt, attemptTimeout(), remainingMillis);
+            startTimeout(attempt, timeout, remainingMillis);
         }
+        headers = startTimes.add(attempt, headers, deadlineNanos, sentCount < maxAttempts);
         requests.wire()
                 .send(
                         node.address(),
@@ -242,8 +253,8 @@ final class RequestExecution {
                 .whenComplete(attempt);
     }
 
-    private Duration attemptTimeout() {
-        return requests.settings().attemptTimeout();
+    long nowNanos() {
+        return requests.wire().nanos();
     }
 
     private void startTimeout(Attempt attempt, Duration timeout, long remainingMillis) {
@@ -253,28 +264,19 @@ final class RequestExecution {
         }
     }
 
-    /** Decides whether the attempt may be hedged. Returns its headers, with the time by which a write must start. */
-    private Map<String, String> prepareHedge(Attempt attempt, Map<String, String> headers) {
-        attempt.mayHedge = kind != null
+    private boolean mayHedge(Attempt attempt) {
+        boolean mayHedgeWrite = retries == 0
+                && attempt.node.hasRecentTime(attempt.dueNanos)
+                && requests.hedging().budget().hasToken();
+        return kind != null
                 && kind.mayHedge()
                 && hedges < Hedging.MAX_HEDGES
-                && sentCount < Math.min(requests.settings().maxAttempts(), attempt.nodes.nodeCount());
-        if (!attempt.mayHedge || call.isRead()) {
-            return headers;
-        }
-        long startByMillis = attempt.node.timeMillisAt(attempt.dueNanos);
-        attempt.mayHedge =
-                retries == 0 && startByMillis > 0 && requests.hedging().budget().hasToken();
-        if (!attempt.mayHedge) {
-            return headers;
-        }
-        Map<String, String> withStart = new HashMap<>(headers);
-        withStart.put(Hedging.START_BY_HEADER, Long.toString(startByMillis));
-        return withStart;
+                && sentCount < Math.min(maxAttempts, attempt.nodes.nodeCount())
+                && (call.isRead() || mayHedgeWrite);
     }
 
     synchronized void onTimer(Attempt attempt) {
-        if (attempt.hasEnded || result.isDone()) {
+        if (attempt.hasEnded || result.isDone() || finalResponse != null) {
             return;
         }
         long nowNanos = requests.wire().nanos();
@@ -286,7 +288,7 @@ final class RequestExecution {
             attempt.cancelTimeout = requests.wire().after(MAX_TIMER_LAG, attempt);
         } else {
             attempt.nodes.onLateAttempt(attempt.node, attempt.startNanos, nowNanos);
-            long restNanos = attemptTimeout().toNanos() - (nowNanos - attempt.startNanos);
+            long restNanos = attempt.timeout.toNanos() - (nowNanos - attempt.startNanos);
             startTimeout(attempt, Duration.ofNanos(Math.max(0, restNanos)), remainingMillis());
             hedge(attempt);
         }
@@ -305,12 +307,16 @@ final class RequestExecution {
             return;
         }
         if (!call.isRead()) {
-            endAttempt(late);
-            worstOutcome = Outcome.UNKNOWN;
+            replace(late);
         }
         hedges++;
         requests.listener().onHedge();
         send(nodes, node, remainingMillis);
+    }
+
+    private void replace(Attempt attempt) {
+        endAttempt(attempt);
+        worstOutcome = Outcome.UNKNOWN;
     }
 
     private void onAttemptTimeout(Attempt attempt) {
@@ -320,7 +326,7 @@ final class RequestExecution {
         attempt.node.onSlowAttempt(attempt.startNanos, requests.wire().nanos());
         attempt.nodes.onUnavailable();
         if (onTimeCount == 0 && !isPaused && !isQueued) {
-            retry(ATTEMPT_TIMEOUT);
+            retry(ATTEMPT_TIMEOUT, false);
         }
     }
 
@@ -337,7 +343,10 @@ final class RequestExecution {
         }
         new AttemptFeedback(requests, call, kind, attempt.nodes, attempt.node, attempt.startNanos)
                 .apply(response, nowNanos);
-        handleResult(attempt, response, failure);
+        // If no time is left to repeat a batch, each operation keeps its own result.
+        boolean mayRepeatBatch = call.path().equals(Paths.BATCH) && remainingMillis() > elapsed.toMillis();
+        handleResult(
+                attempt, response != null && mayRepeatBatch ? BatchResults.asOneExpiry(response) : response, failure);
         requests.queue().onCapacity();
     }
 
@@ -359,16 +368,20 @@ final class RequestExecution {
         if (result.isDone()) {
             return;
         }
-        if (response != null && !ErrorMapper.isRetryable(response.status())) {
-            FinalResponse finalResponse = new FinalResponse(
+        if (finalResponse == null && response != null && !ErrorMapper.isRetryable(response.status())) {
+            finalResponse = new FinalResponse(
                     response, earlierOutcome(), attempt.node.address(), call.path(), attempt.isRepeat);
-            end();
-            if (sender != null) {
-                sender.release(finalResponse.unconfirmedOutcome());
-                sender = null;
+        }
+        if (finalResponse != null) {
+            if (inFlight.stream().noneMatch(other -> other.isFenced && !other.hasEnded)) {
+                end(sender == null ? Outcome.NONE : finalResponse.unconfirmedOutcome());
+                result.complete(finalResponse);
             }
-            result.complete(finalResponse);
             return;
+        }
+        boolean hasExpired = response != null && response.status() == ErrorMapper.ATTEMPT_EXPIRED;
+        if (hasExpired) {
+            startTimes.onExpired(attempt, nowNanos());
         }
         URI node = attempt.node.address();
         GrammeException exception = response == null
@@ -380,23 +393,24 @@ final class RequestExecution {
             abandoned = attempt.mayHedge && exception.outcome() != Outcome.NONE ? attempt : abandoned;
         }
         if (onTimeCount == 0 && !isPaused && !isQueued) {
-            retry(exception.failure());
+            retry(exception.failure(), hasExpired);
         }
     }
 
     /** Schedules a retry after backoff, or fails the request unless a slow attempt may still respond. */
-    private void retry(Failure cause) {
+    private void retry(Failure cause, boolean hasExpired) {
         boolean isRefused =
                 (cause.status() == 0 && cause.outcome() == Outcome.NONE) || ErrorMapper.isUnavailable(cause);
         boolean isRateLimited = cause.status() == ErrorMapper.RATE_LIMITED;
-        boolean hasExpired = cause.status() == ErrorMapper.ATTEMPT_EXPIRED;
+        boolean isExcused = startTimes.excuses(cause, nowNanos());
+        maxAttempts += isExcused ? 1 : 0;
         if (hasExpired) {
             // This retry stands for the hedge that was about to be sent.
             requests.hedging().budget().tryAcquire();
         }
-        boolean isBudgetExempt = isRefused || isRateLimited || hasExpired;
+        boolean isBudgetExempt = isRefused || isRateLimited || hasExpired || isExcused;
         if (!cause.retryable()
-                || sentCount >= requests.settings().maxAttempts()
+                || sentCount >= maxAttempts
                 || remainingMillis() <= 0
                 || !(isBudgetExempt || requests.retryBudget().tryAcquire())) {
             giveUp();
@@ -406,7 +420,7 @@ final class RequestExecution {
         // Strong keys depend on one node at a time, so a pause after its death would be a gap in their service.
         boolean failsOver = isRefused || (cause.status() == 0 && call.isStrong());
         boolean retriesImmediately = cause.equals(ATTEMPT_TIMEOUT)
-                || hasExpired
+                || (hasExpired && !isExcused)
                 || (failsOver && triedNodes.size() < requests.nodes().nodeCount());
         Duration pause = retriesImmediately
                 ? Duration.ZERO
@@ -456,22 +470,22 @@ final class RequestExecution {
     private void fail(@Nullable GrammeException exception) {
         GrammeException cause = exception == null ? timeoutException() : exception;
         Outcome outcome = earlierOutcome().leastCertain(worstOutcome);
-        end();
-        if (sender != null) {
-            sender.release(outcome);
-            sender = null;
-        }
+        end(outcome);
         result.completeExceptionally(
                 cause.outcome() == outcome ? cause : RequestDispatcher.withOutcome(cause, outcome));
     }
 
     /** Cancels the timers, which retain the value. Attempts in flight still update their node's statistics. */
-    private void end() {
+    private void end(Outcome unconfirmedOutcome) {
         for (Attempt attempt : inFlight) {
             cancelTimer(attempt.cancelTimeout);
         }
         inFlight.clear();
         cancelTimer(cancelWait);
         requests.onEnd(this);
+        if (sender != null) {
+            sender.release(unconfirmedOutcome);
+            sender = null;
+        }
     }
 }

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * with one version: the last acknowledged value, or that of a put that failed.
  *
  * <p>A plain key gets no more puts than its record remembers, so every copy of a put must be recognised. An LWW key gets
- * more, and only the start times of the hedged attempts protect it. There, a put is also excused if a retry has left an
- * attempt without such a time behind, as the guarantees for retries allow.
+ * more, and only the start times of the attempts protect it. There, a put is also excused if a retry has left an attempt
+ * behind that has no such time, or that failed before it, as the guarantees for retries allow.
  */
 final class OverwrittenValues implements Application {
     private static final int PUTS_PER_PLAIN_KEY = 8;

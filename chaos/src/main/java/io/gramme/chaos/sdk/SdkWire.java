@@ -71,7 +71,7 @@ final class SdkWire implements Wire {
     @Override
     public CompletableFuture<RawAnswer> send(URI address, RawRequest request, Duration timeout) {
         CompletableFuture<RawAnswer> response = new CompletableFuture<>();
-        attempts.onSent(request, response);
+        attempts.onSent(address, request, response, () -> loop.nowNanos() / 1_000_000);
         if (nodeAt(address) == null || loop.nowNanos() < disconnectedUntilNanos) {
             after(Duration.ZERO, () -> fail(response, "connection refused", false, false));
             return response;

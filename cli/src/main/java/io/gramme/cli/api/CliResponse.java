@@ -95,6 +95,12 @@ public record CliResponse(URI baseUri, int status, Map<String, String> headers, 
         return status == RATE_LIMITED;
     }
 
+    /** Whether the change missed its start time, and had no effect. */
+    boolean hasExpiredUnapplied() {
+        return problemType().equals("attempt-expired")
+                && json().path("outcome").asText().equals("none");
+    }
+
     /** Whether the node rejected a request that another node can serve. */
     boolean isNotServing() {
         return !isSuccess() && RetryRules.isNotServing(problemType());

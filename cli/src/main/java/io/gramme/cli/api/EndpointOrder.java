@@ -16,6 +16,12 @@ final class EndpointOrder {
 
     private final CommandRegion region = new CommandRegion();
 
+    private final StartTimes startTimes = new StartTimes(System::nanoTime);
+
+    StartTimes startTimes() {
+        return startTimes;
+    }
+
     CommandRegion region() {
         return region;
     }

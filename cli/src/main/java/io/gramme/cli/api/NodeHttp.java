@@ -7,7 +7,6 @@ import io.gramme.cli.command.ExitCodes;
 import io.gramme.client.GrammeClient;
 import io.gramme.client.GrammeException;
 import io.gramme.client.tls.TlsFault;
-import io.gramme.client.transport.RawAnswer;
 import io.gramme.client.transport.RawRequest;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -48,6 +48,9 @@ public final class NodeHttp {
 
     /** Extra time for creating the SDK client, which is slow on a busy machine. */
     private static final Duration CLIENT_STARTUP_MARGIN = Duration.ofSeconds(10);
+
+    /** A node that has resumed from a pause refuses changes for this long. */
+    private static final Duration RECOVERY = Duration.ofSeconds(1);
 
     private static final int CONNECT_TIMEOUT_MILLIS = 2000;
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
@@ -168,6 +171,23 @@ public final class NodeHttp {
      *     request and did not respond
      */
     public CliResponse send(List<URI> baseUris, CliRequest request) {
+        CliResponse response = sendToFirst(baseUris, request);
+        if (!response.hasExpiredUnapplied()) {
+            return response;
+        }
+        Await.pause(RECOVERY);
+        List<URI> othersFirst = baseUris.stream()
+                .sorted(Comparator.comparing(response.baseUri()::equals))
+                .toList();
+        return sendToFirst(othersFirst, request);
+    }
+
+    /** The start times of this command's changes, for requests that do not pass through this class. */
+    public StartTimes startTimes() {
+        return order.startTimes();
+    }
+
+    private CliResponse sendToFirst(List<URI> baseUris, CliRequest request) {
         if (!request.isSafe() && baseUris.size() > 1) {
             probe(baseUris);
         }
@@ -335,7 +355,10 @@ public final class NodeHttp {
         if (connection instanceof HttpsURLConnection https) {
             https.setSSLSocketFactory(socketFactory());
         }
-        request.headersToSend().forEach((name, value) -> connection.setRequestProperty(name, headerValue(name, value)));
+        startTimes()
+                .add(baseUri, request, readTimeout)
+                .headersToSend()
+                .forEach((name, value) -> connection.setRequestProperty(name, headerValue(name, value)));
         byte[] body = request.body();
         if (body != null || !request.isSafe()) {
             body = body == null ? EMPTY_BODY : body;
@@ -371,14 +394,16 @@ public final class NodeHttp {
         return factory;
     }
 
-    private static CliResponse readResponse(URI baseUri, HttpURLConnection connection) throws IOException {
+    private CliResponse readResponse(URI baseUri, HttpURLConnection connection) throws IOException {
         int status = connection.getResponseCode();
         if (status < 0) {
             throw new IOException("the response is not HTTP");
         }
         InputStream in = status >= 400 ? connection.getErrorStream() : connection.getInputStream();
         byte[] body = in == null ? EMPTY_BODY : in.readAllBytes();
-        return new CliResponse(baseUri, status, headers(connection), body);
+        CliResponse response = new CliResponse(baseUri, status, headers(connection), body);
+        startTimes().onResponse(response);
+        return response;
     }
 
     private static Map<String, String> headers(HttpURLConnection connection) {
@@ -395,7 +420,11 @@ public final class NodeHttp {
     private CliResponse sendPatch(URI baseUri, CliRequest patch) throws IOException {
         byte[] body = patch.body();
         Map<String, String> headers = new TreeMap<>();
-        patch.headersToSend().forEach((name, value) -> headers.put(name, headerValue(name, value)));
+        Duration limit = timeout.plus(TIMEOUT_MARGIN).plus(CLIENT_STARTUP_MARGIN);
+        startTimes()
+                .add(baseUri, patch, limit)
+                .headersToSend()
+                .forEach((name, value) -> headers.put(name, headerValue(name, value)));
         if (credentials.token() != null) {
             headers.put("Authorization", "Bearer " + credentials.token());
         }
@@ -404,12 +433,11 @@ public final class NodeHttp {
         Sdk.disableLogging();
         try (GrammeClient client = Sdk.applyCredentials(GrammeClient.builder().endpoint(origin(baseUri)), credentials)
                 .build()) {
-            RawAnswer response = client.exchange(
-                            URI.create(origin(baseUri)),
-                            request,
-                            timeout.plus(TIMEOUT_MARGIN).plus(CLIENT_STARTUP_MARGIN))
-                    .join();
-            return CliResponse.of(baseUri, response);
+            CliResponse response = CliResponse.of(
+                    baseUri,
+                    client.exchange(URI.create(origin(baseUri)), request, limit).join());
+            startTimes().onResponse(response);
+            return response;
         } catch (CompletionException e) {
             if (e.getCause() instanceof GrammeException cause) {
                 TlsFault fault = TlsFault.of(cause).orElse(TlsFault.OTHER);

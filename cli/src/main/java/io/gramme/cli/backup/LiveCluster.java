@@ -100,11 +100,18 @@ final class LiveCluster {
         List<URI> members =
                 new ArrayList<>(TargetCluster.liveEndpoints(ring, cli.baseUris().get(0)));
         Collections.rotate(members, -turn);
-        return http.send(
+        CliResponse response = http.send(
                 Stream.concat(members.stream(), cli.baseUris().stream())
                         .distinct()
                         .toList(),
                 CliRequest.json("POST", "/v1/batch?timeout=" + requestTimeout(), operations));
+        if (response.isSuccess()) {
+            response.storedJson()
+                    .path("results")
+                    .forEach(result ->
+                            http.startTimes().onStatus(result.path("status").asInt()));
+        }
+        return response;
     }
 
     private String requestTimeout() {

@@ -43,7 +43,7 @@ public final class ExitCodes {
             case 404 -> NOT_FOUND;
             case 409, 412, 428, 300 -> CONFLICT;
             case 503, 507 -> UNAVAILABLE;
-            case 504 -> TIMEOUT;
+            case 408, 504 -> TIMEOUT;
             default -> status < 400 ? OK : ERROR;
         };
     }

@@ -8,6 +8,7 @@ import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.RetryPolicy;
 import io.gramme.cli.api.RetryPolicy.Wording;
+import io.gramme.cli.api.StartTimes;
 import io.gramme.cli.api.TargetCluster;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
@@ -49,6 +50,8 @@ final class ImportRequests {
 
     private final GrammeClient client;
     private final Duration timeout;
+    private final @Nullable String timeoutParameter;
+    private final StartTimes startTimes;
     private final List<URI> nodes;
     private final @Nullable String token;
     private final AtomicInteger nextNode = new AtomicInteger();
@@ -57,6 +60,9 @@ final class ImportRequests {
     ImportRequests(GrammeClient client, CliContext cli, JsonNode ring) {
         this.client = client;
         this.timeout = cli.timeoutOr(DEFAULT_TIMEOUT);
+        // A node accepts at most a minute.
+        this.timeoutParameter = cli.timeout == null ? null : Math.min(timeout.toMillis(), 60_000) + "ms";
+        this.startTimes = cli.http().startTimes();
         List<URI> liveMembers = TargetCluster.liveEndpoints(ring, cli.baseUris().get(0));
         this.nodes = liveMembers.isEmpty() ? cli.baseUris() : liveMembers;
         this.token = cli.target().token();
@@ -71,6 +77,12 @@ final class ImportRequests {
             siblingsSettings.clear();
         }
         return siblingsSettings.computeIfAbsent(bucket, this::readSiblingsSetting);
+    }
+
+    /** The parameter {@code timeout} of a write, or {@code null} for the node's default. */
+    @Nullable
+    String timeoutParameter() {
+        return timeoutParameter;
     }
 
     private Optional<String> readSiblingsSetting(String bucket) {
@@ -171,9 +183,14 @@ final class ImportRequests {
 
         private CompletableFuture<RawAnswer> exchange(int number, Map<String, String> headers) {
             byte[] body = Objects.requireNonNullElse(request.body(), new byte[0]);
-            Map<String, String> allHeaders = request.withHeaders(headers).headers();
-            return client.exchange(
-                    node(number), new RawRequest(request.method(), request.path(), allHeaders, body), timeout);
+            URI node = node(number);
+            Map<String, String> allHeaders =
+                    startTimes.add(node, request.withHeaders(headers), timeout).headers();
+            return client.exchange(node, new RawRequest(request.method(), request.path(), allHeaders, body), timeout)
+                    .thenApply(response -> {
+                        startTimes.onResponse(CliResponse.of(node, response));
+                        return response;
+                    });
         }
 
         @Override

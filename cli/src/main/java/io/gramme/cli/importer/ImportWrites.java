@@ -322,7 +322,8 @@ final class ImportWrites {
         QueryStringBuilder query = new QueryStringBuilder()
                 .add("w", name.strong() ? null : settings.w())
                 .add("ttl", ttl)
-                .add("oversize", oversize ? "true" : null);
+                .add("oversize", oversize ? "true" : null)
+                .add("timeout", requests.timeoutParameter());
         return requests.write(
                 name, valueWithId.id(), new CliRequest("PUT", name.valuePath() + query, headers, value.bytes()));
     }
