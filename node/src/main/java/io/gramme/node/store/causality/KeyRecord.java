@@ -50,8 +50,10 @@ public record KeyRecord(
     }
 
     /**
-     * Joins two replicas' records. The merge is commutative, associative and idempotent, and depends on neither clocks
-     * nor settings. It returns one of its arguments if that already equals the result.
+     * Joins two replicas' records. The merge is commutative and idempotent, and depends on neither clocks nor settings.
+     * It is associative until a record forgets a request ({@link #MAX_RETIRED}). The order of merges can then decide
+     * which requests are remembered, and whether a retry of a forgotten one stays as an extra sibling; replicas still
+     * converge. It returns one of its arguments if that already equals the result.
      */
     public static KeyRecord merge(KeyRecord first, KeyRecord second) {
         return RecordMerge.merge(first, second).record();

@@ -3,7 +3,7 @@
  * vectors (Preguiça et al. 2010, Gonçalves' dvvset) with explicit dots.
  *
  * <p>Invariants: a dot always identifies the same write; a record's context covers exactly the writes that the record
- * reflects; the merge is commutative, associative and idempotent and depends on neither clocks nor settings.
+ * reflects; the merge is commutative, idempotent and, but for forgotten retries, associative.
  *
  * <p>Thread rule: the package has no I/O, clocks or threads. Values are immutable. {@link CounterRangeAllocator},
  * {@link ShardActorNumbers}, {@link HybridClock} and {@link EncodedContexts} are each confined to one event loop.

@@ -111,19 +111,36 @@ final class CausalHistories {
 
     /** Compares a record with its replica's expected state: no lost write, no phantom write, exact coverage. */
     void check(KeyRecord record, ExpectedState state, SiblingsMode mode, String description) {
+        TreeMap<Dot, List<Dot>> expected = live(state, mode);
         TreeMap<Dot, List<Dot>> found = new TreeMap<>();
         for (Sibling sibling : record.siblings()) {
             Event event = eventOf(sibling.dot());
             if (!sibling.content().value().toString().equals(value(event)) || sibling.hlc() != event.hlc) {
                 throw new AssertionError(description + ": " + sibling + " is not write " + event);
             }
-            found.put(sibling.dot(), sibling.aliases());
+            if (expected.containsKey(sibling.dot()) || !isForgottenRetry(event, record, state, mode)) {
+                found.put(sibling.dot(), sibling.aliases());
+            }
         }
-        TreeMap<Dot, List<Dot>> expected = live(state, mode);
         if (!found.equals(expected)) {
             throw new AssertionError(description + ": siblings " + found + ", expected " + expected + " in " + record);
         }
         checkCoverage(record.context(), state.covered(), description);
+    }
+
+    /** Whether only another attempt of this write was overwritten, and the record cannot know that any more. */
+    private boolean isForgottenRetry(Event event, KeyRecord record, ExpectedState state, SiblingsMode mode) {
+        return mode == SiblingsMode.KEEP
+                && mayHaveForgotten(record, event.request)
+                && !state.overwritten.get(event.number)
+                && state.overwritten.stream().anyMatch(e -> Objects.equals(events.get(e).request, event.request));
+    }
+
+    /** Whether a record's list of replaced requests is full, and lacks this one. */
+    static boolean mayHaveForgotten(KeyRecord record, @Nullable RequestTag request) {
+        return request != null
+                && record.retiredRequests().size() == KeyRecord.MAX_RETIRED
+                && record.retiredRequests().stream().noneMatch(retired -> retired.isFor(request));
     }
 
     void checkCoverage(CausalContext context, BitSet covered, String description) {

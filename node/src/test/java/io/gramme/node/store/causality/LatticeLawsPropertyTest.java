@@ -3,23 +3,28 @@ package io.gramme.node.store.causality;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Merge is a join: 12 000 triples of reachable records of one key, tags and aliases among them (a retry repeats its
- * context).
+ * Checks the laws of the merge on triples of reachable records of one key, with tags and aliases. It is a join while
+ * no record has forgotten a request id. Beyond that, the order of merges decides only whether a retry of a replaced
+ * write survives.
  */
 @Tag("full")
 class LatticeLawsPropertyTest {
+    private static final int LONG_HISTORIES = 3_000;
+
     @ParameterizedTest
     @EnumSource(SiblingsMode.class)
-    void mergeIsCommutativeAssociativeAndIdempotent(SiblingsMode mode) {
+    void mergeIsAJoinWithinTheRememberedIds(SiblingsMode mode) {
         for (int seed = 0; seed < 6_000; seed++) {
             List<KeyRecord> records = randomRecords(new Random(seed), mode);
             KeyRecord x = records.get(0);
@@ -31,6 +36,75 @@ class LatticeLawsPropertyTest {
             assertThat(left).as("seed %d", seed).isEqualTo(KeyRecord.merge(x, KeyRecord.merge(y, z)));
             assertThat(KeyRecord.merge(left, y)).as("seed %d", seed).isEqualTo(left);
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(SiblingsMode.class)
+    void mergeIsCommutativeAndIdempotentBeyondTheRememberedIds(SiblingsMode mode) throws MalformedRecordException {
+        for (int seed = 0; seed < LONG_HISTORIES; seed++) {
+            List<KeyRecord> records = new LongHistory(seed, mode, false).records();
+            KeyRecord merged = KeyRecord.merge(records.get(0), records.get(1));
+            assertThat(merged).as("seed %d", seed).isEqualTo(KeyRecord.merge(records.get(1), records.get(0)));
+            KeyRecord copy = RecordCodec.decode(RecordCodec.encode(merged));
+            assertThat(KeyRecord.merge(merged, copy)).as("seed %d", seed).isEqualTo(merged);
+        }
+    }
+
+    @Test
+    void theOrderOfMergesDecidesOnlyWhetherAForgottenRetrySurvives() {
+        int orderMattered = 0;
+        for (int seed = 0; seed < LONG_HISTORIES; seed++) {
+            LongHistory history = new LongHistory(seed, SiblingsMode.KEEP, false);
+            List<KeyRecord> results = mergeInEveryOrder(history.records());
+            for (KeyRecord result : results) {
+                assertThat(result.context())
+                        .as("seed %d", seed)
+                        .isEqualTo(results.get(0).context());
+                assertThat(ScenarioNode.values(result)).as("seed %d", seed).containsAll(history.unreplacedValues());
+                assertThat(result.siblings())
+                        .as("seed %d", seed)
+                        .noneMatch(sibling -> history.isReplaced(sibling.dot()));
+            }
+            orderMattered += results.stream().allMatch(results.get(0)::hasSameVersions) ? 0 : 1;
+        }
+        assertThat(orderMattered).as("histories that pass the bound").isGreaterThan(20);
+    }
+
+    @Test
+    void theLastWriterWinsInEveryOrderBeyondTheRememberedIds() {
+        for (int seed = 0; seed < LONG_HISTORIES; seed++) {
+            List<KeyRecord> results = mergeInEveryOrder(new LongHistory(seed, SiblingsMode.LWW, false).records());
+            assertThat(results).as("seed %d", seed).allMatch(results.get(0)::hasSameVersions);
+        }
+    }
+
+    /** Like the store, a replica keeps its own record, with its remembered ids, unless a merge changes the versions. */
+    @ParameterizedTest
+    @CsvSource({"KEEP, false", "KEEP, true", "LWW, false", "LWW, true"})
+    void replicasConvergeBeyondTheRememberedIds(SiblingsMode mode, boolean retriesReadAgain) {
+        for (int seed = 0; seed < LONG_HISTORIES; seed++) {
+            List<KeyRecord> replicas = new ArrayList<>(new LongHistory(seed, mode, retriesReadAgain).records());
+            Random random = new Random(seed);
+            List<Integer> pairs = new ArrayList<>(IntStream.range(0, 9).boxed().toList());
+            for (int round = 0; round < 4; round++) {
+                Collections.shuffle(pairs, random);
+                for (int pair : pairs) {
+                    KeyRecord local = replicas.get(pair / 3);
+                    KeyRecord merged = KeyRecord.merge(local, replicas.get(pair % 3));
+                    replicas.set(pair / 3, merged.hasSameVersions(local) ? local : merged);
+                }
+            }
+            assertThat(replicas).as("seed %d", seed).allMatch(replicas.get(0)::hasSameVersions);
+            assertThat(replicas.get(0).siblings()).as("seed %d", seed).isNotEmpty();
+        }
+    }
+
+    /** Given commutativity, three records can be merged in three ways. */
+    private static List<KeyRecord> mergeInEveryOrder(List<KeyRecord> records) {
+        return IntStream.range(0, 3)
+                .mapToObj(last -> KeyRecord.merge(
+                        KeyRecord.merge(records.get((last + 1) % 3), records.get((last + 2) % 3)), records.get(last)))
+                .toList();
     }
 
     @ParameterizedTest

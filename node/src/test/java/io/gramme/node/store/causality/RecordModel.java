@@ -34,11 +34,15 @@ final class RecordModel {
     private final List<ClientState> observations = new ArrayList<>();
     private final List<Message> messages = new ArrayList<>();
     private final List<Attempt> attempts = new ArrayList<>();
+    /** One put in this many has a request id. One run in four goes far beyond the remembered ids. */
+    private final int putsPerId;
+
     private long nowMillis = 1_700_000_000_000L;
 
     RecordModel(long seed, Kind kind) {
         this.random = new Random(seed);
         this.kind = kind;
+        this.putsPerId = seed % 4 == 1 ? 1 : 6;
         int count = 3 + random.nextInt(3);
         for (int i = 0; i < count; i++) {
             replicas.add(new ModelReplica(i + 1, mode()));
@@ -128,7 +132,7 @@ final class RecordModel {
     }
 
     private void put(ModelReplica replica, ClientState observed) {
-        boolean tagged = attempts.size() < KeyRecord.MAX_RETIRED && random.nextInt(6) == 0;
+        boolean tagged = random.nextInt(putsPerId) == 0;
         RequestTag request = null;
         String text = "w" + histories.size();
         Content content = Content.value(ValueBytes.of(text), "text/plain", Math.max(0, nowMillis));
@@ -166,7 +170,7 @@ final class RecordModel {
             events.set(histories.eventOf(retry.dot()).number());
             checkPutContext(new ClientState(retry.context(), events));
         } else if (outcome instanceof LocalWriteResult.Accepted accepted) {
-            if (alreadyReceived) {
+            if (alreadyReceived && !CausalHistories.mayHaveForgotten(before, write.request())) {
                 throw new AssertionError("a retry made a new dot: " + write);
             }
             accept(replica, write, observed, accepted);
