@@ -27,6 +27,7 @@ import io.gramme.ring.NodeId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -206,6 +207,40 @@ final class DiskFaultInjector {
         } catch (IOException e) {
             throw new IllegalStateException("cannot inspect a simulated disk", e);
         }
+    }
+
+    /** Restarts a machine, so that its later writes go to new segments, and returns the number of the first. */
+    int startSegment(int machine) {
+        cluster.machine(machine).kill(Crash.everything());
+        int next = LogFiles.all(cluster.machine(machine).disk()).stream().reduce(0, Math::max) + 1;
+        faults.start(machine);
+        return next;
+    }
+
+    /** Empties the segments from {@code first} on, deletes the index, and restarts the machine. */
+    void truncateSegmentsAndRebuild(int machine, int first) {
+        // The loss of the last segment would look like a torn tail.
+        int last = startSegment(machine);
+        cluster.run(Duration.ofSeconds(1));
+        cluster.machine(machine).kill(Crash.everything());
+        SimFiles disk = cluster.machine(machine).disk().crashImage(Crash.everything());
+        try {
+            for (int segment : LogFiles.all(disk)) {
+                if (segment >= first && segment < last) {
+                    disk.truncate(SegmentFile.path(segment), 0);
+                }
+            }
+            for (String path : corruptibleFiles(disk)) {
+                if (path.startsWith("index/")) {
+                    disk.delete(path);
+                }
+            }
+        } catch (IOException e) {
+            throw new IllegalStateException("cannot write to a simulated disk", e);
+        }
+        cluster.machine(machine).insertDisk(disk.crashImage(Crash.everything()));
+        damaged.set(machine);
+        faults.start(machine);
     }
 
     /** Flips one bit in a live value of a running node. Returns {@code false} if none was found. */

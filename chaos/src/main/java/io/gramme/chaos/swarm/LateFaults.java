@@ -15,6 +15,7 @@ import java.util.List;
 final class LateFaults {
     private static final Duration CLOCK_JUMP = Duration.ofHours(1);
     private static final Duration EXPIRY_WAIT = Duration.ofSeconds(30);
+    private static final Duration RESTART_WAIT = Duration.ofSeconds(5);
     private static final int VALUES_TO_CORRUPT = 3;
 
     private final RunContext run;
@@ -52,6 +53,18 @@ final class LateFaults {
         cluster.run(ConvergencePhase.PURGE_DURATION.plus(SwarmPlan.SHORT_LEDGER_RETENTION));
         if (run.coverage.countOf(CoverageEvent.PURGE_COMPLETED) > purgesBefore) {
             run.coverage.count(CoverageEvent.PURGED_WITHOUT_A_MEMBER);
+        }
+    }
+
+    /** Deletes and purges all keys, and lets one node rebuild its index from a log that has lost the removals. */
+    void loseRemovals() {
+        if (cluster.machine(plan.diskFaultMachine()).isRunning()) {
+            run.enterPhase("losing the removals of purged keys");
+            int firstSegment = run.faults.disks().startSegment(plan.diskFaultMachine());
+            cluster.run(RESTART_WAIT);
+            replaceAll(Action.DELETE, run.simulation.fork("removals"));
+            cluster.run(ConvergencePhase.PURGE_DURATION.plus(SwarmPlan.SHORT_LEDGER_RETENTION.multipliedBy(2)));
+            run.faults.disks().truncateSegmentsAndRebuild(plan.diskFaultMachine(), firstSegment);
         }
     }
 

@@ -188,7 +188,14 @@ public record SwarmPlan(
 
     /** Whether the plan includes bit rot. */
     boolean hasBitRot() {
-        return has(Action.BIT_FLIP);
+        return has(Action.BIT_FLIP) || losesRemovals();
+    }
+
+    /** Whether a log loses the removals of purged keys. Only a short ledger leaves no other trace of a purge. */
+    boolean losesRemovals() {
+        RetentionPeriods retention = shape.retention();
+        boolean forgetsPurges = retention != null && retention.ledgerKeep().equals(SHORT_LEDGER_RETENTION);
+        return diskFaultMachine >= 0 && deadMachine < 0 && purges() && (forgetsPurges || seed % 3 == 0);
     }
 
     /** Whether an operator changes the replica sets. */

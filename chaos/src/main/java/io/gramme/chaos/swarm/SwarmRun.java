@@ -56,6 +56,7 @@ final class SwarmRun {
         runIf(hasDeadMachine && plan.purges(), lateFaults::leaveHints);
         runStage(healing::heal);
         runIf(hasDeadMachine && plan.purges(), lateFaults::deleteAndPurge);
+        runIf(plan.losesRemovals(), lateFaults::loseRemovals);
         runIf(plan.hasBitRot(), lateFaults::corruptAtRest);
         runIf(plan.has(Action.COMPACT), packedLogs::compactAll);
         runStage(convergence::converge);

@@ -114,6 +114,23 @@ class AbsentMemberPurgeSimTest {
     }
 
     @Test
+    void keepsAWriteThatOnlyTheMemberHadIfItsLogIsDamagedElsewhere() throws Exception {
+        start(FeatureLevel.SUPPORTED);
+        fixture.put(ABSENT, findKey(true), "to be damaged");
+        killWithHintForNodeTwo(concurrentWith(put()));
+        fixture.nodes.get(ABSENT).spec.files.flipBitsInLog("to be damaged");
+        fixture.delete(0, key);
+        fixture.run(PURGE_AND_EXPIRY_WAIT);
+        assertThat(fixture.isPurged(key)).isTrue();
+
+        fixture.restart(ABSENT);
+        fixture.run(Duration.ofSeconds(30));
+
+        assertThat(fixture.nodes.get(ABSENT).alarms()).anyMatch(text -> text.contains("log is damaged"));
+        assertThat(fixture.get(2, key)).containsExactly("concurrent");
+    }
+
+    @Test
     void keepsALastWriterWinsTombstoneForTheMembersEarlierWrites() throws Exception {
         start(FeatureLevel.SUPPORTED);
         Node first = fixture.nodes.get(0).node;

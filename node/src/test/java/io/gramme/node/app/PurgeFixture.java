@@ -11,6 +11,7 @@ import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
 import io.gramme.node.cluster.transport.ReplicaSetVersion;
 import io.gramme.node.cluster.transport.Request;
 import io.gramme.node.replication.coordinator.Mutation;
+import io.gramme.node.replication.coordinator.Preconditions;
 import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.replication.coordinator.WriteRequest;
@@ -98,6 +99,13 @@ public final class PurgeFixture {
                 context);
     }
 
+    /** Puts with W=1. */
+    void putAlone(int nodeIndex, Key key, String value) {
+        Mutation put = new Mutation.Put(Content.value(bytes(value), "text/plain", wallMillis(nodeIndex)));
+        WriteRequest.Options options = new WriteRequest.Options(1, null, Preconditions.NONE, false);
+        write(nodeIndex, new WriteRequest(key, put, null, null, options, 2_000, "write", Deadline.NONE));
+    }
+
     public void putExpiring(int nodeIndex, Key key, String value, Duration ttl) {
         Content content = Content.value(bytes(value), "text/plain", wallMillis(nodeIndex))
                 .expiringAt(wallMillis(nodeIndex) + ttl.toMillis());
@@ -112,6 +120,10 @@ public final class PurgeFixture {
     void write(int nodeIndex, Key key, Mutation mutation, @Nullable CausalContext context) {
         WriteRequest request = new WriteRequest(
                 key, mutation, context, null, WriteRequest.Options.DEFAULT, 2_000, "write", Deadline.NONE);
+        write(nodeIndex, request);
+    }
+
+    private void write(int nodeIndex, WriteRequest request) {
         List<WriteResult> results = new ArrayList<>();
         Node node = nodes.get(nodeIndex).node;
         node.control().execute(() -> node.coordinator(0).execute(request, results::add));

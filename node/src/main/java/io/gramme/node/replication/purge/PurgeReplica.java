@@ -313,13 +313,25 @@ final class PurgeReplica {
         }
         if (ledgerHeader instanceof HeaderFound found
                 && item.hlc() <= found.header().hlc()) {
-            return PurgeCheckResult.PURGED;
+            if (item.key().isStrong() || item.hlc() <= horizons.newest(partition)) {
+                return PurgeCheckResult.PURGED;
+            } else if (item.dots().length == 0) {
+                return PurgeCheckResult.OTHER;
+            } else if (!isConcurrentWithPurge(item)) {
+                return PurgeCheckResult.PURGED;
+            }
         }
         // A strong key's record that was never chosen can have a later timestamp than the tombstone that outranked it.
         long horizon = horizons.newest(partition);
         boolean mayBePurged = records.allows(item.key(), ReplicaUse.REPORT_ABSENCE)
                 && (item.key().isStrong() ? horizon > 0 : item.hlc() <= horizon);
         return mayBePurged ? PurgeCheckResult.BEHIND_HORIZON : PurgeCheckResult.NEW;
+    }
+
+    /** A purge skips members that are down, whose hints may be the only copies of concurrent writes. */
+    private boolean isConcurrentWithPurge(PurgeCheckItem item) {
+        LedgerEntry entry = ledger.read(item.key()).entry();
+        return entry != null && entry.kind() == Kind.PURGED && !covers(entry.asRecord(), item);
     }
 
     private static boolean covers(KeyRecord record, PurgeCheckItem item) {

@@ -107,7 +107,7 @@ public final class NodeTrust {
         membership.onDamage();
     }
 
-    /** Called when the store is open. Reports it to membership if it was restored from a snapshot. */
+    /** Called when the store is open. Marks it as unchecked if it may hold records that were purged. */
     public void onStoreOpened(Engine engine) {
         if (engine.wasRestored()) {
             fromSnapshot = true;
@@ -115,22 +115,27 @@ public final class NodeTrust {
             // The shards serve as replicas before the new generation is durable.
             forEachShard(trust -> trust.markUntrusted(Level.NOTHING));
             membership.onSnapshotRestored();
+        } else if (engine.hasSkippedDamage()) {
+            // A lost removal revives a record. The node's votes on rings are not in the log, and remain valid.
+            forEachShard(trust -> trust.markUntrusted(Level.NOTHING));
+            onLogDamage();
         }
     }
 
     /**
      * Called when the data directory counts as restored and the new generation is durable. Its data may be outdated, so
-     * it serves no reads until an exchange with each other owner has completed. This does not apply if only damage
-     * raised the generation, because the remaining data is then known to be current.
+     * it serves no reads until an exchange with each other owner has completed. Damage alone does not make the
+     * data outdated, unless a replay skipped it, which {@link #onStoreOpened} has handled.
      *
      * @param engine {@code null} before the store is open
      */
     public void onNewGeneration(@Nullable Engine engine) {
-        if (engine != null && engine.wasRestored()) {
+        boolean restored = engine != null && engine.wasRestored();
+        if (restored || !damaged) {
             forEachShard(trust -> trust.markUntrusted(Level.NOTHING));
-            whenPersisted(() -> clearRestored(engine));
-        } else if (!damaged) {
-            forEachShard(trust -> trust.markUntrusted(Level.NOTHING));
+        }
+        if (engine != null && (restored || engine.hasSkippedDamage())) {
+            whenPersisted(() -> clearMarkers(engine));
         }
         damaged = false;
     }
@@ -144,11 +149,11 @@ public final class NodeTrust {
                 results -> ports.cell().afterWrites(() -> ports.disk().execute(task)));
     }
 
-    private void clearRestored(Engine engine) {
+    private void clearMarkers(Engine engine) {
         try {
-            engine.clearRestored();
+            engine.clearMarkers();
         } catch (IOException e) {
-            ports.fatal().onFatal("cannot remove the restore marker from the data directory", e);
+            ports.fatal().onFatal("cannot remove the marker of a restore or of damage from the data directory", e);
         }
     }
 

@@ -19,7 +19,8 @@
  * <p>With several regions, the check needs a trusted owner ({@code Witnesses}). If the local region has none, it
  * queries the other regions, and the last step waits until they have pushed the partition here ({@code RegionRestore}).
  *
- * <p>After damage, only the last step applies: readable records are served, but a not-found does not count until the
+ * <p>A replay that skips damage may lose removals, so all steps follow it. After damage that leaves the index intact,
+ * only the last step applies: readable records are served, but a not-found does not count until the
  * exchanges are complete. The retired records of a former owner that becomes an owner again go through the same check
  * ({@code ShardTrust.checkRetired}).
  *

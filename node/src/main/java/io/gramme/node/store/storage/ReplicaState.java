@@ -21,11 +21,11 @@ public enum ReplicaState {
     UNCONFIRMED(SERVE_RECORD, BASE_WRITE),
     /** Records from an earlier ownership have not been handed off or reinstated yet. */
     UNSETTLED(SERVE_RECORD, BASE_WRITE, SEND_RECORDS, CONFIRM_PURGE, WITNESS),
-    /** Part of the log was lost. The remaining records are valid, but keys may be missing. */
+    /** Part of the log was lost, but not replayed. The remaining records are valid, but keys may be missing. */
     DAMAGED(SERVE_RECORD, BASE_WRITE, SEND_RECORDS, CONFIRM_PURGE, WITNESS),
-    /** The copy is from a backup, and may hold records that were purged since. */
+    /** The copy is from a backup or a damaged replay, and may hold records that were purged since. */
     UNCHECKED(),
-    /** The copy is from a backup. Its purged records are quarantined, but it still lacks newer writes. */
+    /** The copy's purged records are quarantined, but it still lacks newer writes. */
     CHECKED(BASE_WRITE, SEND_RECORDS, CONFIRM_PURGE, WITNESS);
 
     private final int allowedUseMask;

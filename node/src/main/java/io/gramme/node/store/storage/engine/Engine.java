@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * event loop; the other methods document their threads. The data directory contains:
  *
  * <pre>
- * LOCK, MANIFEST, CLEAN (only between a clean stop and the next start), RESTORED (only until clearRestored)
+ * LOCK, MANIFEST, CLEAN (only between a clean stop and the next start), RESTORED and DAMAGED (until cleared)
  * log/NNNNNNNNNN.seg    index/GG/NNNNNNNN and its side file, index/GG/trees    snapshots/NAME
  * </pre>
  */
@@ -40,6 +40,7 @@ public final class Engine {
     private final Recovery.Recovered recovered;
     private final EngineContext context;
     private boolean restored;
+    private boolean skippedDamage;
     private long forcedEnd;
     private final Compactor compactor;
     private final List<ShardStorage> shards = new ArrayList<>();
@@ -88,6 +89,7 @@ public final class Engine {
             Recovery recovery = new Recovery(settings, ports, cell(files, Manifest.NAME));
             Engine engine = new Engine(settings, ports, lock, recovery.recover(clean));
             engine.restored = restored;
+            engine.skippedDamage = DamageMarker.exists(files);
             engine.context.writer().start();
             engine.compactor.packer().startTicks();
             return engine;
@@ -191,7 +193,7 @@ public final class Engine {
     }
 
     /**
-     * Whether this directory was restored from a snapshot and {@link #clearRestored} has not been called. The node must
+     * Whether this directory was restored from a snapshot and {@link #clearMarkers} has not been called. The node must
      * then ignore actor markers, raise its generation, and treat each partition as untrusted until it has been checked
      * against its other owners.
      */
@@ -199,8 +201,18 @@ public final class Engine {
         return restored;
     }
 
-    /** Clears the restore marker once the generation is durably raised, which a peer can make happen twice. Blocks. */
-    public void clearRestored() throws IOException {
+    /**
+     * Whether a replay has skipped damage since {@link #clearMarkers}. It may have lost removals, so like a restored
+     * store, this one may hold records that were purged.
+     */
+    public boolean hasSkippedDamage() {
+        return skippedDamage;
+    }
+
+    /** Clears both markers once the generation is durably raised, which a peer can make happen twice. Blocks. */
+    public void clearMarkers() throws IOException {
+        DamageMarker.delete(ports.files());
+        skippedDamage = false;
         if (restored) {
             ports.files().delete(Restore.MARKER_FILE);
             ports.files().forceDirectory("");

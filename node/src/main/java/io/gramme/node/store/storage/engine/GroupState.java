@@ -16,6 +16,16 @@ record GroupState(int group, List<String> runs, long position, long sequence, Li
         return new GroupState(group, List.of(), 0, 0, new LiveBytes());
     }
 
+    /** The entry of a group that is rebuilt from a log with gaps, until its first flush. */
+    static GroupState rebuilding(int group) {
+        return new GroupState(group, List.of(), 0, 1, new LiveBytes());
+    }
+
+    /** Whether the group has needed every segment since the first, so that compaction has deleted none. */
+    boolean needsWholeLog() {
+        return position == 0 && sequence == 0;
+    }
+
     GroupState withRuns(List<String> names) {
         return new GroupState(group, List.copyOf(names), position, sequence, liveBytes);
     }

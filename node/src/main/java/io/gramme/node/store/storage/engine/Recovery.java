@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
  * Recovers a data directory by opening the manifest's sorted runs and replaying the log after them. Blocks the opening
@@ -24,7 +25,7 @@ import java.util.TreeSet;
  *
  * <p>A group whose runs are missing or damaged is rebuilt from all segments. For each key the frame with the highest
  * sequence number wins, regardless of where compaction has moved it. Removal frames outlive their key's older frames,
- * so no removed key reappears.
+ * so no removed key reappears, unless the replay skips damage. It then leaves a {@link DamageMarker}.
  */
 final class Recovery {
     /** The recovered state. */
@@ -56,11 +57,14 @@ final class Recovery {
         }
         readManifest(!segments.isEmpty());
         // Segments are numbered from 1, and compaction deletes them in any order.
-        openGroups(segments.isEmpty() || segments.get(segments.size() - 1) == segments.size());
+        boolean isLogComplete = segments.isEmpty() || segments.get(segments.size() - 1) == segments.size();
+        openGroups(isLogComplete);
         long end = replay(segments, clean);
         List<GroupState> states = new ArrayList<>();
         for (GroupState state : manifest.groups()) {
-            states.add(rebuiltGroups.contains(state.group()) ? GroupState.empty(state.group()) : state);
+            GroupState unflushed =
+                    isLogComplete ? GroupState.empty(state.group()) : GroupState.rebuilding(state.group());
+            states.add(rebuiltGroups.contains(state.group()) ? unflushed : state);
         }
         manifest = new Manifest(settings.partitions().count(), states, new TreeMap<>(truncations), List.of());
         cell.write(manifest.encode());
@@ -150,7 +154,9 @@ final class Recovery {
     private long replay(List<Integer> segments, boolean clean) throws IOException {
         LogReplay replay = new LogReplay(settings, manifest, groups, rebuiltGroups, catalog);
         int first = LogPosition.segment(replay.startPosition());
-        reportGaps(segments, first);
+        for (int segment : missingSegments(segments)) {
+            onSkipped(new LogDamage(segment, 0, 0, "the segment is missing"));
+        }
         long end = replay.startPosition();
         int total = (int) segments.stream().filter(segment -> segment >= first).count();
         int done = 0;
@@ -172,12 +178,11 @@ final class Recovery {
         long expectedEnd =
                 manifest.groups().stream().mapToLong(GroupState::position).max().orElse(0);
         if (end < expectedEnd) {
-            ports.events()
-                    .onLogDamage(new LogDamage(
-                            LogPosition.segment(expectedEnd),
-                            0,
-                            LogPosition.offset(expectedEnd),
-                            "the log is shorter than the manifest expects"));
+            onSkipped(new LogDamage(
+                    LogPosition.segment(expectedEnd),
+                    0,
+                    LogPosition.offset(expectedEnd),
+                    "the log is shorter than the manifest expects"));
             end = expectedEnd;
         }
         return end;
@@ -190,17 +195,39 @@ final class Recovery {
                 : Math.toIntExact(catalog.get(segment).file.size());
     }
 
-    /** Reports missing segments. Compaction deletes only segments that precede every replay position. */
-    private void reportGaps(List<Integer> segments, int first) {
-        int expected = first;
-        for (int segment : segments) {
-            if (segment >= first && first > 0) {
-                for (; expected < segment; expected++) {
-                    ports.events().onLogDamage(new LogDamage(expected, 0, 0, "the segment is missing"));
-                }
-                expected = segment + 1;
+    private void onSkipped(LogDamage damage) throws IOException {
+        DamageMarker.write(ports.files());
+        ports.events().onLogDamage(damage);
+    }
+
+    /**
+     * Returns the missing segments that the replay needs. Compaction deletes only segments that precede the position of
+     * every group, and that hold nothing live. Without the manifest, no gap can be distinguished from those.
+     */
+    private Set<Integer> missingSegments(List<Integer> segments) {
+        Set<Integer> needed = new TreeSet<>();
+        if (segments.isEmpty() || manifestLost) {
+            return needed;
+        }
+        manifest.groups().stream()
+                .mapToInt(state -> state.needsWholeLog() ? 1 : LogPosition.segment(state.position()))
+                .filter(segment -> segment > 0)
+                .min()
+                .ifPresent(first -> IntStream.range(first, segments.get(segments.size() - 1))
+                        .forEach(needed::add));
+        for (GroupState state : manifest.groups()) {
+            // The counts are too high behind a damaged index page, and for the released removals of the oldest
+            // segments.
+            if (!rebuiltGroups.isEmpty() && !manifest.groupsToRebuild().contains(state.group())) {
+                state.liveBytes().forEach((segment, bytes) -> {
+                    if (bytes > 0 && segment > segments.get(0)) {
+                        needed.add(segment);
+                    }
+                });
             }
         }
+        needed.removeIf(catalog::exists);
+        return needed;
     }
 
     /** @return the segment's end offset */
@@ -218,7 +245,9 @@ final class Recovery {
         SegmentWalk.Result result = new SegmentWalk(
                         file, segment, from, expectation, truncatedAt == null ? 0 : truncatedAt)
                 .walk(replay::visit);
-        result.damage().forEach(ports.events()::onLogDamage);
+        for (LogDamage damage : result.damage()) {
+            onSkipped(damage);
+        }
         catalog.get(segment).damaged = !result.damage().isEmpty();
         if (result.hasTornTail()) {
             ports.files().truncate(SegmentFile.path(segment), result.end());

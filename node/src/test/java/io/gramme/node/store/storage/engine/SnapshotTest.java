@@ -83,9 +83,9 @@ class SnapshotTest {
         for (int i = 0; i < 120; i++) {
             assertThat(restored.get("k" + i)).contains("of key " + i).doesNotContain("round 0 ");
         }
-        restored.engine.clearRestored();
+        restored.engine.clearMarkers();
         // A node raises its generation again if a peer reports a later one than the snapshot.
-        restored.engine.clearRestored();
+        restored.engine.clearMarkers();
         EngineFixture restarted = new EngineFixture(restored.files.crash(Crash.syncedOnly()), 3);
         assertThat(restarted.engine.wasRestored()).isFalse();
         assertThat(fixture.engine.wasRestored()).isFalse();
