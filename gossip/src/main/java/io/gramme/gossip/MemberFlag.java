@@ -31,7 +31,9 @@ public enum MemberFlag {
     /** Has restored or damaged partitions that it has not completed from the other owners yet. */
     UNTRUSTED(13),
     /** Has keys whose work fails. */
-    FAILING_KEYS(14);
+    FAILING_KEYS(14),
+    /** Has background work that makes no progress. */
+    WORK_STALLED(15);
 
     private final int bit;
 

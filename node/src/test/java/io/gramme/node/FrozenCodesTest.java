@@ -76,7 +76,8 @@ class FrozenCodesTest {
             read, read-hint, write, write-hint, forward, repair, relay, relay-read
             read, write, admin, backup
             read-only, disk-full, shard-stuck, draining, restored, clock-ahead, seatless-data, \
-            certificate-files, certificate-ends, strong-rejoining, strong-needs-recovery, untrusted, failing-keys
+            certificate-files, certificate-ends, strong-rejoining, strong-needs-recovery, untrusted, failing-keys, \
+            work-stalled
             request, merge, size, index, handoff, transfer, repair, purge, expiry, restore, task
             running, cancelling, done, failed, cancelled
             stored 0, known 1, disk full 2, unreadable 3, too large 4, mark refused 5, hints full 6

@@ -124,6 +124,7 @@ final class NodeShards {
                 ports.clock(), NodeDisk.Cell.TERM_START.writer(ports), membership::announce, disk.termStart());
         this.feeds = connectFeeds(shardCoordinators, membership, node.budget());
         announceFailingKeys(membership);
+        node.budget().onStallChanged(isStalled -> membership.onCondition(Condition.WORK_STALLED, isStalled));
     }
 
     private void announceFailingKeys(Membership membership) {

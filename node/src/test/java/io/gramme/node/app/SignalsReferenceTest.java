@@ -26,6 +26,7 @@ class SignalsReferenceTest {
     private static final String REASON_TESTS = """
             app/SignalsTest no-majority stopped unknown dead restored untrusted clock-ahead disk-full failing-keys
             app/SignalsTest certificate-files certificate-ends flapping unconnected no-datagrams lossy unheard deaf
+            app/StalledWorkSimTest work-stalled
             app/SecondClusterSimTest other-cluster
             app/ClusterRestoreSimTest seatless-data
             app/RegionRefillSimTest region-refilling

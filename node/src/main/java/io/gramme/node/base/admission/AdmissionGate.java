@@ -16,6 +16,9 @@ import java.util.List;
  * <p>Confined to the shard's event loop.
  */
 public final class AdmissionGate {
+    /** Slots beyond the clients' limit that only feeds may use, so that clients cannot stop a backup. */
+    private static final int FEED_RESERVE = 16;
+
     private static final int MIN_RETRY_MILLIS = 50;
     private static final int MAX_RETRY_MILLIS = 2_000;
 
@@ -43,7 +46,13 @@ public final class AdmissionGate {
 
     /** Tries to admit a request. If it is admitted, the caller must call {@link #leave} exactly once. */
     public boolean tryAdmit(RequestOrigin kind) {
-        boolean full = kind == RequestOrigin.CLIENT ? clientRequests >= clientLimit : replicaRequests >= replicaLimit;
+        return tryAdmit(kind, false);
+    }
+
+    /** Like {@link #tryAdmit(RequestOrigin)}; a feed's read may also use the reserved slots. */
+    public boolean tryAdmit(RequestOrigin kind, boolean isForFeed) {
+        int limit = isForFeed ? clientLimit + FEED_RESERVE : clientLimit;
+        boolean full = kind == RequestOrigin.CLIENT ? clientRequests >= limit : replicaRequests >= replicaLimit;
         if (draining && kind == RequestOrigin.CLIENT) {
             metrics.shed(ShedReason.DRAINING);
             return false;

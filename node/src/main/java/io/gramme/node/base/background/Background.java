@@ -25,6 +25,17 @@ public interface Background {
     void charge(Task task, long bytes);
 
     /**
+     * Reports a step that achieved nothing although work remains. Waiting for the budget is not such a step. Health
+     * reports a task that stays blocked on this loop.
+     *
+     * @param retryMillis about when the next attempt follows; without one, the work counts as abandoned
+     */
+    default void onBlocked(Task task, long retryMillis) {}
+
+    /** Reports a step that advanced or finished the task's work. */
+    default void onProgress(Task task) {}
+
+    /**
      * The size of a step of maintenance. Each step occupies an event loop and delays clients, so it shrinks with the
      * share of the budget.
      */

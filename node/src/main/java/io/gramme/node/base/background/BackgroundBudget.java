@@ -7,6 +7,7 @@ import io.gramme.node.base.metrics.BackgroundMetrics.Task;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.base.runtime.Timers;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,7 @@ public final class BackgroundBudget {
 
     private final Ports ports;
     private final BudgetCore core;
+    private final Stalls stalls;
     private Timers.@Nullable Timer timer;
     private final long configuredBytesPerSecond;
     /** Written on the control loop and read on every shard's loop. */
@@ -37,6 +39,7 @@ public final class BackgroundBudget {
     public BackgroundBudget(Ports ports, long bytesPerSecond) {
         this.ports = ports;
         this.configuredBytesPerSecond = bytesPerSecond;
+        this.stalls = new Stalls(ports);
         this.core = new BudgetCore(bytesPerSecond, ports.clock.monotonicNanos());
         publishRates();
     }
@@ -66,6 +69,11 @@ public final class BackgroundBudget {
                     core.onLoad(report, ports.clock.monotonicNanos());
                     publishRates();
                 }));
+    }
+
+    /** Sets the listener that receives, on the control loop, whether any background work is stalled. */
+    public void onStallChanged(Consumer<Boolean> listener) {
+        stalls.setListener(listener);
     }
 
     /** The current state of the budget. Call on the control loop. */
@@ -127,6 +135,7 @@ public final class BackgroundBudget {
     private final class Port implements Background {
         private final SerialExecutor loop;
         private final int[] queuedByTask = new int[Task.values().length];
+        private final Stalls.LoopAttempts attempts = stalls.new LoopAttempts();
 
         Port(SerialExecutor loop) {
             this.loop = loop;
@@ -152,6 +161,16 @@ public final class BackgroundBudget {
                     }));
             ports.control.execute(() -> enqueue(request));
             return true;
+        }
+
+        @Override
+        public void onBlocked(Task task, long retryMillis) {
+            attempts.onBlocked(task, retryMillis);
+        }
+
+        @Override
+        public void onProgress(Task task) {
+            attempts.onProgress(task);
         }
 
         @Override

@@ -19,9 +19,12 @@ import java.util.stream.Stream;
  * <pre>
  *                                           idle   serving   overloaded
  * recovery: transfers, repair, hints        1      1/2       1/8
- * maintenance: compaction, purges, scrubs   1      1/8       1/8, for compaction only
- * copy: a backup's copy, an index's build   1      1/32      0
+ * maintenance: compaction, purges, scrubs   1      1/8       1/8 for compaction, else the floor
+ * copy: a backup's copy, an index's build   1      1/32      the floor
  * </pre>
+ *
+ * <p>Each task also has a floor: a third bucket, whose tokens replace those of its share. Neither overload nor the debt
+ * of urgent compaction can therefore stop a task. Every grant counts towards the floor, so it adds nothing to a share.
  *
  * <p>A copy reads keys at random, which competes with gets for the disk. A backup's own reads make nodes serve, so that
  * share shrinks only on a node that coordinates clients' requests.
@@ -39,6 +42,10 @@ final class BudgetCore {
     private static final int COPY_DIVISOR = 32;
     /** Any machine can spare this rate, so a share is lower only if the limit is. */
     private static final long MIN_SHARE_BYTES_PER_SECOND = 4L << 20;
+    /** The floor of each task: 256 purged or indexed keys a second. */
+    private static final long FLOOR_BYTES_PER_SECOND = 1L << 20;
+    /** Lowers the floor under a low limit, so that all floors together leave half of it. */
+    private static final int FLOOR_DIVISOR = 16;
     /** The divisor applied to the cost of compaction bytes. */
     private static final int DISK_DISCOUNT = 8;
     /** An idle bucket accumulates 1/16 s of its rate at most, which limits the burst of work granted together. */
@@ -85,6 +92,7 @@ final class BudgetCore {
     private static final class TaskQueue {
         private final Task task;
         private final Bucket share;
+        private final Bucket floor = new Bucket();
         private final Deque<PendingRequest> requests = new ArrayDeque<>();
         private double servedCost;
         private long waitingBytes;
@@ -157,7 +165,10 @@ final class BudgetCore {
             }
             PendingRequest request = next.requests.remove();
             next.waitingBytes -= request.bytes;
-            total.tokens -= chargeShare(next, request.bytes);
+            double cost = chargeShare(next, request.bytes);
+            total.tokens -= cost;
+            // Only the last step is owed, or a period at full speed would suspend the floor for long.
+            next.floor.tokens = Math.max(0, next.floor.tokens) - cost;
             granted.add(request);
         }
     }
@@ -176,9 +187,8 @@ final class BudgetCore {
 
     private long nanosUntilTurn(TaskQueue queue) {
         boolean isOptional = queue.share != recovery && queue.task != Task.COMPACTION;
-        return isOptional && level == Level.OVERLOADED
-                ? Long.MAX_VALUE
-                : Math.max(total.nanosUntilTokens(), queue.share.nanosUntilTokens());
+        long shareNanos = isOptional && level == Level.OVERLOADED ? Long.MAX_VALUE : queue.share.nanosUntilTokens();
+        return Math.max(total.nanosUntilTokens(), Math.min(shareNanos, queue.floor.nanosUntilTokens()));
     }
 
     private double chargeShare(TaskQueue queue, long bytes) {
@@ -203,6 +213,8 @@ final class BudgetCore {
         recovery.refill(seconds, share(recoveryDivisor));
         maintenance.refill(seconds, share(level == Level.IDLE ? 1 : LOW_DIVISOR));
         copy.refill(seconds, share(load.hasClients(nowNanos) ? COPY_DIVISOR : 1));
+        long floorBytesPerSecond = Math.min(FLOOR_BYTES_PER_SECOND, limitBytesPerSecond / FLOOR_DIVISOR);
+        queues.values().forEach(queue -> queue.floor.refill(seconds, floorBytesPerSecond));
     }
 
     private long share(int divisor) {

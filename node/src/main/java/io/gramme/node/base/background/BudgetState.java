@@ -10,7 +10,7 @@ import java.util.List;
  * @param fullBytesPerSecond the limit of all background work together
  * @param baselineMicros p99 of client requests while there is little background work; 0 if unknown
  * @param p99Micros p99 of client requests in the last second; 0 if there were too few
- * @param shedding whether requests were shed in the last two seconds, in which case only compaction continues its maintenance
+ * @param shedding whether requests were shed in the last two seconds, which slows background work
  */
 public record BudgetState(
         long bytesPerSecond,

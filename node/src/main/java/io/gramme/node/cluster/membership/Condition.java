@@ -33,7 +33,9 @@ public enum Condition {
     /** The node has restored or damaged partitions, which do not fully count in quorums yet. */
     UNTRUSTED("untrusted", MemberFlag.UNTRUSTED),
     /** The node has keys whose work fails. */
-    FAILING_KEYS("failing-keys", MemberFlag.FAILING_KEYS);
+    FAILING_KEYS("failing-keys", MemberFlag.FAILING_KEYS),
+    /** A purge, an index build or a feed has been blocked for ten minutes. */
+    WORK_STALLED("work-stalled", MemberFlag.WORK_STALLED);
 
     private final String text;
     private final MemberFlag flag;

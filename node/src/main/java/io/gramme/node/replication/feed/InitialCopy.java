@@ -1,5 +1,6 @@
 package io.gramme.node.replication.feed;
 
+import io.gramme.node.base.metrics.BackgroundMetrics.Task;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.replication.coordinator.ListPosition;
@@ -71,10 +72,12 @@ final class InitialCopy {
 
     private void onListed(ListResult result, Partitions partitions) {
         if (!(result instanceof ListResult.Page page) || page.omissions() > 0) {
+            ports.background().onBlocked(Task.FEED, BUDGET_MILLIS);
             ports.retry(failures++, this::copyNextPage);
             return;
         }
         failures = 0;
+        ports.background().onProgress(Task.FEED);
         int end = selection.endPartition(partitions);
         ListPosition from = Invariants.checkNotNull(position, "the copy is running");
         ListPosition next = page.next() == null || partitions.of(page.next().hash()) >= end ? null : page.next();

@@ -1,6 +1,7 @@
 package io.gramme.node.replication.feed;
 
 import io.gramme.node.base.admission.Deadline;
+import io.gramme.node.base.metrics.BackgroundMetrics.Task;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.cluster.transport.FeedMessage.Notice;
 import io.gramme.node.replication.coordinator.ListResult;
@@ -175,8 +176,10 @@ final class KeyReads {
             readsInFlight--;
             readBytes -= bytes;
             if (result instanceof StateRead.Read read) {
+                ports.background().onProgress(Task.FEED);
                 onRead(entry, earlierClaims, read);
             } else {
+                ports.background().onBlocked(Task.FEED, BUDGET_MILLIS);
                 ports.retry(entry.failures++, () -> {
                     queue.add(entry);
                     proceed();

@@ -68,6 +68,11 @@ public final class IndexBuilder {
 
     private void onStep(Storage store, ShardTermIndexes.Step step) {
         running = !step.finished();
+        if (running && step.bytes() == 0) {
+            background.onBlocked(Task.INDEX, RETRY_MILLIS);
+        } else {
+            background.onProgress(Task.INDEX);
+        }
         if (running && (step.bytes() == 0 || !background.request(Task.INDEX, step.bytes(), () -> step(store)))) {
             timers.schedule(RETRY_MILLIS, () -> step(store));
         }

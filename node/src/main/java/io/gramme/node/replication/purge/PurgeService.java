@@ -303,6 +303,13 @@ public final class PurgeService {
             ports.metrics().blocked(obstacle.reason(), result.remaining());
         }
         boolean noProgress = result.purged() + result.trimmed() == 0;
+        if (!noProgress) {
+            ports.background().onProgress(Task.PURGE);
+        } else if (obstacle != null && blocksPartition(obstacle) && partitionScan.absent.isEmpty()) {
+            // Health reports an absent member itself, and must recover as soon as that member returns.
+            long pauseMillis = settings.pauseMillis(scannedThisPass + partitionScan.scan.scanned());
+            ports.background().onBlocked(Task.PURGE, pauseMillis + settings.retryMillis());
+        }
         if (obstacle != null && noProgress && blocksPartition(obstacle)) {
             finishScan(partitionScan);
         } else {

@@ -136,7 +136,9 @@ final class StrongHandler {
         AdmissionGate gate = shard.ports.gate();
         if (route == null || !proposer.mayPropose(route) || gate.isDraining()) {
             responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
-        } else if (!gate.tryAdmit(AdmissionMetrics.RequestOrigin.CLIENT)) {
+        } else if (!gate.tryAdmit(
+                AdmissionMetrics.RequestOrigin.CLIENT,
+                forwarded.proposal().command().isForFeed())) {
             responder.reply(new ForwardReply(ProposalCodec.encode(new Undecided(Cause.OVERLOADED, false))));
         } else {
             int hops = propose.relayed() ? 2 : 1;

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class BackgroundBudgetSimTest {
     private static final long LOW_RATE = 4L << 20;
     private static final long HIGH_RATE = 128L << 20;
+    private static final long FLOOR_RATE = 1L << 20;
     private static final long STEP_BYTES = 64 * 1024;
     private static final long LATENCY_NANOS = 2_000_000;
 
@@ -195,28 +196,75 @@ class BackgroundBudgetSimTest {
     }
 
     @Test
-    void overloadStopsOnlyPurgesAndScrubs() {
+    void overloadLeavesRecoveryAndCompactionTheirShares() {
         budget.setLimit(HIGH_RATE);
-        Runnable endOverload = repeat(metrics -> metrics.shed(ShedReason.INFLIGHT));
+        repeat(metrics -> metrics.shed(ShedReason.INFLIGHT));
         for (Task task : new Task[] {Task.TRANSFER, Task.COMPACTION, Task.PURGE, Task.SCRUB}) {
-            keepRequesting(task, 1 << 20);
+            keepRequesting(task, 1 << 18);
         }
         assertRate(Task.TRANSFER, HIGH_RATE / 8);
-        assertRate(Task.COMPACTION, HIGH_RATE);
-        assertThat(grantedBytes).doesNotContainKeys(Task.PURGE, Task.SCRUB);
+        assertRate(Task.COMPACTION, HIGH_RATE - 8 * 2 * FLOOR_RATE);
         assertThat(budget.state().shedding()).isTrue();
-        endOverload.run();
-        run(3);
-        assertThat(grantedBytes).containsKeys(Task.PURGE, Task.SCRUB);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PURGE", "SCRUB", "FEED", "INDEX"})
+    void overloadSlowsATaskToItsFloorEvenAfterFullSpeed(Task task) {
+        budget.setLimit(HIGH_RATE);
+        keepRequesting(task, STEP_BYTES);
+        assertRate(task, HIGH_RATE);
+        repeat(metrics -> metrics.shed(ShedReason.INFLIGHT));
+        keepRequesting(Task.TRANSFER, 1 << 20);
+        keepRequesting(Task.COMPACTION, 1 << 20);
+        assertRate(task, FLOOR_RATE);
+        budget.setLimit(8 * FLOOR_RATE);
+        assertRate(task, FLOOR_RATE / 2);
     }
 
     @Test
     void urgentCompactionDelaysMaintenanceButNotRecovery() {
         budget.chargeCompaction(LOW_RATE * 8 * 60);
-        keepRequesting(Task.PURGE, STEP_BYTES);
+        keepRequesting(Task.PURGE, 4096);
         keepRequesting(Task.TRANSFER, STEP_BYTES);
-        assertRate(Task.TRANSFER, LOW_RATE);
-        assertThat(grantedBytes).doesNotContainKey(Task.PURGE);
+        assertRate(Task.TRANSFER, LOW_RATE * 15 / 16);
+        assertRate(Task.PURGE, LOW_RATE / 16);
+    }
+
+    private void blockIndexFor(int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            background.onBlocked(Task.INDEX, 1_000);
+            run(1);
+        }
+    }
+
+    @Test
+    void aStallLastsUntilTheSameWorkAdvancesOrIsAbandoned() {
+        List<Boolean> stalled = new ArrayList<>();
+        budget.onStallChanged(stalled::add);
+        blockIndexFor(590);
+        background.onProgress(Task.PURGE);
+        budget.forLoop(control).onProgress(Task.INDEX);
+        assertThat(stalled).isEmpty();
+        blockIndexFor(200);
+        assertThat(stalled).containsExactly(true);
+        background.onProgress(Task.INDEX);
+        blockIndexFor(590);
+        assertThat(stalled).containsExactly(true, false);
+        blockIndexFor(20);
+        run(62);
+        assertThat(stalled).containsExactly(true, false, true, false);
+    }
+
+    @Test
+    void throttledWorkAndSeparateFailuresAreNoStall() {
+        List<Boolean> stalled = new ArrayList<>();
+        budget.onStallChanged(stalled::add);
+        budget.setLimit(64 << 10);
+        keepRequesting(Task.INDEX, 64 << 20);
+        blockIndexFor(1);
+        run(700);
+        blockIndexFor(1);
+        assertThat(stalled).isEmpty();
     }
 
     @Test

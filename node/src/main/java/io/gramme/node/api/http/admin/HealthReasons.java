@@ -187,6 +187,7 @@ final class HealthReasons {
                 "uses a certificate that has expired or expires soon, or is not yet valid: see its log, and renew the"
                         + " file in tls.cert or tls.clientCa";
             case FAILING_KEYS -> "has keys that it cannot process or store; all other keys are served";
+            case WORK_STALLED -> "has purges, index builds or feeds that have made no progress for ten minutes or more";
             case CLOCK_AHEAD -> "does not timestamp new versions: its clock is ahead of its peers' clocks";
         };
     }
@@ -202,6 +203,8 @@ final class HealthReasons {
                 "gramme repair status shows them; start or replace any owners that are down, in all regions";
             case CERTIFICATE_FILES, FAILING_KEYS -> "gramme cluster events --node " + name + " --alarms";
             case CERTIFICATE_ENDS -> "gramme cert renew on the machine that has the CA";
+            case WORK_STALLED ->
+                "its log names the work; resolve any other problems first, then reduce the load or add nodes";
             case CLOCK_AHEAD -> "timedatectl on its machine; gramme doctor shows the difference";
             case READ_ONLY, DRAINING, SEATLESS_DATA, STRONG_REJOINING, STRONG_NEEDS_RECOVERY -> "";
         };

@@ -30,7 +30,7 @@ public final class Admission {
 
     /** Admits a request. Returns the callback for its result, or {@code null} if it is rejected. */
     <R> @Nullable Consumer<R> admit(KeyRequest<R> request, Consumer<R> onResult) {
-        if (!shard.ports.gate().tryAdmit(RequestOrigin.CLIENT)) {
+        if (!shard.ports.gate().tryAdmit(RequestOrigin.CLIENT, request.operation() == Operation.FEED)) {
             return null;
         }
         long startNanos = shard.nowNanos();
