@@ -7,8 +7,10 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The canonical text of JSON values: no whitespace, one spelling for each string, and numbers with the digits that the
@@ -24,6 +26,8 @@ final class JsonText {
     private static final String SHORT_ESCAPES = "\"\\\b\f\n\r\t";
     private static final String SHORT_ESCAPE_LETTERS = "\"\\bfnrt";
     private static final int MAX_EXCERPT_LENGTH = 120;
+    /** Equal items up to this length share one string, which takes 48 bytes for 2 to 5 bytes of JSON. */
+    private static final int MAX_SHARED_LENGTH = 4;
 
     private JsonText() {}
 
@@ -53,9 +57,11 @@ final class JsonText {
     static List<String> items(String array) {
         try (JsonParser in = FACTORY.createParser(array)) {
             List<String> items = new ArrayList<>();
+            Map<String, String> shortItems = new HashMap<>();
             in.nextToken();
             while (in.nextToken() != JsonToken.END_ARRAY) {
-                items.add(read(in));
+                String item = read(in);
+                items.add(item.length() <= MAX_SHARED_LENGTH ? shortItems.computeIfAbsent(item, same -> same) : item);
             }
             return items;
         } catch (IOException e) {

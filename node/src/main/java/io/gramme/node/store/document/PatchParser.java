@@ -196,7 +196,8 @@ final class PatchParser {
         if (members.isEmpty()) {
             countOperation(path);
         }
-        return new Patch.Members(members);
+        // A chain of objects with one member each is the densest input, and a hash table for each triples its size.
+        return new Patch.Members(members.size() <= 1 ? Map.copyOf(members) : members);
     }
 
     private void parseMembers(String operation, List<SetElement> into) throws IOException, InvalidPatchException {

@@ -60,17 +60,22 @@ public final class JsonFields {
             return;
         }
         try (JsonParser in = FACTORY.createParser(json)) {
-            new PointerWalk(in, index, fields).readAt(path);
+            new PointerWalk(in, index, fields, Terms.MAX_ELEMENTS + 1).readAt(path);
         } catch (IOException e) {
             // A read cannot render such an entry either.
         }
     }
 
-    /** Returns the scalars of each field of a value. All lists are empty if the value is not valid JSON. */
+    /** Reads a value for an index. It stops collecting a field's scalars once they are too many for that. */
     static List<List<Scalar>> read(ValueBytes value, IndexSpec index) {
+        return read(value, index, Terms.MAX_ELEMENTS + 1);
+    }
+
+    /** Returns the scalars of each field of a value. All lists are empty if the value is not valid JSON. */
+    static List<List<Scalar>> read(ValueBytes value, IndexSpec index, int maxScalars) {
         List<List<Scalar>> fields = emptyFields(index.fields().size());
         try (JsonParser in = createParser(value)) {
-            new PointerWalk(in, index, fields).readAt(List.of());
+            new PointerWalk(in, index, fields, maxScalars).readAt(List.of());
             return in.nextToken() == null ? fields : emptyFields(fields.size());
         } catch (IOException e) {
             return emptyFields(fields.size());

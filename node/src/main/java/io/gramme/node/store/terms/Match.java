@@ -135,7 +135,7 @@ public final class Match {
     public @Nullable Term firstTerm(LiveView view) {
         Term first = null;
         for (Sibling sibling : view.siblings()) {
-            Term term = firstTerm(JsonFields.read(sibling.content().value(), index));
+            Term term = firstTerm(JsonFields.read(sibling.content().value(), index, Integer.MAX_VALUE));
             first = term != null && (first == null || precedes(term.encoded, first.encoded)) ? term : first;
         }
         return first;

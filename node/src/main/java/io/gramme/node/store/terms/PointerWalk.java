@@ -14,8 +14,9 @@ import java.util.regex.Pattern;
  * <p>The state is one depth for each pointer: the number of its segments that lead to the current value.
  *
  * @param fields receives the scalars of each pointer
+ * @param maxScalars the number of scalars of a pointer after which the others are dropped
  */
-record PointerWalk(JsonParser in, IndexSpec index, List<List<Scalar>> fields) {
+record PointerWalk(JsonParser in, IndexSpec index, List<List<Scalar>> fields, int maxScalars) {
     /** The depth of a pointer that does not lead to the current value. */
     private static final int OFF_PATH = -1;
 
@@ -54,7 +55,9 @@ record PointerWalk(JsonParser in, IndexSpec index, List<List<Scalar>> fields) {
         boolean onPath = false;
         for (int i = 0; i < depths.length; i++) {
             onPath |= depths[i] != OFF_PATH;
-            if (depths[i] == path(i).size() && in.currentToken().isScalarValue()) {
+            if (depths[i] == path(i).size()
+                    && in.currentToken().isScalarValue()
+                    && fields.get(i).size() < maxScalars) {
                 fields.get(i).add(index.normalize(JsonFields.scalarAt(in)));
             }
         }

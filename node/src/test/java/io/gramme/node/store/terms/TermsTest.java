@@ -104,4 +104,17 @@ class TermsTest {
         assertThat(overflows(SINGLE, largest + " ")).isTrue();
         assertThat(Terms.of(SINGLE, record(largest, "{}")).isOverflow()).isTrue();
     }
+
+    @Test
+    void stopsCollectingTheElementsOfAnArrayThatOverflows() {
+        String array = "[" + "0,".repeat(500_000) + "0]";
+
+        assertThat(JsonFields.read(ValueBytes.of("{\"a\":" + array + "}"), SINGLE)
+                        .get(0)
+                        .size())
+                .isEqualTo(Terms.MAX_ELEMENTS + 1);
+        assertThat(Terms.fits(SINGLE, ValueBytes.of("{\"a\":" + array + "}"))).isFalse();
+        assertThat(Terms.fits(SINGLE, ValueBytes.of("{\"a\":" + array + ",\"a\":1}")))
+                .isTrue();
+    }
 }

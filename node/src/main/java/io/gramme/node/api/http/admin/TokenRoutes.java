@@ -1,6 +1,5 @@
 package io.gramme.node.api.http.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.common.text.Units;
@@ -9,6 +8,7 @@ import io.gramme.node.api.http.exchange.Json;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.Query;
 import io.gramme.node.api.http.exchange.RouteTable;
+import io.gramme.node.api.http.exchange.VerbatimJson;
 import io.gramme.node.base.config.GrammeConfig.Permission;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.cluster.access.AccessTokenEditor;
@@ -65,14 +65,16 @@ public final class TokenRoutes implements AdminRoutes {
         routes.on("DELETE", TOKENS + "/", this::revoke);
         routes.on("POST", BackupRoutes.PATH + "/tokens", exchange -> {
             if (BackupRoutes.isSupported(exchange, views)) {
-                OperatorRoutes.withBody(exchange, MAX_EXPORT_BYTES, json -> merge(exchange, json));
+                exchange.readBody(MAX_EXPORT_BYTES, body -> merge(exchange, body));
             }
         });
     }
 
-    private void merge(HttpExchange exchange, JsonNode json) {
+    private void merge(HttpExchange exchange, byte[] body) {
         try {
-            byte[] exported = Base64.getDecoder().decode(json.path("encoded").asText());
+            byte[] encoded = VerbatimJson.string(VerbatimJson.object(body).path("encoded"));
+            byte[] exported =
+                    encoded == null ? new byte[0] : Base64.getDecoder().decode(encoded);
             tokens.merge(exported, caller(exchange), exchange.withErrorResponse(result -> {
                 if (result instanceof Merged merged) {
                     exchange.json(200, putPropagation(describe(merged), merged.applied()));
@@ -80,7 +82,7 @@ public final class TokenRoutes implements AdminRoutes {
                     exchange.problem(problem(exchange, result));
                 }
             }));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException | VerbatimJson.MalformedException e) {
             exchange.problem(Problem.invalidParameter(
                     "the body must be the unchanged value of tokens from GET /v1/admin/backup/source"));
         }

@@ -139,6 +139,7 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Action act
             if (!json.isObject() || !NAMES.contains(name)) {
                 throw new InvalidException(Problem.invalidParameter("op must be one of get, put, patch, delete, add"));
             }
+            check(VerbatimJson.checkSize(json));
             boolean strong = isStrong(json, name);
             checkMembers(json, strong);
             key = strong ? parseKey(json).strong() : parseKey(json);
@@ -153,7 +154,8 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Action act
             return new BatchOperation(
                     name, key, repeat, strong ? parseStrong(json, name, batch) : parsePlain(json, name, key, batch));
         } catch (InvalidException e) {
-            return new BatchOperation(NAMES.contains(name) ? name : "", key, repeat, new Invalid(e.problem));
+            return new BatchOperation(
+                    NAMES.contains(name) ? name : "", key, repeat, new Invalid(e.problem.shortened()));
         }
     }
 
@@ -284,7 +286,7 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Action act
             throw new InvalidException(
                     Problem.invalidParameter("op patch requires the member patch, such as {\"inc\":{\"/views\":1}}"));
         }
-        byte[] body = VerbatimJson.patch(json).getBytes(StandardCharsets.UTF_8);
+        byte[] body = VerbatimJson.source(json.path("patch"));
         return new PatchParameters(Patch.Format.OPERATIONS, body, optionalText(json, "sequence"), requestId(json));
     }
 
@@ -393,7 +395,7 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Action act
                     Problem.invalidParameter("contentType must be a valid header value of at most 255 characters"));
         }
         byte[] value = json.has("value")
-                ? VerbatimJson.value(json).getBytes(StandardCharsets.UTF_8)
+                ? VerbatimJson.source(json.path("value"))
                 : json.has("text") ? utf8(json, "text") : base64(json, "base64");
         return ValueBodies.content(value, type, parseMetadata(json.path("metadata"), isHeaderValue), nowMillis);
     }
@@ -440,12 +442,16 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Action act
     }
 
     private static byte[] utf8(JsonNode json, String field) throws InvalidException {
-        return text(json, field).getBytes(StandardCharsets.UTF_8);
+        byte[] bytes = VerbatimJson.string(json.path(field));
+        if (bytes == null) {
+            throw new InvalidException(Problem.invalidParameter(field + " is not a string"));
+        }
+        return bytes;
     }
 
     private static byte[] base64(JsonNode json, String field) throws InvalidException {
         try {
-            return Base64.getDecoder().decode(text(json, field));
+            return Base64.getDecoder().decode(utf8(json, field));
         } catch (IllegalArgumentException e) {
             throw new InvalidException(Problem.invalidParameter(field + " is not valid base64"));
         }

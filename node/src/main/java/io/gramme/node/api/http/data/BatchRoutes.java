@@ -34,7 +34,6 @@ import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import io.vertx.core.http.HttpHeaders;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -93,19 +92,10 @@ public final class BatchRoutes {
     }
 
     /** @throws VerbatimJson.MalformedException if the body is not a list of operations */
-    private static List<JsonNode> parseOperations(byte[] body, boolean isJsonLines)
-            throws VerbatimJson.MalformedException {
-        if (isJsonLines) {
-            return VerbatimJson.parseLines(body, MAX_OPERATIONS + 1);
-        }
-        JsonNode json = VerbatimJson.document(body);
-        JsonNode list = json.isArray() ? json : json.path("operations");
-        if (!list.isArray()) {
-            throw new VerbatimJson.MalformedException("it has no operations");
-        }
-        List<JsonNode> operations = new ArrayList<>();
-        list.forEach(operations::add);
-        return operations;
+    static List<JsonNode> parseOperations(byte[] body, boolean isJsonLines) throws VerbatimJson.MalformedException {
+        return isJsonLines
+                ? VerbatimJson.parseLines(body, MAX_OPERATIONS + 1)
+                : VerbatimJson.parseArray(body, "operations", MAX_OPERATIONS + 1);
     }
 
     private void run(HttpExchange exchange, byte[] body, boolean isJsonLines, int budgetMillis, String responseType) {
@@ -140,6 +130,8 @@ public final class BatchRoutes {
         private int nextIndex;
         private int running;
         private boolean advancing;
+        /** The next operation, while it waits for its key. */
+        private @Nullable BatchOperation waiting;
 
         Batch(HttpExchange exchange, List<JsonNode> operations, int budgetMillis, String responseType) {
             this.exchange = exchange;
@@ -179,7 +171,9 @@ public final class BatchRoutes {
         /** Starts the next operation. Returns {@code false} if an earlier operation on its key is still running. */
         private boolean tryStartNext() {
             int index = nextIndex;
-            BatchOperation operation = BatchOperation.parse(operations.get(index), batchContext);
+            BatchOperation operation =
+                    waiting != null ? waiting : BatchOperation.parse(operations.get(index), batchContext);
+            waiting = null;
             Key key = operation.key();
             Problem problem = operation.action() instanceof BatchOperation.Invalid invalid ? invalid.problem() : null;
             if (problem == null && key != null) {
@@ -191,6 +185,7 @@ public final class BatchRoutes {
                 return true;
             }
             if (!keysInFlight.add(key)) {
+                waiting = operation;
                 return false;
             }
             running++;

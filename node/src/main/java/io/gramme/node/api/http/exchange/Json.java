@@ -19,10 +19,13 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.POJONode;
+import com.fasterxml.jackson.databind.node.ValueNode;
 import io.gramme.common.text.JsonSyntax;
 import io.gramme.common.text.TextDecoding;
 import io.gramme.ring.Key;
 import java.io.IOException;
+import java.io.Reader;
+import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CoderResult;
@@ -35,17 +38,43 @@ public final class Json {
     /** Deeper values are treated as bytes, so that embedding one cannot exceed the writer's nesting limit. */
     private static final int MAX_DEPTH = 500;
 
+    /** The largest document that becomes a tree. Larger bodies need {@link VerbatimJson}. */
+    static final int MAX_BODY_BYTES = 1 << 20;
+    /** Bounds a tree, whose nodes are far larger than their text. The largest snapshot manifest has 24,583 tokens. */
+    private static final int MAX_TOKENS = 25_000;
+    /** Converting a number to an integer writes out all the zeros that its exponent stands for. */
+    private static final int MAX_EXPONENT = 10_000;
+
+    private static final StreamReadConstraints LIMITS =
+            StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).build();
+
+    /** It caches no names, because the cache would keep clients' text on the heap. */
     private static final ObjectMapper MAPPER = new ObjectMapper(JsonFactory.builder()
-                    .streamReadConstraints(StreamReadConstraints.builder()
-                            .maxNestingDepth(MAX_DEPTH)
-                            .build())
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .streamReadConstraints(LIMITS)
+            .build());
+
+    private static final ObjectReader TREE_READER = new ObjectMapper(MAPPER.getFactory()
+                    .rebuild()
+                    .streamReadConstraints(
+                            LIMITS.rebuild().maxTokenCount(MAX_TOKENS).build())
                     .build())
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-            .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
+            .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false)
+            .reader(new BoundedNumbers());
 
-    private static final ObjectReader SUBTREE_READER =
-            MAPPER.reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    private static final class BoundedNumbers extends JsonNodeFactory {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        public ValueNode numberNode(BigDecimal number) {
+            if (Math.abs((long) number.scale()) > MAX_EXPONENT) {
+                throw new NumberFormatException("the exponent is too large");
+            }
+            return super.numberNode(number);
+        }
+    }
 
     private Json() {}
 
@@ -66,21 +95,21 @@ public final class Json {
     }
 
     /** Returns a streaming parser whose offsets count characters. */
-    static JsonParser parser(String text) throws IOException {
-        return MAPPER.getFactory().createParser(text.toCharArray());
+    static JsonParser parser(Reader text) throws IOException {
+        return MAPPER.getFactory().createParser(text);
     }
 
-    /** Reads the value at the parser's current token and leaves the parser at its end. */
-    static JsonNode readTree(JsonParser parser) throws IOException {
-        return SUBTREE_READER.readTree(parser);
-    }
-
-    /** Parses a document; returns {@code null} if the bytes are not valid JSON. */
+    /** Parses a document; returns {@code null} if the bytes are not valid JSON, or exceed a limit. */
     public static @Nullable JsonNode parse(byte[] bytes) {
+        BodyText text = new BodyText(bytes);
+        return bytes.length > MAX_BODY_BYTES ? null : parse(text.new RangeReader(text.start(), text.end()));
+    }
+
+    static @Nullable JsonNode parse(Reader text) {
         try {
-            JsonNode node = MAPPER.readTree(bytes);
+            JsonNode node = TREE_READER.readTree(text);
             return node == null || node.isMissingNode() ? null : node;
-        } catch (IOException e) {
+        } catch (IOException | NumberFormatException e) {
             return null;
         }
     }

@@ -32,6 +32,7 @@ public record Problem(
     public static final String TYPE_BASE = "https://gramme.io/problems/";
 
     private static final String VERSIONS_LOST = "versions-lost";
+    private static final int MAX_DETAIL_LENGTH = 1_000;
 
     public static Problem of(int status, String type, String detail) {
         return new Problem(status, type, null, detail, null, null, null);
@@ -67,6 +68,14 @@ public record Problem(
             return cause.text();
         }
         return failure.reportsLostVersions() ? VERSIONS_LOST : failure.reportsStaleContext() ? "stale-context" : null;
+    }
+
+    /** Limits the length of a detail that may quote a client's input. */
+    public Problem shortened() {
+        return detail.length() <= MAX_DETAIL_LENGTH
+                ? this
+                : new Problem(
+                        status, type, code, detail.substring(0, MAX_DETAIL_LENGTH) + "...", failure, outcome, holder);
     }
 
     public Problem withHolder(String owner) {
