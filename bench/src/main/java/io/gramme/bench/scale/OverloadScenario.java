@@ -1,8 +1,8 @@
 package io.gramme.bench.scale;
 
+import io.gramme.client.Codec;
 import io.gramme.testkit.load.Load;
 import io.gramme.testkit.measure.NodeUsage;
-import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -10,59 +10,92 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
 /**
- * Offers three nodes a multiple of their capacity and counts the requests that succeed. It uses several clients,
- * because a single one limits its requests in flight before the nodes have to.
+ * Offers three nodes a multiple of their peak rate of puts, and counts those that succeed. It uses several clients,
+ * because a single one limits its requests in flight before the nodes have to. They do not retry, which would raise the
+ * offered rate.
  */
 final class OverloadScenario {
+    static final String DEFAULTS = "sizes=1000,1000000 factor=4 clients=8 warm=20 rounds=3 seconds=6";
+    private static final int MAX_KEYS = 50_000;
+    private static final int MAX_DATA_BYTES = 200_000_000;
+    private static final int LARGE_VALUE_BYTES = 100_000;
+
     private final BenchmarkRun run;
     private final MeasuredCluster cluster;
+    private final int valueBytes;
     private final List<Load.Workload> clients;
     private final LongAdder sent = new LongAdder();
     private final LongAdder succeeded = new LongAdder();
 
     private record Rates(double sent, double succeeded) {}
 
-    private OverloadScenario(BenchmarkRun run, MeasuredCluster cluster) {
+    private OverloadScenario(BenchmarkRun run, MeasuredCluster cluster, int valueBytes) {
         this.run = run;
         this.cluster = cluster;
-        cluster.fill("key", run.intOption("keys"));
+        this.valueBytes = valueBytes;
+        int keys = Math.min(MAX_KEYS, MAX_DATA_BYTES / valueBytes);
         this.clients = Stream.generate(
-                        () -> cluster.keys("key", run.intOption("keys")).uniformWorkload(50))
+                        () -> cluster.client(cluster.nodes.clientBuilder().maxAttempts(1)))
                 .limit(run.intOption("clients"))
+                .map(client -> client.bucket(MeasuredCluster.BUCKET, Codec.utf8(), Codec.bytes()))
+                .map(bucket -> new KeyRange(bucket.async(), valueBytes + "-", keys, valueBytes).uniformWorkload(0))
                 .toList();
     }
 
-    static void run(BenchmarkRun run) throws IOException, InterruptedException {
-        if (run.intOption("clients") < 1 || run.intOption("factor") < 1) {
-            throw new IllegalArgumentException("--clients and --factor must be at least 1");
+    static void run(BenchmarkRun run) throws InterruptedException {
+        if (!run.options.text("sizes").matches("[1-9]\\d{0,6}(,[1-9]\\d{0,6})*")) {
+            throw new IllegalArgumentException(
+                    "--sizes needs numbers of bytes, such as 1000,1000000, not '" + run.options.text("sizes") + "'");
         }
-        NodeUsage.requireDiskSpace(4 * run.dataBytes());
+        NodeUsage.requireDiskSpace(20L * MAX_DATA_BYTES);
         for (BenchmarkRun.Build build : run.builds) {
             try (MeasuredCluster cluster = run.cluster(build, 3).start()) {
-                OverloadScenario scenario = new OverloadScenario(run, cluster);
-                scenario.measure(scenario.fullSpeed(), run.intOption("warm"));
-                for (int round = 0; round < run.intOption("rounds"); round++) {
-                    scenario.playRound();
+                for (String size : run.options.list("sizes")) {
+                    OverloadScenario scenario = new OverloadScenario(run, cluster, Integer.parseInt(size));
+                    int concurrency = scenario.warmUpAndFindBestConcurrency();
+                    for (int round = 0; round < run.intOption("rounds"); round++) {
+                        scenario.playRound(concurrency);
+                    }
                 }
             }
         }
     }
 
-    private void playRound() throws InterruptedException {
-        double capacity = measure(fullSpeed(), run.intOption("seconds")).succeeded;
-        run.report.add(cluster.build, "capacity, op/s", capacity);
-        long shedBefore = shedRequests();
-        Load overload = Load.atRate((int) Math.ceil(run.intOption("factor") * capacity), workload());
-        Rates rates = measure(overload, run.intOption("seconds"));
-        run.report.add(cluster.build, "sent / capacity", rates.sent / capacity);
-        run.report.add(cluster.build, "successful / capacity", rates.succeeded / capacity);
-        run.report.add(cluster.build, "requests that the nodes shed", shedRequests() - shedBefore);
-        run.report.add(cluster.build, "errors", overload.phase().describeErrors());
-        cluster.awaitIdle();
+    private int warmUpAndFindBestConcurrency() throws InterruptedException {
+        List<Integer> candidates = valueBytes < LARGE_VALUE_BYTES ? List.of(64, 256, 1024) : List.of(4, 16, 64);
+        int best = candidates.get(0);
+        double bestRate = 0;
+        measure(Load.closedLoop(best, workload()), run.intOption("warm") / 2.0);
+        for (int concurrency : candidates) {
+            double rate = measure(Load.closedLoop(concurrency, workload()), run.intOption("warm") / 6.0).succeeded;
+            if (rate > bestRate) {
+                best = concurrency;
+                bestRate = rate;
+            }
+        }
+        report("puts in flight at the peak", best);
+        return best;
     }
 
-    private Load fullSpeed() {
-        return Load.closedLoop(KeyRange.CONCURRENCY * clients.size(), workload());
+    private void playRound(int concurrency) throws InterruptedException {
+        double peak = measure(Load.closedLoop(concurrency, workload()), run.intOption("seconds") / 2.0).succeeded;
+        if (peak == 0) {
+            throw new AssertionError("no put of " + valueBytes + " bytes succeeded, even without overload");
+        }
+        report("peak, puts/s", peak);
+        long shedBefore = shedRequests();
+        Load overload = Load.atRate((int) Math.ceil(run.intOption("factor") * peak), workload());
+        Rates rates = measure(overload, run.intOption("seconds"));
+        report("offered / peak", rates.sent / peak);
+        report("successful / peak", rates.succeeded / peak);
+        report("errors", overload.phase().describeErrors());
+        report("requests that the nodes shed", shedRequests() - shedBefore);
+        // Work that is left over would lower the next peak.
+        TimeUnit.MILLISECONDS.sleep(250L * run.intOption("seconds"));
+    }
+
+    private void report(String row, Object value) {
+        run.report.add(cluster.build, valueBytes + " bytes: " + row, value);
     }
 
     private Load.Workload workload() {
@@ -75,14 +108,14 @@ final class OverloadScenario {
     }
 
     /** Measures after a lead-in of a quarter of the time, during which the queues fill. */
-    private Rates measure(Load load, int seconds) throws InterruptedException {
+    private Rates measure(Load load, double seconds) throws InterruptedException {
         try (load) {
             load.start();
-            TimeUnit.MILLISECONDS.sleep(250L * seconds);
+            TimeUnit.MILLISECONDS.sleep((long) (250 * seconds));
             long startNanos = System.nanoTime();
             sent.reset();
             succeeded.reset();
-            TimeUnit.SECONDS.sleep(seconds);
+            TimeUnit.MILLISECONDS.sleep((long) (1_000 * seconds));
             double elapsedSeconds = BenchmarkRun.secondsSince(startNanos);
             return new Rates(sent.sum() / elapsedSeconds, succeeded.sum() / elapsedSeconds);
         }

@@ -21,10 +21,7 @@ public final class ScaleMain {
             new Scenario("purge", PurgeScenario.DEFAULTS, PurgeScenario::run),
             new Scenario(
                     "replace", "keys=120000 value-bytes=4000 warm=45 seconds=12 max-seconds=100", ReplaceScenario::run),
-            new Scenario(
-                    "overload",
-                    "keys=50000 value-bytes=1000 factor=3 clients=4 warm=90 rounds=3 seconds=12",
-                    OverloadScenario::run),
+            new Scenario("overload", OverloadScenario.DEFAULTS, OverloadScenario::run),
             new Scenario(
                     "keys",
                     "keys=10000000 value-bytes=100 warm=45 rounds=5 seconds=15",
