@@ -1,0 +1,103 @@
+package io.gramme.chaos.system.storm;
+
+import static io.gramme.chaos.system.SystemCheck.log;
+
+import io.gramme.chaos.system.SystemCheck;
+import io.gramme.chaos.system.storm.StormCluster.Setup;
+import io.gramme.testkit.measure.CommandOptions;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.stream.LongStream;
+
+/**
+ * The command {@code ./chaos/run storm}: no mix of requests may crash a node, fill its heap or lose a write. A seed's
+ * remainder modulo 4 selects its cluster, which serves its seeds in turn and is replaced after a failure.
+ */
+public final class StormMain {
+    private static final String DEFAULTS = "seeds=1..100 memory= seconds=4 recovery-seconds=5 build= jvm=";
+    private static final String USAGE = "usage: ./chaos/run storm [--seeds A..B,C..D] [--memory 512|2048] [--seconds N]"
+            + " [--recovery-seconds N] [--build DIR] [--jvm FLAGS]";
+
+    private final CommandOptions options;
+    private final Map<Setup, Queue<Long>> seeds = new LinkedHashMap<>();
+    private final List<String> failures = new ArrayList<>();
+
+    StormMain(String... arguments) {
+        options = new CommandOptions(DEFAULTS, List.of(arguments));
+        if (!options.text("memory").matches("|512|2048")) {
+            throw new IllegalArgumentException("--memory must be 512 or 2048, not '" + options.text("memory") + "'");
+        }
+        if (!options.text("build").isEmpty()) {
+            log("the nodes run " + options.distribution("build"));
+        }
+        for (String range : options.text("seeds").split(",", -1)) {
+            String[] ends = range.split("\\.\\.", 2);
+            String last = ends[ends.length - 1];
+            if (!range.matches("\\d{1,9}(\\.\\.\\d{1,9})?") || Long.parseLong(ends[0]) > Long.parseLong(last)) {
+                throw new IllegalArgumentException(
+                        "--seeds needs a seed or a range such as 1..100, not '" + range + "'");
+            }
+            LongStream.rangeClosed(Long.parseLong(ends[0]), Long.parseLong(last))
+                    .forEach(this::add);
+        }
+    }
+
+    private void add(long seed) {
+        int memoryMib = options.text("memory").isEmpty() ? (seed % 2 == 0 ? 512 : 2048) : options.number("memory");
+        seeds.computeIfAbsent(new Setup(memoryMib, seed % 4 >= 2), setup -> new ArrayDeque<>())
+                .add(seed);
+    }
+
+    public static void main(String[] arguments) {
+        SystemCheck.runAndExit(
+                USAGE, () -> new StormMain(arguments), storms -> storms.run().isEmpty());
+    }
+
+    /** Returns a description of each failing seed. */
+    List<String> run() throws IOException, InterruptedException, GeneralSecurityException {
+        int total = seeds.values().stream().mapToInt(Queue::size).sum();
+        for (Map.Entry<Setup, Queue<Long>> entry : seeds.entrySet()) {
+            while (!entry.getValue().isEmpty()) {
+                try (StormCluster cluster = new StormCluster(entry.getKey(), options)) {
+                    cluster.start();
+                    runUntilFailure(cluster, entry.getKey(), entry.getValue());
+                }
+            }
+        }
+        log("%d of %d seeds failed", failures.size(), total);
+        return failures;
+    }
+
+    private void runUntilFailure(StormCluster cluster, Setup setup, Queue<Long> remaining)
+            throws IOException, InterruptedException {
+        Workload workload = new Workload(cluster);
+        log("a cluster is ready (%s)", setup);
+        while (!remaining.isEmpty()) {
+            long seed = remaining.remove();
+            Mix mix = Mix.of(seed, cluster.maxValueBytes);
+            Storm storm = new Storm(cluster, workload);
+            Set<String> violations = storm.run(
+                    mix,
+                    Duration.ofSeconds(options.number("seconds")),
+                    Duration.ofSeconds(options.number("recovery-seconds")));
+            log(
+                    "seed %d %s (%s): %s: %s",
+                    seed, violations.isEmpty() ? "passed" : "FAILED", setup, mix, storm.summary());
+            if (!violations.isEmpty()) {
+                String failure = "  " + String.join("\n  ", violations) + "\n  logs: "
+                        + cluster.keepLogs("gramme-storm-" + seed + "-");
+                System.out.println(failure);
+                failures.add("seed " + seed + ":\n" + failure);
+                return;
+            }
+        }
+    }
+}
