@@ -52,7 +52,7 @@ class ArchitectureTest {
             terms: causality document ring
             storage: causality terms tree ring isolation runtime metrics
             register:
-            transport: causality ring gossip isolation runtime metrics tls traces
+            transport: causality ring gossip admission isolation runtime metrics tls traces
             membership: causality gossip ring transport runtime metrics
             clocks: causality membership ring transport runtime metrics
             metadata: gossip ring transport membership admission runtime

@@ -47,7 +47,8 @@ class FrozenCodesTest {
             value, deleted, expired, purged
             group, interval
             hints, repair, transfer, compaction, purge, scrub, feed, index
-            inflight, queue_delay, read_memory, deadline, draining, cross_region
+            inflight, queue_delay, read_memory, deadline, draining, cross_region, memory, slow_client
+            small, uploads, records, reads, peer_input, peer_output, relays
             keep, lww
             keep, lww, merge
             live 0, hint 1, retired 2, ledger 3

@@ -7,6 +7,7 @@ import io.gramme.node.api.http.data.DataServices;
 import io.gramme.node.api.http.data.ValueResponses;
 import io.gramme.node.api.http.exchange.AccessControl;
 import io.gramme.node.api.http.exchange.HttpSettings;
+import io.gramme.node.api.http.exchange.RequestGate;
 import io.gramme.node.api.http.stream.StreamClient;
 import io.gramme.node.api.http.stream.StreamPort;
 import io.gramme.node.api.http.stream.StreamSession;
@@ -41,18 +42,19 @@ final class StreamService {
         this.running = running;
         LoopPorts loop = ports.shards().get(0);
         List<byte[]> contextKeys = node.contextKeys(ring.shape().cluster());
+        HttpSettings settings =
+                new HttpSettings("sim", TIMEOUT_MILLIS, HttpSettings.VALUE_LIMIT_BYTES, "sim", List.of());
         DataServices services = new DataServices(
                 new ObservedCoordinator(node.coordinator(0)),
                 node.views(0),
                 node.bucketViews(0),
                 new ValueResponses(new EncodedContexts(contextKeys)),
                 contextKeys,
-                new HttpSettings("sim", TIMEOUT_MILLIS, HttpSettings.VALUE_LIMIT_BYTES, "sim", List.of()),
+                settings,
                 ports.clock(),
                 loop.timers(),
-                running.inspector().pauses(0),
+                new RequestGate(running.inspector().entry(0), settings),
                 ports.randomness().fork("http"),
-                ports.readMemory(),
                 node.recentRequests(0),
                 Tracer.OFF);
         DataApi api = new DataApi(

@@ -4,6 +4,7 @@ import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.MessageTap;
 import io.gramme.chaos.oracle.ReplicaInspector;
 import io.gramme.chaos.reach.CoverageEvent;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.cluster.transport.ForwardMessage.Forward;
@@ -69,7 +70,8 @@ public final class DocumentTap implements MessageTap {
                 onWrite(machine, write);
                 return;
             } else if (message instanceof Forward forward) {
-                DocumentChange change = clients.changeOf(ForwardCodec.decode(forward.body(), 1, new RequestTimeline()));
+                DocumentChange change = clients.changeOf(
+                        ForwardCodec.decode(forward.body(), 1, new RequestTimeline(), startByMillis -> Deadline.NONE));
                 if (change != null) {
                     change.forwards++;
                 }

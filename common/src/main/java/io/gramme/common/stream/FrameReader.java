@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 /** Parses frames from a connection's bytes, regardless of how they are split into chunks. Not thread-safe. */
 public final class FrameReader {
     private static final int LENGTH_BYTES = 4;
+    private static final int ID_BYTES = 4;
+    private static final int HEADER_BYTES = LENGTH_BYTES + 1 + ID_BYTES;
     private static final byte[] NO_BYTES = {};
 
     private final int maxBytes;
@@ -19,6 +21,9 @@ public final class FrameReader {
     private int position;
     private int end;
     private boolean failed;
+
+    /** The bytes of a skipped frame that have not arrived yet. */
+    private int bytesToSkip;
 
     /** @param maxBytes the maximum size of a frame, excluding its length field */
     public FrameReader(int maxBytes) {
@@ -35,7 +40,8 @@ public final class FrameReader {
         if (position == end) {
             bytes = chunk;
             ownsBuffer = false;
-            position = 0;
+            position = Math.min(bytesToSkip, length);
+            bytesToSkip -= position;
             end = length;
             return;
         }
@@ -69,6 +75,20 @@ public final class FrameReader {
         }
         retainRemaining(remaining);
         return null;
+    }
+
+    /** After {@link #next} has returned {@code null}: the length of the incomplete frame, or 0 until its id is known. */
+    public int incompleteLength() {
+        return end - position < HEADER_BYTES ? 0 : intAt(position, LENGTH_BYTES);
+    }
+
+    /** Discards the incomplete frame, including its bytes that arrive later, and returns its id. */
+    public int skipIncomplete() {
+        int id = intAt(position + HEADER_BYTES - ID_BYTES, ID_BYTES);
+        bytesToSkip = LENGTH_BYTES + incompleteLength() - (end - position);
+        position = end;
+        retainRemaining(0);
+        return id;
     }
 
     private void retainRemaining(int remaining) {

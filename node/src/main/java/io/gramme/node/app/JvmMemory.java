@@ -11,11 +11,6 @@ record JvmMemory(long heapBytes, long directBytes) {
         return new JvmMemory(heap, direct > 0 ? direct : heap);
     }
 
-    /** G1 may need twice a large value's size, and rendering needs more. Unsent responses are in direct memory. */
-    long readMemoryBytes() {
-        return Math.min(heapBytes / 8, directBytes / 3);
-    }
-
     /** Returns 0 if the option is not set or not known to this JVM; the limit then equals that of the heap. */
     private static long maxDirectMemoryOption() {
         try {

@@ -25,8 +25,7 @@ import io.gramme.node.api.http.admin.UpgradeRoutes;
 import io.gramme.node.api.http.audit.AuditEvent;
 import io.gramme.node.api.http.audit.AuditTrail;
 import io.gramme.node.api.http.exchange.HttpSettings;
-import io.gramme.node.base.admission.PauseDetector;
-import io.gramme.node.base.admission.ReadMemory;
+import io.gramme.node.api.http.exchange.RequestGate;
 import io.gramme.node.base.background.Tasks;
 import io.gramme.node.base.config.GrammeConfig;
 import io.gramme.node.base.isolation.FailingKey;
@@ -110,13 +109,8 @@ final class NodeHttpSource implements HttpAssembly.ComponentSource {
                 node.finds(shard),
                 node.tokens(shard),
                 node.recentRequests(shard),
-                node.shards.get(shard).pauses(),
+                node.shards.get(shard).entry(),
                 node.shards.get(shard).tracer());
-    }
-
-    @Override
-    public ReadMemory readMemory() {
-        return node.ports.readMemory();
     }
 
     @Override
@@ -185,8 +179,8 @@ final class NodeHttpSource implements HttpAssembly.ComponentSource {
     }
 
     @Override
-    public PauseDetector pauses() {
-        return node.shards.get(0).pauses();
+    public RequestGate.Ports entry() {
+        return node.shards.get(0).entry();
     }
 
     @Override

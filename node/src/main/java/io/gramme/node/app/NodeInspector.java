@@ -1,5 +1,6 @@
 package io.gramme.node.app;
 
+import io.gramme.node.api.http.exchange.RequestGate;
 import io.gramme.node.base.admission.PauseDetector;
 import io.gramme.node.base.background.BackgroundBudget;
 import io.gramme.node.base.isolation.FailingKey;
@@ -99,6 +100,11 @@ public final class NodeInspector {
 
     /** Returns a shard's pause detector, for use on its event loop. */
     public PauseDetector pauses(int shard) {
-        return node.shards.get(shard).pauses();
+        return entry(shard).pauses();
+    }
+
+    /** Returns what a shard needs to admit requests, for use on its event loop. */
+    public RequestGate.Ports entry(int shard) {
+        return node.shards.get(shard).entry();
     }
 }

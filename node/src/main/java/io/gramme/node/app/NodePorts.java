@@ -1,6 +1,6 @@
 package io.gramme.node.app;
 
-import io.gramme.node.base.admission.ReadMemory;
+import io.gramme.node.base.admission.MemoryBudget;
 import io.gramme.node.base.isolation.ShardGuard;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.FatalHandler;
@@ -35,7 +35,7 @@ import java.util.function.UnaryOperator;
  * @param admin computes plans and large admin responses, which would delay the control loop
  * @param runStores opens the store of sorted runs in a directory, given whether it may write the newest format
  * @param engineSizes adjusts the configured engine sizes; the simulator shrinks them
- * @param readMemory limits the values that all shards hold for clients' reads
+ * @param memory limits the data that all shards hold for clients and peers
  * @param spans receives the spans of traced requests; {@link SpanSink#NONE} if tracing is off
  * @param supportedLevel the highest supported feature level; the simulator lowers it to model an older release
  * @param maxRecordBytes the largest record that can be stored and sent; the simulator lowers it
@@ -55,7 +55,7 @@ public record NodePorts(
         NodeMetrics metrics,
         FatalHandler fatal,
         UnaryOperator<EngineSettings> engineSizes,
-        ReadMemory readMemory,
+        MemoryBudget memory,
         FeatureLevel supportedLevel,
         SpanSink spans,
         ShardGuard.Probe probe,

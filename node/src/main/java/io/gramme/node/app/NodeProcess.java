@@ -8,7 +8,7 @@ import io.gramme.node.api.http.HttpServers;
 import io.gramme.node.api.http.HttpTls;
 import io.gramme.node.api.http.StartupParts;
 import io.gramme.node.api.http.admin.OperatorRoutes;
-import io.gramme.node.base.admission.ReadMemory;
+import io.gramme.node.base.admission.MemoryBudget;
 import io.gramme.node.base.config.Address;
 import io.gramme.node.base.config.ConfigResult.Loaded;
 import io.gramme.node.base.config.GrammeConfig;
@@ -95,6 +95,8 @@ final class NodeProcess {
     private final AgreedClock clock = new AgreedClock(new SystemClock());
     private final Randomness randomness = new SystemRandomness().seeded();
     private final DropwizardMetrics metrics;
+    private final JvmMemory jvm = JvmMemory.current();
+    private final MemoryBudget memory;
     private final VertxSockets sockets;
     private @Nullable EmulatedWan wan;
     private final @Nullable SpanExporter traces;
@@ -123,6 +125,8 @@ final class NodeProcess {
                     context, failure -> FatalStop.halt("an event loop task threw an exception", failure)));
         }
         this.metrics = new DropwizardMetrics(new MetricRegistry(), Version.TEXT, Version.COMMIT);
+        this.memory = new MemoryBudget(
+                new MemoryBudget.Size(jvm.heapBytes(), jvm.directBytes(), shards), clock, metrics.admission());
         this.traces = config.traces().isOn() ? new SpanExporter(config, metrics.traces(), loops.get(0)) : null;
         this.sockets = new VertxSockets(
                 vertx,
@@ -253,7 +257,7 @@ final class NodeProcess {
         connectionLimits = OpenFiles.connectionLimits(directory, config.limits().connections());
         HttpAssembly.StaticServices staticServices = NodeHttpSource.services(
                 config, perLoop(connectionLimits.clients()), metrics, clock, randomness.fork("http"));
-        StartupParts parts = new StartupParts(staticServices);
+        StartupParts parts = new StartupParts(staticServices, memory);
         HttpTls tls = new HttpTls(config.tls().mode());
         HttpServers servers = new HttpServers(vertx, contexts, parts, connectionLimits.admin(), tls);
         Address earlyAdmin = listenWhileOpening(servers, tls);
@@ -382,7 +386,6 @@ final class NodeProcess {
         loops.forEach(loop -> shards.add(new LoopPorts(loop, loop)));
         LoopPorts writerPorts = new LoopPorts(
                 writer, (delayMillis, task) -> loops.get(0).schedule(delayMillis, () -> writer.execute(task)));
-        JvmMemory memory = JvmMemory.current();
         NodeMetrics recorders = NodeMetrics.of(metrics);
         return new NodePorts(
                 clock,
@@ -398,8 +401,8 @@ final class NodeProcess {
                 this::transport,
                 recorders,
                 FatalStop::halt,
-                sizes -> sizes.scaledToMemory(memory.heapBytes(), memory.directBytes()),
-                new ReadMemory(memory.readMemoryBytes(), recorders.admission()),
+                sizes -> sizes.scaledToMemory(jvm.heapBytes(), jvm.directBytes()),
+                memory,
                 FeatureLevel.SUPPORTED,
                 traces == null ? SpanSink.NONE : traces.spans(),
                 ShardGuard.Probe.NONE,
@@ -432,7 +435,8 @@ final class NodeProcess {
                                 .array(),
                         metrics.transport(),
                         TransportConfig.DEFAULTS.withConnections(
-                                Math.max(MIN_PEER_CONNECTIONS, perLoop(connectionLimits.peers())))),
+                                Math.max(MIN_PEER_CONNECTIONS, perLoop(connectionLimits.peers()))),
+                        memory),
                 shards,
                 resolvers.get(Shards.CONTROL).datagrams(datagrams),
                 hello);

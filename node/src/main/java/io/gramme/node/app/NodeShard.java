@@ -1,8 +1,8 @@
 package io.gramme.node.app;
 
+import io.gramme.node.api.http.exchange.RequestGate;
 import io.gramme.node.app.ShardService.OpenStore;
 import io.gramme.node.base.admission.AdmissionGate;
-import io.gramme.node.base.admission.PauseDetector;
 import io.gramme.node.base.background.Background;
 import io.gramme.node.base.background.BackgroundBudget;
 import io.gramme.node.base.config.GrammeConfig;
@@ -161,7 +161,7 @@ final class NodeShard {
                         buckets,
                         randomness.fork("coordinator"),
                         gate,
-                        ports.readMemory(),
+                        ports.memory(),
                         ports.metrics().coordinator(),
                         clocks::wallMillis,
                         clocks::agreedMillisAt,
@@ -251,8 +251,8 @@ final class NodeShard {
         return recentRequests;
     }
 
-    PauseDetector pauses() {
-        return coordinator.shard().pauses;
+    RequestGate.Ports entry() {
+        return new RequestGate.Ports(coordinator.shard().pauses, loop.timers(), ports.memory());
     }
 
     Tracer tracer() {

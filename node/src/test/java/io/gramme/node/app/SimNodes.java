@@ -6,7 +6,7 @@ import io.gramme.node.api.http.admin.AdminServices;
 import io.gramme.node.api.http.admin.OperatorRoutes;
 import io.gramme.node.api.http.exchange.HttpSettings;
 import io.gramme.node.app.sim.KeyFaults;
-import io.gramme.node.base.admission.ReadMemory;
+import io.gramme.node.base.admission.MemoryBudget;
 import io.gramme.node.base.config.ConfigLoader;
 import io.gramme.node.base.config.ConfigResult;
 import io.gramme.node.base.config.ConfigSources;
@@ -172,8 +172,8 @@ public final class SimNodes {
         return started.get(node).process().node;
     }
 
-    public ReadMemory readMemory(int node) {
-        return process(node).ports.readMemory();
+    public MemoryBudget memory(int node) {
+        return process(node).ports.memory();
     }
 
     /** Whether a node would pass its readiness check. */

@@ -28,8 +28,6 @@ import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.RequestGate;
 import io.gramme.node.api.http.exchange.RequestIds;
 import io.gramme.node.api.http.stream.Streams;
-import io.gramme.node.base.admission.PauseDetector;
-import io.gramme.node.base.admission.ReadMemory;
 import io.gramme.node.base.background.Tasks;
 import io.gramme.node.base.isolation.FailingKey;
 import io.gramme.node.base.metrics.HttpMetrics;
@@ -88,7 +86,7 @@ public final class HttpAssembly {
             Finds finds,
             Supplier<AccessTokenTable> tokens,
             RecentRequests recentRequests,
-            PauseDetector pauses,
+            RequestGate.Ports entry,
             Tracer tracer) {}
 
     /** Provides the node's components, each on the calling event loop. */
@@ -136,17 +134,14 @@ public final class HttpAssembly {
         /** Returns a worker for long computations. Control loop only. */
         Worker worker();
 
-        /** Returns the control loop's pause detector. */
-        PauseDetector pauses();
+        /** Returns what the control loop needs to admit requests. */
+        RequestGate.Ports entry();
 
         /** Returns the transport to other nodes. Control loop only. */
         Transport peers();
 
         /** Returns the control loop's view of the access tokens. */
         Supplier<AccessTokenTable> tokens();
-
-        /** Returns the node's memory for reads. Thread-safe. */
-        ReadMemory readMemory();
 
         /** Returns the audit log. Thread-safe. */
         AuditLog audit();
@@ -208,7 +203,7 @@ public final class HttpAssembly {
                 if (readyApi == null) {
                     rejectWhileStarting(request, metrics, randomness);
                 } else {
-                    readyApi.handle(new HttpCall(request, source.readMemory()));
+                    readyApi.handle(new HttpCall(request, readyApi.gate().ports()));
                 }
             }
         };
@@ -237,9 +232,8 @@ public final class HttpAssembly {
                 staticServices.settings(),
                 staticServices.clock(),
                 timers,
-                components.pauses(),
+                new RequestGate(components.entry(), staticServices.settings()),
                 randomness,
-                source.readMemory(),
                 components.recentRequests(),
                 components.tracer());
         DataApi api = new DataApi(
@@ -294,7 +288,7 @@ public final class HttpAssembly {
                 staticServices.quorum(),
                 staticServices.settings(),
                 staticServices.clock(),
-                new RequestGate(source.pauses(), timers, staticServices.settings()),
+                new RequestGate(source.entry(), staticServices.settings()),
                 staticServices.randomness().fork("admin"));
         AdminApi api = new AdminApi(
                 services,

@@ -5,8 +5,10 @@ import io.gramme.node.api.http.ProtocolGuard.ConnectionTimeouts;
 import io.gramme.node.api.http.data.DataApi;
 import io.gramme.node.api.http.exchange.HttpCall;
 import io.gramme.node.api.http.exchange.HttpSettings;
+import io.gramme.node.base.admission.MemoryBudget;
 import io.gramme.node.base.metrics.HttpMetrics;
 import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.base.runtime.vertx.EventLoop;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -14,6 +16,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.internal.ContextInternal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,6 +50,8 @@ public final class HttpServers {
 
         /** The maximum number of open connections to the data port, per event loop. */
         int connectionsPerLoop();
+
+        MemoryBudget memory();
 
         /** The clock for the {@code Date} header. */
         Clock clock();
@@ -126,8 +131,12 @@ public final class HttpServers {
                 }
             };
             HandshakeLog log = new HandshakeLog(parts.clock());
-            server.connectionHandler(connection -> limiter.onConnection(
-                    connection, ProtocolGuard.install(connection, preprocessor, timeouts, tls, log)));
+            EventLoop loop =
+                    new EventLoop(Vertx.currentContext(), ((ContextInternal) Vertx.currentContext())::reportException);
+            server.connectionHandler(connection -> {
+                limiter.onConnection(connection, ProtocolGuard.install(connection, preprocessor, timeouts, tls, log));
+                HeadMemory.install(connection, parts.memory(), loop);
+            });
             server.requestHandler(request -> {
                 preprocessor.addCommonHeaders(request);
                 if (!limiter.rejectIfExcess(request)) {

@@ -7,6 +7,7 @@ import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.Json;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.RequestIds;
+import io.gramme.node.base.admission.MemoryBudget;
 import io.gramme.node.base.metrics.HttpMetrics;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Invariants;
@@ -26,12 +27,14 @@ public final class StartupParts implements HttpParts {
             Problem.of(503, "starting", "this node is opening its data directory; see its log for the progress");
 
     private final StaticServices staticServices;
+    private final MemoryBudget memory;
     private volatile @Nullable HttpAssembly node;
     private volatile String waitingFor = "the store to open";
     /** Confined to the control loop. */
     private @Nullable Consumer<HttpServerRequest> adminRoutes;
 
-    public StartupParts(StaticServices staticServices) {
+    public StartupParts(StaticServices staticServices, MemoryBudget memory) {
+        this.memory = memory;
         this.staticServices = staticServices;
     }
 
@@ -89,6 +92,11 @@ public final class StartupParts implements HttpParts {
     @Override
     public int connectionsPerLoop() {
         return staticServices.connectionsPerLoop();
+    }
+
+    @Override
+    public MemoryBudget memory() {
+        return memory;
     }
 
     @Override

@@ -55,6 +55,7 @@ final class StreamSocket extends ChannelInboundHandlerAdapter implements StreamP
         channel.config().setWriteBufferWaterMark(WATER_MARKS);
         pipeline.remove("httpEncoder");
         ProtocolGuard.uninstall(pipeline);
+        HeadMemory.uninstall(pipeline);
         pipeline.addBefore(serverContext.name(), "stream", this);
         byte[] response = ("HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: " + Frame.PROTOCOL
                         + "\r\n" + Headers.API + ": " + Headers.API_LEVEL + "\r\n" + Headers.REQUEST_ID + ": "
@@ -146,6 +147,8 @@ final class StreamSocket extends ChannelInboundHandlerAdapter implements StreamP
 
     @Override
     public void close() {
-        serverContext.close();
+        // Closing from the head of the pipeline does not wait for the pending writes, as TLS would.
+        ChannelHandlerContext first = channel.pipeline().firstContext();
+        (first == null || unsentBytes() == 0 ? serverContext : first).close();
     }
 }

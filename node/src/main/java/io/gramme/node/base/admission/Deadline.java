@@ -29,6 +29,13 @@ public final class Deadline {
         public static Limits of(long timeoutMillis) {
             return new Limits(timeoutMillis, 0, 0);
         }
+
+        /** Returns what is left of these limits after a wait. */
+        public Limits after(long waitedMillis) {
+            return waitedMillis == 0
+                    ? this
+                    : new Limits(timeoutMillis - waitedMillis, peerWaitMillis - waitedMillis, startByMillis);
+        }
     }
 
     /** @param waitedNanos how long the request may have waited before this node read it */

@@ -1,5 +1,7 @@
 package io.gramme.node.base.metrics;
 
+import java.util.function.LongSupplier;
+
 /** Metrics of admission control. */
 public interface AdmissionMetrics {
     /** Records nothing. */
@@ -20,8 +22,8 @@ public interface AdmissionMetrics {
     /** Sets the current limit on concurrent requests per shard. */
     default void setInFlightLimit(int requests) {}
 
-    /** Sets the memory that the node holds for reads of large values. */
-    default void setReadMemoryBytes(long bytes) {}
+    /** Reports a pool of the memory budget from now on. */
+    default void addMemoryPool(MemoryPool pool, long limitBytes, LongSupplier usedBytes) {}
 
     /** The origin of a request. */
     enum RequestOrigin implements Label {
@@ -52,7 +54,11 @@ public interface AdmissionMetrics {
         DEADLINE("deadline"),
         DRAINING("draining"),
         /** Too many requests are waiting for other regions, which does not indicate local overload. */
-        CROSS_REGION("cross_region");
+        CROSS_REGION("cross_region"),
+        /** A body, a record or a peer's message found no room in the memory budget. */
+        MEMORY("memory"),
+        /** A slow client or peer held memory that others needed. */
+        SLOW_CLIENT("slow_client");
 
         private final String text;
 

@@ -5,7 +5,8 @@ public interface Timers {
     /**
      * Runs a task once, after at least the given delay.
      *
-     * @param delayMillis at least 0; 0 runs the task on the loop's next iteration
+     * @param delayMillis at least 0; 0 runs the task on the loop's next iteration, and may be scheduled from any thread
+     *
      * @return a handle to cancel the timer; cancelling one that has fired has no effect
      */
     Timer schedule(long delayMillis, Runnable task);

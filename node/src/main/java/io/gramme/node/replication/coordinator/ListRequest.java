@@ -1,6 +1,6 @@
 package io.gramme.node.replication.coordinator;
 
-import io.gramme.node.base.admission.ReadMemory;
+import io.gramme.node.base.admission.MemoryHold;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.ring.ReplicaSet;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +28,7 @@ public record ListRequest(
         String requestId,
         RequestTimeline timeline,
         WriteRequest.@Nullable Options clearOptions,
-        ReadMemory.Hold memory) {
+        MemoryHold memory) {
     /** The R that denotes a majority of each replica set, whatever its size and the PR of the bucket or node. */
     public static final int MAJORITY = -1;
 
@@ -42,7 +42,7 @@ public record ListRequest(
             int budgetMillis,
             String requestId,
             RequestTimeline timeline) {
-        this(selection, from, limit, detail, r, budgetMillis, requestId, timeline, null, ReadMemory.unlimited());
+        this(selection, from, limit, detail, r, budgetMillis, requestId, timeline, null, MemoryHold.untracked());
     }
 
     /** What a page holds for each key. */
@@ -82,7 +82,7 @@ public record ListRequest(
         return new ListRequest(selection, from, limit, detail, r, millis, requestId, timeline, clearOptions, memory);
     }
 
-    public ListRequest withMemory(ReadMemory.Hold hold) {
+    public ListRequest withMemory(MemoryHold hold) {
         return new ListRequest(
                 selection, from, limit, detail, r, budgetMillis, requestId, timeline, clearOptions, hold);
     }

@@ -7,6 +7,8 @@ import io.gramme.node.store.causality.SipHash;
 import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.node.store.document.InvalidPatchException;
 import io.gramme.node.store.document.Patch.Format;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** The change that a write applies to a key. The coordinator applies it to its current record of the key. */
 public sealed interface Mutation {
@@ -61,10 +63,13 @@ public sealed interface Mutation {
     /**
      * Changes a document.
      *
+     * @param kept the parsed form of a short body; it has many times the body's size, so a long body is parsed again
      * @param content the body as the client sent it; its expiry applies if the patch creates or renews the document
      * @param sequenced whether the request's id comes from {@link #sequenceId}
      */
-    record Patch(io.gramme.node.store.document.Patch parsed, Content content, boolean sequenced) implements Mutation {
+    record Patch(io.gramme.node.store.document.@Nullable Patch kept, Content content, boolean sequenced)
+            implements Mutation {
+        private static final int MAX_KEPT_BYTES = 1 << 10;
         /** A fixed, non-secret key, because every node must compute the same id. */
         private static final SipHash SENDER_HASH = SipHash.withKey(0x4772616d6d650004L, 0x73656e6465724861L);
 
@@ -73,7 +78,19 @@ public sealed interface Mutation {
                 throws InvalidPatchException {
             Content content =
                     Content.value(body, format.mediaType(), wallMillis).expiringAt(expiryMillis);
-            return new Patch(io.gramme.node.store.document.Patch.parse(format, body), content, sequenced);
+            var parsed = io.gramme.node.store.document.Patch.parse(format, body);
+            return new Patch(body.length() <= MAX_KEPT_BYTES ? parsed : null, content, sequenced);
+        }
+
+        public io.gramme.node.store.document.Patch parsed() {
+            try {
+                return kept != null
+                        ? kept
+                        : io.gramme.node.store.document.Patch.parse(
+                                Objects.requireNonNull(Format.ofPatch(content.contentType())), content.value());
+            } catch (InvalidPatchException e) {
+                throw new IllegalStateException("a patch was accepted, but is invalid", e);
+            }
         }
 
         /** Returns the request id of a sender's patch. The number is positive. */

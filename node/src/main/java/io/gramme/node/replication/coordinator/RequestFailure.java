@@ -1,7 +1,8 @@
 package io.gramme.node.replication.coordinator;
 
 import io.gramme.node.base.admission.Deadline;
-import io.gramme.node.base.admission.ReadMemory;
+import io.gramme.node.base.admission.MemoryBudget;
+import io.gramme.node.base.metrics.AdmissionMetrics;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.ring.Epoch;
 import java.util.List;
@@ -60,8 +61,8 @@ public record RequestFailure(
     }
 
     /** The refusal of a read whose value the node has no room to keep. */
-    public static RequestFailure readMemoryFull(ReadMemory memory) {
-        memory.countRefusal();
+    public static RequestFailure readMemoryFull(MemoryBudget memory) {
+        memory.countRefusal(AdmissionMetrics.ShedReason.READ_MEMORY);
         String detail = "this node's memory for reads of large values is full; retry, or read fewer of them at once";
         return of(Reason.OVERLOADED, Outcome.NONE, detail);
     }
@@ -70,6 +71,14 @@ public record RequestFailure(
     public static RequestFailure late(Deadline deadline) {
         Reason reason = deadline.hasMissedStartTime() ? Reason.ATTEMPT_EXPIRED : Reason.QUORUM_TIMEOUT;
         return of(reason, Outcome.NONE, deadline.describeExpiry());
+    }
+
+    /** The refusal of a request that has waited in vain for memory. */
+    public static RequestFailure memoryFull() {
+        return of(
+                Reason.OVERLOADED,
+                Outcome.NONE,
+                "this node's memory for requests is full; retry, or send fewer at once");
     }
 
     public boolean isOverload() {

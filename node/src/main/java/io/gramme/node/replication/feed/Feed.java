@@ -1,5 +1,7 @@
 package io.gramme.node.replication.feed;
 
+import io.gramme.node.base.admission.MemoryHold;
+import io.gramme.node.base.metrics.MemoryPool;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.base.runtime.ScatterGather;
 import io.gramme.node.base.runtime.Timers;
@@ -35,6 +37,9 @@ public final class Feed {
     private static final int MAX_PAGE_CHANGES = 1_000;
     private static final long MAX_PAGE_BYTES = 8L << 20;
 
+    /** Rendering a page makes two more copies of its values. */
+    private static final int PAGE_COPIES = 3;
+
     /** How long a change waits for others whose reads are in flight. */
     private static final long LINGER_MILLIS = 2;
 
@@ -52,6 +57,7 @@ public final class Feed {
     private final Set<Integer> rewoundMembers = new HashSet<>();
     private List<Change> changes = new ArrayList<>();
     private long changeBytes;
+    private final MemoryHold memory;
     private @Nullable Ring ring;
     private @Nullable Running running;
     private Timers.@Nullable Timer timer;
@@ -71,6 +77,7 @@ public final class Feed {
         this.onClosed = onClosed;
         this.openedNanos = ports.nowNanos();
         this.reads = new KeyReads(ports, this);
+        this.memory = ports.shard().memory().hold(MemoryPool.READS);
     }
 
     /** Continues after the sink was full. */
@@ -81,6 +88,7 @@ public final class Feed {
     /** Ends the feed without calling the sink. Idempotent. */
     public void close() {
         closed = true;
+        memory.release();
         followers.values().forEach(LogFollower::stop);
         if (timer != null) {
             timer.cancel();
@@ -292,7 +300,8 @@ public final class Feed {
     void onChange(Change change) {
         changes.add(change);
         changeBytes += change.valueBytes();
-        if (changes.size() >= MAX_PAGE_CHANGES || changeBytes >= MAX_PAGE_BYTES) {
+        memory.set(PAGE_COPIES * changeBytes);
+        if (changes.size() >= MAX_PAGE_CHANGES || changeBytes >= MAX_PAGE_BYTES || memory.isUnderPressure()) {
             flush();
         }
     }
@@ -355,6 +364,7 @@ public final class Feed {
             return;
         } else if (!changes.isEmpty() || !sink.isFull()) {
             sink.onPage(nextPage());
+            memory.set(0);
         }
         reads.shrink();
         flushWithin(request.heartbeatMillis());

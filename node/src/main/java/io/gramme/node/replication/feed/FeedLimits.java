@@ -4,14 +4,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** Limits the number of a node's feeds, and divides memory and concurrent reads among them. Thread-safe. */
 final class FeedLimits {
-    private static final long TOTAL_STATE_BYTES = 32L << 20;
+    private static final long MAX_STATE_BYTES = 32L << 20;
     private static final long TOTAL_READ_BYTES = 8L << 20;
     private static final int TOTAL_READS = 128;
 
     private final AtomicInteger open = new AtomicInteger();
     private final int limit;
+    private final long totalStateBytes;
 
-    FeedLimits(int limit) {
+    /** @param spareBytes the most that the memory budget leaves for the recent states of all feeds */
+    FeedLimits(int limit, long spareBytes) {
+        this.totalStateBytes = Math.min(MAX_STATE_BYTES, spareBytes);
         this.limit = limit;
     }
 
@@ -29,7 +32,7 @@ final class FeedLimits {
 
     /** The memory for one feed's {@link RecentStates}. */
     long stateBytes() {
-        return TOTAL_STATE_BYTES / feedCount();
+        return totalStateBytes / feedCount();
     }
 
     /** Whether a feed with these reads in flight may start another. */

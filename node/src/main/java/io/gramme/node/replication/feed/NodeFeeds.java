@@ -2,6 +2,7 @@ package io.gramme.node.replication.feed;
 
 import io.gramme.gossip.DiskWatermarks;
 import io.gramme.node.base.background.BackgroundBudget;
+import io.gramme.node.base.metrics.MemoryPool;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.replication.coordinator.Coordinator;
 import io.gramme.node.replication.coordinator.service.ShardCoordinator;
@@ -40,7 +41,8 @@ public final class NodeFeeds {
      * @param limit the maximum number of feeds that the node serves
      */
     public NodeFeeds(Parts parts, BackgroundBudget budget, int limit) {
-        FeedLimits limits = new FeedLimits(limit);
+        FeedLimits limits = new FeedLimits(
+                limit, parts.shards().get(0).shard().ports.memory().limitBytes(MemoryPool.READS) / 4);
         LogTrust localLog = new LogTrust(parts);
         for (int shardIndex = 0; shardIndex < parts.shards().size(); shardIndex++) {
             ShardCoordinator coordinator = parts.shards().get(shardIndex);

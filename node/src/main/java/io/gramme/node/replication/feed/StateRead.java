@@ -18,6 +18,7 @@ import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.Sibling;
 import io.gramme.ring.Key;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
@@ -64,6 +65,15 @@ record StateRead(Key key, boolean fromAllOwners, int budgetMillis, RequestTimeli
     }
 
     void start(Shard shard, Route route, Consumer<Result> onResult) {
+        shard.recordMemory.await(
+                this,
+                route,
+                onResult,
+                (waitedMillis, onRead) -> withBudget(budgetMillis - waitedMillis)
+                        .read(shard, Objects.requireNonNull(shard.route(key)), onRead));
+    }
+
+    private void read(Shard shard, Route route, Consumer<Result> onResult) {
         ShardStore store = shard.store();
         if (store == null) {
             onResult.accept(failed(RequestFailure.of(
@@ -75,7 +85,9 @@ record StateRead(Key key, boolean fromAllOwners, int budgetMillis, RequestTimeli
         ConsistencyLevel level = new ConsistencyLevel(quorum, quorum, false, true);
         ReadCore.Options options = fromAllOwners ? WITHOUT_WRITE_BACK : ReadCore.Options.DURABLE;
         ReadOperation.Query query = new ReadOperation.Query(key, level, options, budgetMillis, timeline);
-        new ReadOperation(shard, route, query, outcome -> onResult.accept(resultOf(outcome, shard, store))).start();
+        new ReadOperation(shard, route, query, outcome -> onResult.accept(resultOf(outcome, shard, store)))
+                .chargedTo("feed " + key.hash())
+                .start();
     }
 
     private Result resultOf(QuorumRead outcome, Shard shard, ShardStore store) {

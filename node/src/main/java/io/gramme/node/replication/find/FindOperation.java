@@ -1,6 +1,6 @@
 package io.gramme.node.replication.find;
 
-import io.gramme.node.base.admission.ReadMemory;
+import io.gramme.node.base.admission.MemoryHold;
 import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.buckets.RegionQuorum;
@@ -52,7 +52,7 @@ final class FindOperation implements RequestTimer.Timed, TermRound.Listener {
     private final IndexSpec index;
     private final Consumer<FindResult> onResult;
     private final RowPage page;
-    private final ReadMemory.Hold memory;
+    private final MemoryHold memory;
     private final int salt;
     private final long softDeadlineNanos;
     private final long deadlineNanos;
@@ -98,7 +98,7 @@ final class FindOperation implements RequestTimer.Timed, TermRound.Listener {
         this.index = request.match().index();
         this.onResult = onResult;
         this.page = new RowPage(request);
-        this.memory = shard.ports.readMemory().hold(request.requestId());
+        this.memory = shard.ports.memory().holdResults(request.requestId());
         this.salt = shard.ports.randomness().nextInt(Integer.MAX_VALUE) * 2;
         this.softDeadlineNanos = shard.nowNanos() + request.budgetMillis() * 500_000L;
         this.deadlineNanos = shard.nowNanos() + request.budgetMillis() * 1_000_000L;

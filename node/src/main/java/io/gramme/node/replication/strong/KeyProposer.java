@@ -1,5 +1,6 @@
 package io.gramme.node.replication.strong;
 
+import io.gramme.node.base.admission.MemoryHold;
 import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.transport.StrongMessage.Accept;
@@ -46,6 +47,10 @@ final class KeyProposer {
     private final StrongDependencies dependencies;
     private final Proposer proposer;
     private final Key key;
+
+    /** Counts the key's record while it has requests. */
+    final MemoryHold memory;
+
     private final ArrayDeque<Queued> queue = new ArrayDeque<>();
     private List<Queued> batched = List.of();
     private StrongBallot ballot = StrongBallot.NONE;
@@ -79,7 +84,8 @@ final class KeyProposer {
         }
     }
 
-    KeyProposer(StrongDependencies dependencies, Proposer proposer, Key key) {
+    KeyProposer(StrongDependencies dependencies, Proposer proposer, Key key, MemoryHold memory) {
+        this.memory = memory;
         this.dependencies = dependencies;
         this.proposer = proposer;
         this.key = key;

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.strong;
 
+import io.gramme.node.base.admission.MemoryHold;
 import io.gramme.node.cluster.transport.StrongMessage.VoteCheck;
 import io.gramme.node.replication.coordinator.quorum.Route;
 import io.gramme.node.replication.strong.ProposalOutcome.Cause;
@@ -28,9 +29,17 @@ final class Proposer {
 
     /** @param onOutcome called once, possibly within this call */
     void propose(StrongOperation.Job job, Proposal proposal, Consumer<ProposalOutcome> onOutcome) {
-        keyProposers
-                .computeIfAbsent(job.key(), newKey -> new KeyProposer(dependencies, this, newKey))
-                .add(job, proposal, onOutcome);
+        KeyProposer keyProposer = keyProposers.get(job.key());
+        if (keyProposer == null) {
+            MemoryHold memory = dependencies.shard().recordMemory.tryHoldForProposer(job.key());
+            if (memory == null) {
+                onOutcome.accept(new ProposalOutcome.Undecided(Cause.OVERLOADED, false));
+                return;
+            }
+            keyProposer = new KeyProposer(dependencies, this, job.key(), memory);
+            keyProposers.put(job.key(), keyProposer);
+        }
+        keyProposer.add(job, proposal, onOutcome);
     }
 
     DroppedReceipts droppedReceipts() {
@@ -42,7 +51,10 @@ final class Proposer {
     }
 
     void onIdle(Key key) {
-        keyProposers.remove(key);
+        KeyProposer idle = keyProposers.remove(key);
+        if (idle != null) {
+            idle.memory.release();
+        }
     }
 
     /** Only a current owner that votes may propose, because a rejoin looks for ballots there. */

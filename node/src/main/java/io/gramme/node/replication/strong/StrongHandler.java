@@ -235,7 +235,7 @@ final class StrongHandler {
         String detail = switch (reason) {
             case DISK_FULL ->
                 "too few of the key's owners have disk space for a majority; reads and deletes may still work";
-            case OVERLOADED -> "too many requests are queued at the key's proposer";
+            case OVERLOADED -> "the key's proposer has too many queued requests, or no memory for its value";
             case QUORUM_TIMEOUT ->
                 "a majority of the key's owners" + inHomeRegion(route) + " did not agree within "
                         + request.budgetMillis() + " ms";

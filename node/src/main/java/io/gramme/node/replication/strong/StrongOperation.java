@@ -2,7 +2,7 @@ package io.gramme.node.replication.strong;
 
 import io.gramme.common.time.Backoff;
 import io.gramme.node.base.admission.Deadline;
-import io.gramme.node.base.admission.ReadMemory;
+import io.gramme.node.base.admission.MemoryHold;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.requests.RequestTimeline.ReplicaAction;
 import io.gramme.node.cluster.transport.ForwardMessage.ForwardReply;
@@ -72,7 +72,7 @@ final class StrongOperation implements RequestTimer.Timed {
     /** Whether a peer found the change late while this node did not, which a wrong clock can cause. */
     private boolean distrustsClocks;
 
-    private ReadMemory.@Nullable Hold memory;
+    private @Nullable MemoryHold memory;
     private boolean ended;
 
     /**
@@ -109,7 +109,7 @@ final class StrongOperation implements RequestTimer.Timed {
     /** Counts a client's read in the node's memory for reads. Call before the start. */
     StrongOperation chargedTo(String requestId) {
         if (proposal.command().isGet() && !proposal.command().isForFeed()) {
-            memory = dependencies.shard().ports.readMemory().hold(requestId);
+            memory = dependencies.shard().ports.memory().holdResults(requestId);
         }
         return this;
     }
@@ -119,7 +119,7 @@ final class StrongOperation implements RequestTimer.Timed {
         boolean kept = memory == null || memory.tryAdd(valueBytes);
         if (!kept) {
             end(new Decided(
-                    RequestFailure.readMemoryFull(dependencies.shard().ports.readMemory())));
+                    RequestFailure.readMemoryFull(dependencies.shard().ports.memory())));
         }
         return kept;
     }

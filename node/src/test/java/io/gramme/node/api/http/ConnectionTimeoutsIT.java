@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gramme.node.api.http.ProtocolGuard.ConnectionTimeouts;
 import io.gramme.node.api.http.admin.EventRoutes;
 import io.gramme.node.api.http.exchange.HttpExchange;
+import io.gramme.node.base.admission.MemoryBudget;
 import io.gramme.node.base.config.GrammeConfig.TlsMode;
 import io.gramme.node.base.config.TlsFiles;
 import io.gramme.node.base.metrics.HttpMetrics;
@@ -87,6 +88,11 @@ class ConnectionTimeoutsIT {
         }
         Context loop = ((io.vertx.core.internal.VertxInternal) vertx).createEventLoopContext();
         HttpServers.HttpParts parts = new HttpServers.HttpParts() {
+            @Override
+            public MemoryBudget memory() {
+                return MemoryBudget.unlimited(clock);
+            }
+
             @Override
             public Consumer<HttpServerRequest> dataHandler(int shard) {
                 return handler;

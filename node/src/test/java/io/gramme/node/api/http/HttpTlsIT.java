@@ -5,11 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gramme.node.api.http.ProtocolGuard.ConnectionTimeouts;
 import io.gramme.node.api.http.exchange.HttpExchange;
+import io.gramme.node.api.http.exchange.HttpSettings;
+import io.gramme.node.api.http.exchange.RequestGate;
+import io.gramme.node.base.admission.MemoryBudget;
+import io.gramme.node.base.admission.PauseDetector;
 import io.gramme.node.base.config.GrammeConfig.TlsMode;
 import io.gramme.node.base.config.TlsFiles;
 import io.gramme.node.base.metrics.HttpMetrics;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.nio.SystemClock;
+import io.gramme.node.base.runtime.vertx.EventLoop;
 import io.gramme.node.base.tls.Credentials;
 import io.gramme.node.base.tls.TestAuthority;
 import io.gramme.node.base.tls.TestAuthority.Issued;
@@ -83,6 +88,14 @@ class HttpTlsIT {
             if (exchange.query() != null) {
                 exchange.send(200, new byte[Integer.parseInt(exchange.query())]);
             } else {
+                EventLoop loop = new EventLoop(Vertx.currentContext(), failure -> {});
+                new RequestGate(
+                                new RequestGate.Ports(
+                                        new PauseDetector(clock, (delayMillis, task) -> () -> {}),
+                                        loop,
+                                        MemoryBudget.unlimited(clock)),
+                                new HttpSettings("c", 60_000, LARGE_BYTES, "v", List.of()))
+                        .admit(exchange, false, admitted -> {});
                 exchange.readBody(
                         LARGE_BYTES,
                         body -> exchange.send(
@@ -100,6 +113,11 @@ class HttpTlsIT {
     }
 
     private record Parts(Consumer<HttpServerRequest> handler, Clock clock) implements HttpServers.HttpParts {
+        @Override
+        public MemoryBudget memory() {
+            return MemoryBudget.unlimited(clock);
+        }
+
         @Override
         public Consumer<HttpServerRequest> dataHandler(int shard) {
             return handler;

@@ -9,14 +9,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.node.app.RegionFixture;
-import io.gramme.node.app.sim.NodeLauncher;
-import io.gramme.node.base.admission.ReadMemory;
+import io.gramme.node.base.admission.MemoryBudget;
+import io.gramme.node.base.admission.MemoryHold;
+import io.gramme.node.base.metrics.MemoryPool;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadDigest;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaRead;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -39,7 +41,8 @@ class LargeReadsTest {
     private SimHttpCluster cluster;
     private CollectionFixture collection;
     private SimHttpClient client;
-    private ReadMemory memory;
+    private MemoryBudget memory;
+    private final Map<MemoryBudget, MemoryHold> occupied = new HashMap<>();
     private long occupiedBytes;
 
     private void start() {
@@ -61,12 +64,13 @@ class LargeReadsTest {
 
     private void use(int coordinator) {
         client = new SimHttpClient(cluster.data(coordinator));
-        memory = cluster.nodes().readMemory(coordinator);
+        memory = cluster.nodes().memory(coordinator);
     }
 
     private void leaveFree(long bytes) {
-        memory.addUnsent(NodeLauncher.READ_MEMORY_BYTES - bytes - occupiedBytes);
-        occupiedBytes = NodeLauncher.READ_MEMORY_BYTES - bytes;
+        occupiedBytes = memory.limitBytes(MemoryPool.READS) - bytes;
+        occupied.computeIfAbsent(memory, budget -> budget.hold(MemoryPool.READS))
+                .set(occupiedBytes);
     }
 
     @AfterEach
@@ -127,7 +131,7 @@ class LargeReadsTest {
             use(node);
             leaveFree(0);
             client.expectRejected(503, "overloaded", "GET " + target);
-            leaveFree(NodeLauncher.READ_MEMORY_BYTES);
+            leaveFree(memory.limitBytes(MemoryPool.READS));
             client.expect(200, "GET " + target);
         }
     }
@@ -298,7 +302,7 @@ class LargeReadsTest {
         cluster.data(0).begin("POST", "/v1/batch", Map.of(), body.getBytes(UTF_8));
         cluster.run(Duration.ofMillis(50));
 
-        assertThat(memory.totalBytes())
+        assertThat(memory.usedBytes(MemoryPool.READS))
                 .as("two reads, and two results with their copies")
                 .isEqualTo(8L * VALUE_BYTES);
     }
@@ -352,12 +356,12 @@ class LargeReadsTest {
         cluster.await("the index is ready", () -> client.send("GET /v1/find/b/n"), page -> page.status() == 200);
         List<Long> heldAtEachMessage = new ArrayList<>();
         collection.intercept((node, message) -> {
-            heldAtEachMessage.add(memory.totalBytes());
+            heldAtEachMessage.add(memory.usedBytes(MemoryPool.READS));
             return message;
         });
 
         assertThat(client.expect(200, "GET /v1/find/b/n").json().path("rows")).hasSize(21);
 
-        assertThat(heldAtEachMessage).anyMatch(bytes -> bytes > ReadMemory.SMALL_BYTES);
+        assertThat(heldAtEachMessage).anyMatch(bytes -> bytes > MemoryBudget.SMALL_BYTES);
     }
 }

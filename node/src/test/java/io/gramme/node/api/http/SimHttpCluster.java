@@ -7,6 +7,7 @@ import io.gramme.node.api.http.stream.StreamClient;
 import io.gramme.node.api.http.stream.Streams;
 import io.gramme.node.app.Node;
 import io.gramme.node.app.SimNodes;
+import io.gramme.node.base.admission.MemoryBudget;
 import io.gramme.node.base.metrics.HttpMetrics;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.SerialExecutor;
@@ -103,7 +104,8 @@ public final class SimHttpCluster {
     public void startWithoutWaiting(int node) {
         SimNodes.HttpInputs inputs = nodes.start(node);
         HttpAssembly assembly = new HttpAssembly(inputs.source(), inputs.services(), inputs.timers());
-        StartupParts parts = new StartupParts(inputs.services());
+        StartupParts parts = new StartupParts(
+                inputs.services(), MemoryBudget.unlimited(inputs.services().clock()));
         SerialExecutor loop = node(node).control();
         Port data = new Port(
                 loop, new RequestPreprocessor(parts, "data0", RequestPreprocessor.NO_CACHE), assembly.dataHandler(0));

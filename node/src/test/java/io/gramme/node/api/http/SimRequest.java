@@ -50,6 +50,7 @@ final class SimRequest {
     private Handler<Void> onClose = closed -> {};
     private final List<Promise<Void>> unsent = new ArrayList<>();
     private boolean stalled;
+    private int bodyBytesToSend = Integer.MAX_VALUE;
     private boolean closed;
     private int writeCount;
     private int status = 200;
@@ -82,10 +83,18 @@ final class SimRequest {
     void deliverTo(Consumer<HttpServerRequest> server) {
         server.accept(proxy(HttpServerRequest.class, this::onRequestCall));
         for (int offset = 0; offset < requestBody.length; offset += CHUNK_BYTES) {
+            if (offset >= bodyBytesToSend) {
+                return;
+            }
             int end = Math.min(requestBody.length, offset + CHUNK_BYTES);
             onChunk.handle(Buffer.buffer(Arrays.copyOfRange(requestBody, offset, end)));
         }
         onRequestEnd.handle(null);
+    }
+
+    /** Makes the upload hang after about this many bytes. Call before the request is delivered. */
+    void hangAfter(int bytes) {
+        bodyBytesToSend = bytes;
     }
 
     boolean isDone() {

@@ -161,7 +161,7 @@ class StrongBatchTest {
 
         assertThat(summary(results.get(2))).isEqualTo("504 quorum-timeout none");
         assertThat(summary(results.get(3))).isEqualTo("504 quorum-timeout unknown");
-        assertThat(results.at("/2/problem/detail").asText()).contains("before this operation started");
+        assertThat(results.at("/2/problem/detail").asText()).contains("before the change could start");
         assertThat(client.expect(200, "GET /v1/strong/b/k").text()).isEqualTo("0");
     }
 }

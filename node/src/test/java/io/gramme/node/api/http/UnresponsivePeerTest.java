@@ -56,8 +56,7 @@ class UnresponsivePeerTest {
     private JsonNode responseTo(String method, PeerOutcome outcome) {
         Node node = cluster.node(0);
         HttpSettings settings = new HttpSettings("shop", 1_000, 1_000, "9.9", List.of());
-        RequestGate gate =
-                new RequestGate(new NodeInspector(node).pauses(0), (delayMillis, task) -> () -> {}, settings);
+        RequestGate gate = new RequestGate(new NodeInspector(node).entry(0), settings);
         AdminServices services = new AdminServices(
                 node.views(0),
                 "n1",

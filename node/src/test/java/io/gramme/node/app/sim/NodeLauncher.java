@@ -4,7 +4,7 @@ import io.gramme.node.app.LoopPorts;
 import io.gramme.node.app.Node;
 import io.gramme.node.app.NodeMetrics;
 import io.gramme.node.app.NodePorts;
-import io.gramme.node.base.admission.ReadMemory;
+import io.gramme.node.base.admission.MemoryBudget;
 import io.gramme.node.base.config.ConfigLoader;
 import io.gramme.node.base.config.ConfigResult;
 import io.gramme.node.base.config.ConfigSources;
@@ -57,8 +57,6 @@ public record NodeLauncher(
         NodeMetrics metrics,
         SpanSink spans)
         implements NodeProgram<NodeLauncher.Launched> {
-    /** As with a heap of 512 MiB. */
-    public static final long READ_MEMORY_BYTES = 64L << 20;
 
     /**
      * The settings of the node's transport.
@@ -115,7 +113,11 @@ public record NodeLauncher(
             loops.add(process.newExecutor("loop" + shard));
         }
         AtomicReference<@Nullable Node> opened = new AtomicReference<>();
-        SimTransport transport = transport(process, loops, () -> levelOf(opened.get()));
+        long heapBytes = process.heapBytes();
+        MemoryBudget memory = new MemoryBudget(
+                new MemoryBudget.Size(heapBytes, heapBytes, shards), process.clock(), metrics.admission());
+        SimTransport transport =
+                transport(process, loops, () -> levelOf(opened.get())).withMemory(memory);
         Files disk = diskWrapper.apply(process.files());
         NodePorts ports = new NodePorts(
                 process.clock(),
@@ -132,7 +134,7 @@ public record NodeLauncher(
                 metrics,
                 process.fatalHandler(),
                 adjustEngineSettings,
-                new ReadMemory(READ_MEMORY_BYTES, metrics.admission()),
+                memory,
                 maxLevel,
                 spans,
                 process.keyFaults(),

@@ -73,6 +73,10 @@ public final class SimProcess {
         return fatalHandler;
     }
 
+    long heapBytes() {
+        return network.heapBytes();
+    }
+
     int maxRecordBytes() {
         return network.maxRecordBytes();
     }

@@ -103,8 +103,13 @@ class ForwardSimTest {
         }
         cluster.runFor(STEP_WINDOW_MILLIS);
 
-        assertThat(written(forwarder.put(create("conditional"))).achievedQuorum().owners()).isEqualTo(2);
-assertThat(cluster.network.log).filteredOn(line -> line.contains("Forward")).containsOnly(forwarder.index + " -> " + cluster.owner(KEY, 0).index + " Forward NONE");
+        assertThat(written(forwarder.put(create("conditional")))
+                        .achievedQuorum()
+                        .owners())
+                .isEqualTo(2);
+        assertThat(cluster.network.log)
+                .filteredOn(line -> line.contains("Forward"))
+                .containsOnly(forwarder.index + " -> " + cluster.owner(KEY, 0).index + " Forward NONE");
         assertThat(measureMillis(() -> written(forwarder.put(KEY, "hedged", null))))
                 .isLessThan(50);
     }

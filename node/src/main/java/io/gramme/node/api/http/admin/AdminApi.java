@@ -6,6 +6,7 @@ import io.gramme.node.api.http.audit.AuditTrail;
 import io.gramme.node.api.http.data.RingRoutes;
 import io.gramme.node.api.http.exchange.AccessControl;
 import io.gramme.node.api.http.exchange.Headers;
+import io.gramme.node.api.http.exchange.HttpCall;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.Json;
 import io.gramme.node.api.http.exchange.Problem;
@@ -94,7 +95,8 @@ public final class AdminApi {
 
     /** Serves a request, or forwards it to the node that it names. */
     public void handle(HttpServerRequest request) {
-        HttpExchange exchange = new HttpExchange(request, requestIds.next(), metrics, services.clock());
+        HttpExchange exchange =
+                new HttpExchange(new HttpCall(request, gate.ports()), requestIds.next(), metrics, services.clock());
         exchange.setHeader(Headers.NODE, forwarder.localName());
         exchange.describeCluster(services.views().current());
         RouteTable.Entry entry = routes.find(exchange.path());

@@ -121,8 +121,8 @@ public final class ForwardedCall implements Call {
     }
 
     @Override
-    public boolean expectsContinueAbove(long bytes) {
-        return false;
+    public long bodyBytes() {
+        return body.length;
     }
 
     @Override

@@ -1,7 +1,8 @@
 package io.gramme.node.api.http.data;
 
 import io.gramme.node.api.http.exchange.Problem;
-import io.gramme.node.base.admission.ReadMemory;
+import io.gramme.node.base.admission.MemoryBudget;
+import io.gramme.node.base.admission.MemoryHold;
 import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.StrongResult;
@@ -23,16 +24,16 @@ final class BatchMemory {
             "response-too-large",
             "the earlier results of this batch already exceed 32 MiB; read this key in another batch");
 
-    private final ReadMemory memory;
+    private final MemoryBudget memory;
     private final String requestId;
-    private final ReadMemory.Hold hold;
+    private final MemoryHold hold;
     private long resultBytes;
     private boolean wasRefused;
 
-    BatchMemory(ReadMemory memory, String requestId) {
+    BatchMemory(MemoryBudget memory, String requestId) {
         this.memory = memory;
         this.requestId = requestId;
-        this.hold = memory.hold(requestId);
+        this.hold = memory.holdResults(requestId);
     }
 
     /** Returns {@code null} if another get may start. A refused read may still fetch its value, so one is enough. */
@@ -52,7 +53,7 @@ final class BatchMemory {
         for (Sibling sibling : valuesOf(result)) {
             bytes += sibling.content().value().length();
         }
-        boolean isLarge = bytes > ReadMemory.SMALL_BYTES;
+        boolean isLarge = bytes > MemoryBudget.SMALL_BYTES;
         if (bytes > MIB && resultBytes > MAX_RESULT_BYTES) {
             return TOO_LARGE;
         } else if (isLarge && resultBytes > MIB && !memory.hasRoomFor(requestId)) {

@@ -51,6 +51,8 @@ public final class BatchRoutes {
     public static final int MAX_BODY_BYTES = 16 << 20;
 
     private static final int MAX_CONCURRENT = 16;
+    /** A parsed operation and its result, without their values. */
+    private static final int OPERATION_BYTES = 1 << 10;
     private static final Set<String> PARAMETERS = Set.of("timeout", "encoding");
 
     private final DataServices services;
@@ -110,7 +112,7 @@ public final class BatchRoutes {
         if (operations.size() > MAX_OPERATIONS) {
             exchange.problem(Problem.invalidParameter(
                     "the batch has more than " + MAX_OPERATIONS + " operations; send them in several batches"));
-        } else {
+        } else if (exchange.reserveOrRefuse((long) OPERATION_BYTES * operations.size() - body.length)) {
             new Batch(exchange, operations, budgetMillis, responseType).start();
         }
     }
@@ -143,7 +145,7 @@ public final class BatchRoutes {
                     services.clock().wallMillis(),
                     exchange.header(Headers.REPEAT),
                     exchange.copyRisk());
-            this.memory = new BatchMemory(services.readMemory(), exchange.requestId());
+            this.memory = new BatchMemory(services.memory(), exchange.requestId());
             this.results = new ObjectNode[operations.size()];
             this.phases = new RequestTimeline[operations.size()];
             this.deadlineNanos = services.clock().monotonicNanos() + budgetMillis * 1_000_000L;

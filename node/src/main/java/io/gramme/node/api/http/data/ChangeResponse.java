@@ -5,6 +5,7 @@ import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.JsonLines;
 import io.gramme.node.api.http.exchange.Problem;
+import io.gramme.node.base.metrics.MemoryPool;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.feed.Feed;
@@ -30,20 +31,10 @@ final class ChangeResponse implements FeedSink {
     /** How often the token and its rate limit are checked. The limit's burst of one second makes up for the delay. */
     private static final long CHECK_INTERVAL_MILLIS = 1_000;
 
-    /**
-     * The unsent output of all feeds of one event loop. It occupies the direct memory that all connections share, so
-     * above the limit a feed pauses until its previous page has been sent.
-     */
-    static final class Backlog {
-        static final int MAX_BYTES = 2 * MAX_UNSENT_BYTES;
-
-        private long bytes;
-    }
-
     private final DataServices services;
     private final HttpExchange exchange;
     private final ChangeFormat format;
-    private final Backlog backlog;
+
     private final boolean follow;
 
     private @Nullable Feed feed;
@@ -83,11 +74,11 @@ final class ChangeResponse implements FeedSink {
     }
 
     /** @param follow whether the response continues after the feed has caught up */
-    ChangeResponse(DataServices services, HttpExchange exchange, ChangeFormat format, Backlog backlog, boolean follow) {
+    ChangeResponse(DataServices services, HttpExchange exchange, ChangeFormat format, boolean follow) {
         this.services = services;
         this.exchange = exchange;
         this.format = format;
-        this.backlog = backlog;
+
         this.follow = follow;
     }
 
@@ -178,11 +169,11 @@ final class ChangeResponse implements FeedSink {
     private void write(byte[] bytes) {
         int length = bytes.length;
         unsentBytes += length;
-        backlog.bytes += length;
+
         lastWriteMillis = services.clock().monotonicMillis();
         lines().write(bytes).onComplete(written -> {
             unsentBytes -= length;
-            backlog.bytes -= length;
+
             if (written.failed()) {
                 abort();
             } else {
@@ -207,7 +198,7 @@ final class ChangeResponse implements FeedSink {
         boolean wasFull = full;
         full = ratePause != null
                 || unsentBytes >= MAX_UNSENT_BYTES
-                || (unsentBytes > 0 && backlog.bytes >= Backlog.MAX_BYTES);
+                || (unsentBytes > 0 && services.memory().isTight(MemoryPool.READS));
         if (wasFull && !full && !stopped) {
             Objects.requireNonNull(feed).resume();
         }

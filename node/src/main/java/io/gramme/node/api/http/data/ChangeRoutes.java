@@ -40,7 +40,6 @@ public final class ChangeRoutes {
     private final DataServices services;
     private final Feeds feeds;
     private final CursorSigner signer;
-    private final ChangeResponse.Backlog backlog = new ChangeResponse.Backlog();
 
     public ChangeRoutes(DataServices services, Feeds feeds) {
         this.services = services;
@@ -103,7 +102,7 @@ public final class ChangeRoutes {
                             ring.shape().cluster(), services.clock()::wallMillis, cursors::encode, accept)
                     : ChangeFormat.ofBucket(services.responses(), exchange.encoding(), cursors::encode, accept);
             int heartbeatMillis = heartbeat == null ? DEFAULT_HEARTBEAT_MILLIS : heartbeat.intValue();
-            new ChangeResponse(services, exchange, format, backlog, follow)
+            new ChangeResponse(services, exchange, format, follow)
                     .open(feeds, new FeedRequest(selection, start, heartbeatMillis));
         }
     }

@@ -14,7 +14,6 @@ import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.RequestGate;
 import io.gramme.node.api.http.exchange.RequestHead;
 import io.gramme.node.api.http.exchange.RequestIds;
-import io.gramme.node.base.admission.ReadMemory;
 import io.gramme.node.base.metrics.HttpMetrics;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.replication.coordinator.RequestFailure;
@@ -54,7 +53,6 @@ public final class DataApi {
     private final BatchRoutes batches;
     private final AccessControl access;
     private final AuditTrail auditTrail;
-    private final RequestGate gate;
     private RingRoutes.LagSource lagSource = region -> null;
     private Consumer<HttpExchange> findHandler = DataApi::noSuchRoute;
     private Consumer<HttpExchange> streamHandler = DataApi::noSuchRoute;
@@ -82,7 +80,6 @@ public final class DataApi {
         this.batches = new BatchRoutes(services);
         this.access = access;
         this.auditTrail = auditTrail;
-        this.gate = new RequestGate(services.pauses(), services.timers(), services.settings());
     }
 
     /** Sets the handler that upgrades connections to client streams. */
@@ -110,8 +107,8 @@ public final class DataApi {
         changeHandler = routes::handle;
     }
 
-    public ReadMemory readMemory() {
-        return services.readMemory();
+    public RequestGate gate() {
+        return services.gate();
     }
 
     private HttpExchange newExchange(Call call) {
@@ -142,7 +139,7 @@ public final class DataApi {
             auditTrail.observe(exchange, adminPrefix);
         }
         if (access.authenticate(exchange) && !rejectIfNotServing(exchange, path)) {
-            gate.admit(exchange, adminPrefix != null, this::route);
+            services.gate().admit(exchange, adminPrefix != null, this::route);
         }
     }
 

@@ -4,8 +4,8 @@ import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.HttpSettings;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.Query;
-import io.gramme.node.base.admission.PauseDetector;
-import io.gramme.node.base.admission.ReadMemory;
+import io.gramme.node.api.http.exchange.RequestGate;
+import io.gramme.node.base.admission.MemoryBudget;
 import io.gramme.node.base.requests.RecentRequests;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Randomness;
@@ -31,7 +31,7 @@ import java.util.List;
  * @param contextKeys the cluster's keys for encoded contexts and cursors, newest first
  * @param clock the wall clock for expiry and dates
  * @param timers this loop's timers
- * @param pauses this loop's pause detector
+ * @param gate admits this loop's requests
  * @param randomness the source of generated keys and request ids
  * @param recentRequests this loop's record of slow requests
  * @param tracer starts traces on this loop
@@ -45,13 +45,17 @@ public record DataServices(
         HttpSettings settings,
         Clock clock,
         Timers timers,
-        PauseDetector pauses,
+        RequestGate gate,
         Randomness randomness,
-        ReadMemory readMemory,
+
         RecentRequests recentRequests,
         Tracer tracer) {
     /** The largest R, W, PR or PW that a request may name. The coordinator checks the value against N. */
     static final int MAX_QUORUM = 16;
+
+    MemoryBudget memory() {
+        return gate.ports().memory();
+    }
 
     /** Returns a request's time budget: its {@code timeout} parameter, or the node's default. */
     int budgetMillis(Query query) {

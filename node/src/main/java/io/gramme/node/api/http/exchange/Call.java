@@ -40,8 +40,26 @@ public interface Call {
         return null;
     }
 
-    /** Whether the client is waiting for 100 Continue and has declared a body larger than {@code bytes}. */
-    boolean expectsContinueAbove(long bytes);
+    /** The length of the body, or -1 if it is unknown. */
+    long bodyBytes();
+
+    /** Whether the client waits for 100 Continue before it sends the body. */
+    default boolean expectsContinue() {
+        return false;
+    }
+
+    /** Whether the memory budget has admitted the body already, when it was read. */
+    default boolean isBodyReserved() {
+        return false;
+    }
+
+    /** How long this node had left the request in its socket before it was dispatched. */
+    default long waitedMillis() {
+        return 0;
+    }
+
+    /** Stops or resumes reading the connection. Some chunks of the body may still arrive. */
+    default void setReading(boolean enabled) {}
 
     /** The time since which the request may have waited behind others on its connection. */
     default long queuedSinceNanos(long dispatchedNanos) {

@@ -1,6 +1,5 @@
 package io.gramme.node.api.http.exchange;
 
-import io.gramme.node.base.admission.ReadMemory;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -9,6 +8,7 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.http.impl.HttpServerConnection;
 import io.vertx.core.internal.buffer.BufferInternal;
 import io.vertx.core.net.SocketAddress;
 import java.util.Map;
@@ -22,9 +22,9 @@ import org.slf4j.LoggerFactory;
 /**
  * A request that arrived on one of this node's HTTP connections.
  *
- * @param memory counts the unsent response, or {@code null} if it is not a response of the data routes
+ * @param ports count the unsent response, or {@code null} for a small response from a node that is starting
  */
-public record HttpCall(HttpServerRequest request, @Nullable ReadMemory memory) implements Call {
+public record HttpCall(HttpServerRequest request, RequestGate.@Nullable Ports ports) implements Call {
     /** Set by the node on a pipelined request: the monotonic time since which its connection has been busy. */
     public static final CharSequence QUEUED_SINCE = HttpHeaders.createOptimized("Gramme-Queued-Since");
 
@@ -91,14 +91,25 @@ public record HttpCall(HttpServerRequest request, @Nullable ReadMemory memory) i
         }
     }
 
-    private boolean expectsContinue() {
+    @Override
+    public boolean expectsContinue() {
         return request.headers().contains(HttpHeaders.EXPECT);
     }
 
     @Override
-    public boolean expectsContinueAbove(long bytes) {
-        String length = expectsContinue() ? request.getHeader(HttpHeaders.CONTENT_LENGTH) : null;
-        return length != null && Long.parseLong(length) > bytes;
+    public long bodyBytes() {
+        String length = request.getHeader(HttpHeaders.CONTENT_LENGTH);
+        return request.headers().contains(HttpHeaders.TRANSFER_ENCODING)
+                ? -1
+                : length == null ? 0 : Long.parseLong(length);
+    }
+
+    /** Pausing the request instead would make Vert.x buffer further chunks. */
+    @Override
+    public void setReading(boolean enabled) {
+        if (request.connection() instanceof HttpServerConnection connection) {
+            connection.channelHandlerContext().channel().config().setAutoRead(enabled);
+        }
     }
 
     @Override
@@ -109,8 +120,7 @@ public record HttpCall(HttpServerRequest request, @Nullable ReadMemory memory) i
 
     @Override
     public boolean isBodyPending() {
-        String length = request.getHeader(HttpHeaders.CONTENT_LENGTH);
-        return length == null ? request.headers().contains(HttpHeaders.TRANSFER_ENCODING) : Long.parseLong(length) > 0;
+        return bodyBytes() != 0;
     }
 
     @Override
@@ -158,17 +168,9 @@ public record HttpCall(HttpServerRequest request, @Nullable ReadMemory memory) i
         } else {
             Future<Void> write = response()
                     .end(BufferInternal.buffer(Unpooled.wrappedBuffer(EventSourceErrors.convert(request, body))));
-            if (body.length > ReadMemory.SMALL_BYTES) {
-                countUntilSent(write, body.length);
+            if (!write.isComplete()) {
+                new UnsentOutput(this).count(write, body.length);
             }
-        }
-    }
-
-    /** Counts a write in the node's memory for reads until the operating system has accepted it, or it has failed. */
-    void countUntilSent(Future<Void> write, int bytes) {
-        if (memory != null && !write.isComplete()) {
-            memory.addUnsent(bytes);
-            write.onComplete(done -> memory.addUnsent(-bytes));
         }
     }
 

@@ -46,8 +46,7 @@ public final class HttpExchange {
     private boolean streamRecorded;
     private ValueEncoding encoding = ValueEncoding.AUTO;
     private final TimedRequest timing;
-    private @Nullable Deadline deadline;
-    private Consumer<Runnable> bodyGate = Runnable::run;
+    private RequestGate.@Nullable Ticket ticket;
     private boolean reportsClock;
 
     public HttpExchange(HttpServerRequest request, String requestId, HttpMetrics metrics, Clock clock) {
@@ -83,13 +82,14 @@ public final class HttpExchange {
             } catch (Invariants.BrokenInvariant e) {
                 throw e;
             } catch (RuntimeException fault) {
-                call.onInternalError(fault);
+                onInternalError(fault);
             }
         };
     }
 
     /** Logs an unexpected exception and responds with 500. */
     public void onInternalError(RuntimeException fault) {
+        releaseMemory();
         call.onInternalError(fault);
     }
 
@@ -197,15 +197,19 @@ public final class HttpExchange {
 
     /** Returns the deadline of a change. It starts again when the body has been read. */
     public Deadline deadline() {
-        return Objects.requireNonNull(deadline, "only a change that has passed the request gate has a deadline");
+        return ticket().deadline();
     }
 
-    void setDeadline(Deadline newDeadline) {
-        deadline = newDeadline;
+    private RequestGate.Ticket ticket() {
+        return Objects.requireNonNull(ticket, "the request has not passed the request gate");
     }
 
-    void beforeBodyHandler(Consumer<Runnable> gate) {
-        bodyGate = gate;
+    void setTicket(RequestGate.Ticket admitted) {
+        ticket = admitted;
+    }
+
+    long nowMillis() {
+        return clock.monotonicMillis();
     }
 
     /** When this node began to read the request. */
@@ -359,6 +363,7 @@ public final class HttpExchange {
     }
 
     private void send(int status, byte @Nullable [] body, @Nullable Problem problem) {
+        releaseMemory();
         // Notify the observer even if the client has gone, because the request still took effect.
         ExchangeObserver current = observer;
         observer = NO_OBSERVER;
@@ -387,6 +392,12 @@ public final class HttpExchange {
         metrics.responded(route, methodName(), status, nowNanos - startNanos);
         timing.recordIfSlow(this, status, nowNanos);
         timing.endSpan(this, status, problem);
+    }
+
+    private void releaseMemory() {
+        if (ticket != null) {
+            ticket.onEnd();
+        }
     }
 
     /** Returns the route's label for metrics. */
@@ -467,15 +478,19 @@ public final class HttpExchange {
 
     /** @param tooLargeMessage builds the error message, given the size of the body, such as {@code 20000 bytes} */
     public void readBody(int maxBytes, UnaryOperator<String> tooLargeMessage, Consumer<byte[]> onBody) {
-        new RequestBody(this, call, maxBytes, tooLargeMessage, body -> bodyGate.accept(() -> onBody.accept(body)))
-                .read();
+        ticket().readBody(maxBytes, tooLargeMessage, onBody);
+    }
+
+    /** Reserves more memory for what is built from the body, or responds with 503 and returns {@code false}. */
+    public boolean reserveOrRefuse(long bytes) {
+        return bytes <= 0 || ticket().reserveOrRefuse(bytes);
     }
 
     /** Ends the exchange without a response, because the client has gone or its body was cut short. */
     void abandon() {
         responded = true;
-        if (deadline != null) {
-            deadline.abandon();
+        if (ticket != null) {
+            ticket.onDisconnect();
         }
     }
 }

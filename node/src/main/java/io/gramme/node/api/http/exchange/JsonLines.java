@@ -15,6 +15,7 @@ public final class JsonLines {
 
     private final HttpExchange exchange;
     private final HttpServerResponse response;
+    private final UnsentOutput unsent;
     /** HTTP/1.0 has no chunked encoding, so closing the connection ends the response, even with keep-alive. */
     private final boolean endsWithConnection;
 
@@ -25,6 +26,7 @@ public final class JsonLines {
     /** @param type the content type, for a caller that frames the lines itself */
     public JsonLines(HttpExchange exchange, String type) {
         this.exchange = exchange;
+        this.unsent = new UnsentOutput(exchange.httpCall());
         this.response = exchange.stream(200);
         response.putHeader(HttpHeaders.CONTENT_TYPE, type);
         endsWithConnection = exchange.request().version() == HttpVersion.HTTP_1_0;
@@ -42,7 +44,7 @@ public final class JsonLines {
         if (!exchange.isFinished()) {
             Buffer line = line(document);
             exchange.caller().charge(line.length());
-            exchange.httpCall().countUntilSent(response.write(line), line.length());
+            unsent.count(response.write(line), line.length());
         }
     }
 
@@ -53,7 +55,7 @@ public final class JsonLines {
      * @param lines must not be modified afterwards
      */
     public Future<Void> write(byte[] lines) {
-        return response.write(BufferInternal.buffer(Unpooled.wrappedBuffer(lines)));
+        return unsent.count(response.write(BufferInternal.buffer(Unpooled.wrappedBuffer(lines))), lines.length);
     }
 
     /** Runs a task once the client has consumed the output so far. It never runs if the client has gone. */

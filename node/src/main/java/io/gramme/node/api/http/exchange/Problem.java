@@ -51,6 +51,12 @@ public record Problem(
         return of(400, "invalid-parameter", detail);
     }
 
+    /** Returns the refusal of a request whose body arrived too slowly while the memory was short. */
+    public static Problem slowUpload() {
+        return of(
+                503, "overloaded", "the request body arrived too slowly, and other requests needed its memory; retry");
+    }
+
     /** Returns the refusal of a change whose deadline has passed. */
     public static Problem late(Deadline deadline) {
         return of(RequestFailure.late(deadline));

@@ -1,38 +1,51 @@
 package io.gramme.node.api.http.exchange;
 
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.base.metrics.AdmissionMetrics;
 import io.gramme.node.base.admission.Deadline;
+import io.gramme.node.base.admission.MemoryBudget;
 import io.gramme.node.base.admission.PauseDetector;
 import io.gramme.node.base.runtime.Timers;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The entry of the requests of one port and event loop. It gives each change its {@link Deadline}, and refuses the
- * changes that are late already. A change passes it before its route runs, and again when its body is complete, because
- * the timeout does not cover the upload. Confined to the event loop.
+ * The entry of the requests of one port and event loop, which no route can bypass. It gives each change its {@link
+ * Deadline}, and each body its memory. Confined to the event loop.
  */
 public final class RequestGate {
     /** How long an administrative change may wait for other nodes, such as the voters. */
     public static final int PEER_WAIT_MILLIS = 15_000;
 
+    /** The memory that is reserved for each byte of a body: itself, and what is parsed or encoded from it. */
+    public static final int BODY_COPIES = 3;
+
     private static final long CLOSE_WAIT_MILLIS = 2;
     private static final Set<String> TIMEOUT = Set.of("timeout");
 
-    private final PauseDetector pauses;
-    private final Timers timers;
+    private final Ports ports;
     private final HttpSettings settings;
 
-    public RequestGate(PauseDetector pauses, Timers timers, HttpSettings settings) {
-        this.pauses = pauses;
-        this.timers = timers;
+    /** The event loop's dependencies. */
+    public record Ports(PauseDetector pauses, Timers timers, MemoryBudget memory) {}
+
+    public RequestGate(Ports ports, HttpSettings settings) {
+        this.ports = ports;
         this.settings = settings;
+    }
+
+    public Ports ports() {
+        return ports;
     }
 
     /** Runs a request's route, or responds with a problem. */
     public void admit(HttpExchange exchange, boolean isAdministrative, Consumer<HttpExchange> route) {
         if (!RepeatHeader.isMutating(exchange.method())) {
             // Reads show too that the loop runs.
-            pauses.isReadingBacklog();
+            ports.pauses.isReadingBacklog();
+            exchange.setTicket(new Ticket(exchange, null));
             route.accept(exchange);
             return;
         }
@@ -45,12 +58,14 @@ public final class RequestGate {
         }
         // The route reports an invalid timeout.
         Long timeoutMillis = new Query(exchange.query(), TIMEOUT).millis("timeout", 1, HttpSettings.MAX_TIMEOUT_MILLIS);
-        Deadline.Limits limits = new Deadline.Limits(
-                timeoutMillis == null ? settings.requestTimeoutMillis() : timeoutMillis,
-                isAdministrative && timeoutMillis == null ? PEER_WAIT_MILLIS : 0,
-                startByMillis);
-        exchange.beforeBodyHandler(handler -> pass(exchange, limits, true, handler));
-        pass(exchange, limits, !exchange.call().isBodyPending(), () -> route.accept(exchange));
+        Ticket ticket = new Ticket(
+                exchange,
+                new Deadline.Limits(
+                        timeoutMillis == null ? settings.requestTimeoutMillis() : timeoutMillis,
+                        isAdministrative && timeoutMillis == null ? PEER_WAIT_MILLIS : 0,
+                        startByMillis));
+        exchange.setTicket(ticket);
+        ticket.pass(0, !exchange.call().isBodyPending(), () -> route.accept(exchange));
     }
 
     private static long parseTime(String text) {
@@ -62,23 +77,91 @@ public final class RequestGate {
         }
     }
 
-    /** If a client gave up during a stall, the end of its connection follows its request in the socket. */
-    private void pass(HttpExchange exchange, Deadline.Limits limits, boolean isComplete, Runnable next) {
-        Deadline deadline = pauses.deadline(exchange.firstReadNanos(), limits);
-        exchange.setDeadline(deadline);
-        Consumer<Runnable> unlessLate = step -> {
+    /** What one admitted request has been given. */
+    final class Ticket {
+        private final HttpExchange exchange;
+        private final Deadline.@Nullable Limits limits;
+        private Deadline deadline = Deadline.NONE;
+        private @Nullable RequestBody body;
+
+        /** @param limits {@code null} for a read */
+        private Ticket(HttpExchange exchange, Deadline.@Nullable Limits limits) {
+            this.exchange = exchange;
+            this.limits = limits;
+        }
+
+        Deadline deadline() {
+            return deadline;
+        }
+
+        Ports ports() {
+            return ports;
+        }
+
+        /** A request that has waited longer would hardly finish in time. */
+        long maxWaitMillis() {
+            return (limits == null ? settings.requestTimeoutMillis() : limits.timeoutMillis()) / 2;
+        }
+
+        void readBody(int maxBytes, UnaryOperator<String> tooLargeMessage, Consumer<byte[]> onBody) {
+            body = new RequestBody(exchange, this, maxBytes, tooLargeMessage, onBody);
+            body.read();
+        }
+
+        boolean reserveOrRefuse(long bytes) {
+            boolean reserved = body != null && body.tryReserveMore(bytes);
+            if (!reserved) {
+                ports.memory.countRefusal(AdmissionMetrics.ShedReason.MEMORY);
+                exchange.problem(Problem.of(RequestFailure.memoryFull()));
+            }
+            return reserved;
+        }
+
+        /**
+         * Starts the deadline and continues, unless the change is late. A change passes before its route runs, and again
+         * when its body is complete, because the timeout does not cover the upload.
+         *
+         * @param waitedMillis how long this node has left the body in its socket
+         */
+        void pass(long waitedMillis, boolean isComplete, Runnable next) {
+            if (limits == null) {
+                next.run();
+                return;
+            }
+            deadline = ports.pauses.deadline(
+                    exchange.firstReadNanos(),
+                    limits.after(waitedMillis + exchange.call().waitedMillis()));
+            if (isComplete && ports.pauses.isReadingBacklog()) {
+                // If the client gave up during the stall, the end of its connection follows its request.
+                ports.timers.schedule(
+                        CLOSE_WAIT_MILLIS,
+                        () -> exchange.<Runnable>withErrorResponse(this::unlessLate)
+                                .accept(next));
+            } else {
+                unlessLate(next);
+            }
+        }
+
+        private void unlessLate(Runnable next) {
             if (deadline.hasPassed()) {
                 exchange.problem(Problem.late(deadline));
             } else {
-                step.run();
+                next.run();
             }
-        };
-        if (isComplete && pauses.isReadingBacklog()) {
-            timers.schedule(
-                    CLOSE_WAIT_MILLIS,
-                    () -> exchange.withErrorResponse(unlessLate).accept(next));
-        } else {
-            unlessLate.accept(next);
+        }
+
+        /** A route that has its body keeps the memory until it responds. */
+        void onDisconnect() {
+            deadline.abandon();
+            if (body != null && !body.isDelivered()) {
+                body.release();
+            }
+        }
+
+        void onEnd() {
+            if (body != null) {
+                body.release();
+            }
         }
     }
 }

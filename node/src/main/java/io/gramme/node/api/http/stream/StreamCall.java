@@ -7,6 +7,7 @@ import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.Json;
 import io.gramme.node.api.http.exchange.Problem;
+import io.gramme.node.base.admission.MemoryBudget;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import java.util.function.BiConsumer;
@@ -25,12 +26,16 @@ final class StreamCall implements Call {
     private final String path;
     private final @Nullable String query;
     private final Fields responseFields = new Fields();
+    private final boolean isReserved;
+    private final long waitedMillis;
     private Runnable disconnectCallback = () -> {};
     private boolean finished;
     /** The index of this call in its session's list of requests in flight. */
     int index;
 
     StreamCall(StreamSession session, Frame.Request request) {
+        this.isReserved = session.input().isReserved();
+        this.waitedMillis = session.input().waitedMillis();
         this.session = session;
         this.request = request;
         this.method = HttpMethod.valueOf(request.method());
@@ -86,8 +91,18 @@ final class StreamCall implements Call {
     }
 
     @Override
-    public boolean expectsContinueAbove(long bytes) {
-        return false;
+    public long bodyBytes() {
+        return request.body().length;
+    }
+
+    @Override
+    public boolean isBodyReserved() {
+        return isReserved;
+    }
+
+    @Override
+    public long waitedMillis() {
+        return waitedMillis;
     }
 
     @Override
@@ -122,7 +137,7 @@ final class StreamCall implements Call {
     @Override
     public void respond(int status, byte @Nullable [] body) {
         byte[] bytes = body == null ? EMPTY : body;
-        if (bytes.length > 0 && session.isFull()) {
+        if (bytes.length > MemoryBudget.TINY_BYTES && session.isFull()) {
             sendProblem(
                     Problem.of(503, "overloaded", "the client has not read the earlier responses on this stream yet"));
             return;

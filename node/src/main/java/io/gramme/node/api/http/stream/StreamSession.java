@@ -2,9 +2,12 @@ package io.gramme.node.api.http.stream;
 
 import io.gramme.common.stream.Fields;
 import io.gramme.common.stream.Frame;
-import io.gramme.common.stream.FrameReader;
 import io.gramme.common.stream.FrameWriter;
 import io.gramme.node.api.http.exchange.Problem;
+import io.gramme.node.api.http.exchange.RequestGate;
+import io.gramme.node.base.admission.MemoryBudget;
+import io.gramme.node.base.admission.MemoryHold;
+import io.gramme.node.base.metrics.MemoryPool;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,8 +19,8 @@ import org.slf4j.LoggerFactory;
  * loop.
  *
  * <p>The memory used by a client that does not read its responses is bounded. Once {@link #FULL_BYTES} are buffered,
- * the session stops reading requests. Requests already in flight may fill the buffer up to {@link #MAX_UNREAD_BYTES};
- * beyond that, responses with a body are replaced by errors. That happens sooner if the total for all clients is high.
+ * the session stops reading requests. The output counts in the node's memory budget. While that is full, a backlog's
+ * further bodies are replaced by errors, and a slow client is disconnected.
  */
 public final class StreamSession {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.http");
@@ -25,8 +28,11 @@ public final class StreamSession {
     public static final int FULL_BYTES = 1 << 20;
     /** Reading resumes when the buffered output falls below this size. */
     public static final int RESUME_BYTES = 1 << 18;
-    /** Responses with a body are rejected when the buffered output exceeds this size. */
-    static final long MAX_UNREAD_BYTES = 64L << 20;
+    /** Output is passed to the connection at this size, without waiting for the end of the event loop iteration. */
+    private static final int FLUSH_BYTES = 128 << 10;
+
+    /** No event reports when a small backlog has been sent. */
+    private static final long RECHECK_MILLIS = 50;
 
     /** The grace period on shutdown, so that requests already sent get an error instead of a closed connection. */
     private static final long GRACE_MILLIS = 500;
@@ -34,7 +40,9 @@ public final class StreamSession {
     private final Streams streams;
     private final StreamClient client;
     private final StreamPort port;
-    private final FrameReader in = new FrameReader(Streams.LIMITS.bytes());
+    private final StreamInput in;
+    private final RequestGate.Ports entry;
+    private final MemoryHold output;
     private final List<StreamCall> inFlight = new ArrayList<>(0);
     /** The output of the current event loop iteration, or {@code null} if there is none. */
     private @Nullable FrameWriter out;
@@ -44,6 +52,9 @@ public final class StreamSession {
 
     private int lastOutputTick;
     private long unsentBytes;
+    private long writtenBytes;
+    private boolean recheckScheduled;
+    private boolean reading = true;
     private boolean paused;
     /** Whether the node is stopping and new requests are rejected. */
     private boolean draining;
@@ -59,6 +70,9 @@ public final class StreamSession {
         this.client = client;
         this.port = port;
         this.lastInputTick = streams.ticks();
+        this.entry = streams.api().gate().ports();
+        this.in = new StreamInput(entry, this::updateReading, this::refuse);
+        this.output = entry.memory().hold(MemoryPool.READS);
     }
 
     StreamClient client() {
@@ -68,22 +82,40 @@ public final class StreamSession {
     /** Whether too much output is buffered to add another body. */
     boolean isFull() {
         long unreadBytes = port.unsentBytes() + (out == null ? 0 : out.length());
-        return unreadBytes > (streams.isFull() ? FULL_BYTES : MAX_UNREAD_BYTES);
+        return unreadBytes > MemoryBudget.SMALL_BYTES && !entry.memory().hasRoom(MemoryPool.READS, null, 0);
+    }
+
+    StreamInput input() {
+        return in;
+    }
+
+    private void updateReading() {
+        boolean wanted = !paused && !in.isWaiting();
+        if (reading != wanted && !closed) {
+            reading = wanted;
+            port.setReading(wanted);
+        }
     }
 
     /** Updates the amount of buffered output, and records progress if it has changed. */
     private void updateUnsentBytes(long bytes) {
         if (bytes != unsentBytes) {
-            streams.addUnsentBytes(bytes - unsentBytes);
-            streams.api().readMemory().addUnsent(backlog(bytes) - backlog(unsentBytes));
+            output.set(bytes);
             unsentBytes = bytes;
             lastOutputTick = streams.ticks();
         }
-    }
-
-    /** Less output does not count in the node's memory for reads, because no event reports when it has been sent. */
-    private static long backlog(long bytes) {
-        return bytes > FULL_BYTES ? bytes : 0;
+        if (bytes == 0) {
+            output.stopYielding();
+            return;
+        }
+        output.yieldIfSlow(entry.timers(), () -> writtenBytes - port.unsentBytes(), port::close);
+        if (!recheckScheduled && !output.isReleased()) {
+            recheckScheduled = true;
+            streams.schedule(RECHECK_MILLIS, () -> {
+                recheckScheduled = false;
+                updateUnsentBytes(port.unsentBytes());
+            });
+        }
     }
 
     /** Processes received bytes. The caller may reuse the array after the call. */
@@ -93,10 +125,10 @@ public final class StreamSession {
         }
         lastInputTick = streams.ticks();
         try {
-            in.feed(chunk, length);
-            for (Frame frame = in.next(); frame != null && !closeAfterFlush; frame = in.next()) {
+            in.onBytes(chunk, length, frame -> {
                 onFrame(frame);
-            }
+                return !closeAfterFlush;
+            });
         } catch (RuntimeException e) {
             // The rest of the chunk is lost, because the buffer is shared with other connections.
             closed = true;
@@ -158,15 +190,24 @@ public final class StreamSession {
     }
 
     private void onMalformed(String reason) {
-        Frame.Request placeholder = new Frame.Request(0, "GET", "", new Fields(), new byte[0]);
-        streams.api().reject(new StreamCall(this, placeholder), Problem.of(400, "malformed-request", reason));
+        refuse(Problem.of(400, "malformed-request", reason), 0);
         closeAfterFlush = true;
+    }
+
+    /** Responds to a frame that was not decoded. */
+    private void refuse(Problem problem, int id) {
+        Frame.Request placeholder = new Frame.Request(id, "GET", "", new Fields(), new byte[0]);
+        streams.api().reject(new StreamCall(this, placeholder), problem);
     }
 
     /** @throws IllegalArgumentException if the response does not fit in a frame */
     void respond(StreamCall call, Frame.Response response) {
         send(response);
         remove(call);
+        if (out != null && out.length() > FLUSH_BYTES) {
+            write(out);
+            updateUnsentBytes(port.unsentBytes());
+        }
     }
 
     /** Removes a call by moving the last one into its position. */
@@ -203,16 +244,21 @@ public final class StreamSession {
         return writer;
     }
 
+    private void write(FrameWriter writer) {
+        writer.drainTo((frames, length) -> {
+            if (!closed && length > 0) {
+                writtenBytes += length;
+                port.send(frames, length);
+            }
+        });
+    }
+
     /** Writes the buffered frames. */
     void flush() {
         FrameWriter writer = out;
         out = null;
         if (writer != null) {
-            writer.drainTo((frames, length) -> {
-                if (!closed && length > 0) {
-                    port.send(frames, length);
-                }
-            });
+            write(writer);
             streams.recycle(writer);
         }
         if (closed) {
@@ -226,7 +272,7 @@ public final class StreamSession {
         } else if (!paused && unsentBytes > FULL_BYTES) {
             paused = true;
             lastOutputTick = streams.ticks();
-            port.setReading(false);
+            updateReading();
         }
     }
 
@@ -246,7 +292,7 @@ public final class StreamSession {
         if (paused && !closed) {
             paused = false;
             lastInputTick = streams.ticks();
-            port.setReading(true);
+            updateReading();
         }
     }
 
@@ -279,7 +325,8 @@ public final class StreamSession {
     /** Cleans up after either side has closed the connection. */
     public void onClosed() {
         closed = true;
-        updateUnsentBytes(0);
+        in.release();
+        output.release();
         streams.remove(this);
         List<StreamCall> abandoned = List.copyOf(inFlight);
         inFlight.clear();

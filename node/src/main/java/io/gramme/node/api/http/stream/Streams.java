@@ -37,9 +37,6 @@ public final class Streams {
     /** Limits ring change notifications to ten per second. */
     private static final long NOTIFY_DELAY_MILLIS = 100;
 
-    /** Above this total of buffered output, clients with full buffers receive no more bodies. */
-    static final long MAX_UNSENT_BYTES = 128L << 20;
-
     private static final int MAX_POOLED_WRITERS = 16;
     private static final int POOLED_WRITER_BYTES = 1 << 18;
 
@@ -52,8 +49,6 @@ public final class Streams {
     private boolean notifyScheduled;
     private boolean ticking;
     private int ticks;
-    /** The total buffered output, as of each session's last write or check. */
-    private long unsentBytes;
 
     /**
      * The streams' dependencies.
@@ -95,14 +90,6 @@ public final class Streams {
     /** Returns the number of periodic checks so far, which the sessions use as their clock. */
     int ticks() {
         return ticks;
-    }
-
-    void addUnsentBytes(long delta) {
-        unsentBytes += delta;
-    }
-
-    boolean isFull() {
-        return unsentBytes > MAX_UNSENT_BYTES;
     }
 
     private void tick() {

@@ -2,19 +2,21 @@ package io.gramme.node.base.metrics.dropwizard;
 
 import com.codahale.metrics.Counter;
 import io.gramme.node.base.metrics.AdmissionMetrics;
+import io.gramme.node.base.metrics.MemoryPool;
+import java.util.function.LongSupplier;
 
 /** Records admission control metrics. */
 final class AdmissionRecorder implements AdmissionMetrics {
     private final LabeledMetrics<RequestOrigin, Counter> inflight;
     private final LabeledMetrics<ShedReason, Counter> shed;
     private final Instruments.SettableGauge limit;
-    private final Instruments.SettableGauge readMemory;
+    private final Instruments instruments;
 
     AdmissionRecorder(Instruments instruments) {
         this.inflight = instruments.counters(Families.INFLIGHT, RequestOrigin.class);
         this.shed = instruments.counters(Families.SHED, ShedReason.class);
         this.limit = instruments.settableGauge(Families.INFLIGHT_LIMIT);
-        this.readMemory = instruments.settableGauge(Families.READ_MEMORY);
+        this.instruments = instruments;
     }
 
     @Override
@@ -38,7 +40,11 @@ final class AdmissionRecorder implements AdmissionMetrics {
     }
 
     @Override
-    public void setReadMemoryBytes(long bytes) {
-        readMemory.set(bytes);
+    public void addMemoryPool(MemoryPool pool, long limitBytes, LongSupplier usedBytes) {
+        instruments.gauge(Families.MEMORY_USED, usedBytes::getAsLong, pool.text());
+        instruments.gauge(Families.MEMORY_LIMIT, () -> limitBytes, pool.text());
+        if (pool == MemoryPool.READS) {
+            instruments.gauge(Families.READ_MEMORY, usedBytes::getAsLong);
+        }
     }
 }

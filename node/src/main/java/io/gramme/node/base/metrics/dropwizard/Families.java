@@ -120,6 +120,9 @@ final class Families {
             Family.gauge("gramme_inflight_limit", "Current limit on concurrent requests per shard.");
     static final Family READ_MEMORY =
             Family.gauge("gramme_read_memory_bytes", "Large values held for reads and unsent responses.");
+    static final Family MEMORY_USED =
+            Family.gauge("gramme_memory_used_bytes", "Reserved part of the memory budget.", "pool");
+    static final Family MEMORY_LIMIT = Family.gauge("gramme_memory_limit_bytes", "Size of the memory budget.", "pool");
 
     static final Family FSYNC_SECONDS =
             Family.secondsHistogram("gramme_log_fsync_seconds", "Duration of an fsync of the log.");
@@ -351,6 +354,8 @@ final class Families {
             SHED,
             INFLIGHT_LIMIT,
             READ_MEMORY,
+            MEMORY_USED,
+            MEMORY_LIMIT,
             FSYNC_SECONDS,
             SYNCED_RECORDS,
             LOG_BYTES,

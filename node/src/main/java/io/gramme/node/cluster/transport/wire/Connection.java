@@ -64,8 +64,11 @@ final class Connection implements Pipe.Events {
         this.owner = owner;
         this.handshake = handshake;
         this.dialed = dialed;
-        this.largeMessages =
-                new LargeMessages(shard.assemblyBudget(), shard.config().maxLargeBytes());
+        this.largeMessages = new LargeMessages(
+                shard.memory(),
+                shard.ports().timers(),
+                () -> fail(
+                        Problem.NOT_READING, "the peer reads too slowly, and its queue holds memory that others need"));
         this.startedMillis = shard.nowMillis();
         this.lastReceivedMillis = startedMillis;
     }
@@ -138,16 +141,16 @@ final class Connection implements Pipe.Events {
         if (state != State.OPEN || id == 0) {
             return;
         }
-        if (length + FrameKind.REPLY_PREFIX_BYTES > FrameKind.MAX_BODY_BYTES) {
+        if (length + FrameKind.REPLY_PREFIX_BYTES <= FrameKind.MAX_BODY_BYTES) {
+            sendSmallReply(id, message, length);
+        } else if (largeMessages.hasCapacity(length)) {
             byte[] body = new byte[FrameKind.REPLY_PREFIX_BYTES + length];
             body[0] = FrameKind.REPLY;
             FrameBatch.writeLong(body, 1, id);
             System.arraycopy(message, 0, body, FrameKind.REPLY_PREFIX_BYTES, length);
-            if (!largeMessages.offer(body)) {
-                sendSmallReply(id, shard.overloadedRefusal(), shard.overloadedRefusal().length);
-            }
+            largeMessages.offer(body);
         } else {
-            sendSmallReply(id, message, length);
+            sendSmallReply(id, shard.overloadedRefusal(), shard.overloadedRefusal().length);
         }
         scheduleFlush();
     }

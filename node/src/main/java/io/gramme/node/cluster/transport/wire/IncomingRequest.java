@@ -5,6 +5,7 @@ import io.gramme.node.cluster.transport.Message;
 import io.gramme.node.cluster.transport.Refusal;
 import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.Transport.Responder;
+import io.gramme.node.cluster.transport.WireLimits;
 import io.gramme.ring.NodeId;
 
 /** A request that one shard is serving. Its connection may belong to another shard. */
@@ -15,16 +16,23 @@ final class IncomingRequest implements Responder {
     private final NodeId from;
     private final long arrivalNanos;
     private final long deadlineNanos;
+    private final int bytes;
     private boolean replied;
 
     /** @param shard the serving shard */
-    IncomingRequest(ShardTransport shard, Connection connection, long id, long arrivalNanos, long deadlineNanos) {
+    IncomingRequest(ShardTransport shard, Connection connection, long id, int budgetMillis, int bytes) {
         this.shard = shard;
         this.connection = connection;
         this.id = id;
         this.from = connection.handshake().peer().process().node();
-        this.arrivalNanos = arrivalNanos;
-        this.deadlineNanos = deadlineNanos;
+        this.arrivalNanos = shard.nowNanos();
+        this.deadlineNanos = arrivalNanos + (id == 0 ? WireLimits.MAX_BUDGET_MILLIS : budgetMillis) * 1_000_000L;
+        this.bytes = id == 0 ? 0 : bytes;
+    }
+
+    /** The size that counts until the reply. A one-way message gets none, and is handled at once. */
+    int bytes() {
+        return bytes;
     }
 
     @Override
@@ -56,6 +64,7 @@ final class IncomingRequest implements Responder {
         Invariants.check(
                 !replied, "second reply %s to a request", message.getClass().getSimpleName());
         replied = true;
+        shard.dispatcher().release(this);
         shard.sendReply(connection, id, message);
     }
 }

@@ -1,5 +1,10 @@
 package io.gramme.node.cluster.transport.wire;
 
+import io.gramme.node.base.admission.MemoryBudget;
+import io.gramme.node.base.admission.MemoryHold;
+import io.gramme.node.base.metrics.AdmissionMetrics;
+import io.gramme.node.base.metrics.MemoryPool;
+import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.transport.WireLimits;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -9,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chunks and reassembles a connection's messages that are too large for one frame. Outgoing messages are queued and
- * sent a few chunks per event loop turn, between small frames. Incoming ones are reassembled within the shard's memory
- * budget.
+ * sent a few chunks per event loop turn, between small frames. Both directions count in the node's
+ * memory budget.
  */
 final class LargeMessages {
     /** Limits the chunk bytes per turn, so that small frames are not delayed for long. */
@@ -19,64 +24,43 @@ final class LargeMessages {
     private static final int CHUNK_BYTES = FrameKind.MAX_BODY_BYTES - FrameKind.CHUNK_PREFIX_BYTES;
     private static final int MAX_STREAMS = 64;
 
-    /** A shard's reassembly memory, shared by all its connections. */
-    static final class Budget {
-        private int available;
-
-        Budget(int bytes) {
-            this.available = bytes;
-        }
-
-        boolean tryAcquire(int bytes) {
-            if (bytes > available) {
-                return false;
-            }
-            available -= bytes;
-            return true;
-        }
-
-        void release(int bytes) {
-            available += bytes;
-        }
-
-        int available() {
-            return available;
-        }
-    }
-
     /** A partly received body. {@code bytes} is null if it exceeded the budget and its chunks are being skipped. */
     private static final class Assembly {
         final int totalBytes;
         final byte @Nullable [] bytes;
+        final MemoryHold memory;
         int receivedBytes;
 
-        Assembly(int totalBytes, byte @Nullable [] bytes) {
+        Assembly(int totalBytes, MemoryHold memory) {
             this.totalBytes = totalBytes;
-            this.bytes = bytes;
+            this.memory = memory;
+            this.bytes = memory.tryAdd(totalBytes) ? new byte[totalBytes] : null;
         }
     }
 
-    private final Budget budget;
-    private final int outgoingLimit;
+    private final MemoryBudget budget;
+    private final Timers timers;
+    private final Runnable onSlowPeer;
+    private final MemoryHold queued;
     private final Deque<byte[]> outgoing = new ArrayDeque<>();
     private final Map<Integer, Assembly> incoming = new HashMap<>();
-    private int outgoingBytes;
+    private long sentBytes;
     private int headSentBytes;
     private int stream;
 
-    LargeMessages(Budget budget, int outgoingLimit) {
+    /** @param onSlowPeer must close the connection, whose queue holds memory that others need */
+    LargeMessages(MemoryBudget budget, Timers timers, Runnable onSlowPeer) {
         this.budget = budget;
-        this.outgoingLimit = outgoingLimit;
+        this.timers = timers;
+        this.onSlowPeer = onSlowPeer;
+        this.queued = budget.hold(MemoryPool.PEER_OUTPUT);
     }
 
-    /** Queues a whole body, which starts with its kind. Returns {@code false} if the queue is full. */
-    boolean offer(byte[] body) {
-        if (outgoingBytes + body.length > outgoingLimit) {
-            return false;
-        }
-        outgoingBytes += body.length;
+    /** Queues a whole body, which starts with its kind. The caller must have checked {@link #hasCapacity}. */
+    void offer(byte[] body) {
+        queued.add(body.length);
+        queued.yieldIfSlow(timers, () -> sentBytes, onSlowPeer);
         outgoing.add(body);
-        return true;
     }
 
     boolean hasOutgoing() {
@@ -85,7 +69,7 @@ final class LargeMessages {
 
     /** Whether the queue has space for a body of this length. */
     boolean hasCapacity(int length) {
-        return outgoingBytes + length <= outgoingLimit;
+        return budget.hasRoom(MemoryPool.PEER_OUTPUT, null, length);
     }
 
     /** Appends the next chunks, at most {@link #MAX_BYTES_PER_FLUSH}. */
@@ -100,13 +84,17 @@ final class LargeMessages {
                     .put(body, headSentBytes, count)
                     .end();
             sent += count;
+            sentBytes += count;
             headSentBytes += count;
             if (headSentBytes == body.length) {
                 outgoing.removeFirst();
-                outgoingBytes -= body.length;
+                queued.add(-body.length);
                 headSentBytes = 0;
                 stream++;
             }
+        }
+        if (outgoing.isEmpty()) {
+            queued.stopYielding();
         }
     }
 
@@ -129,6 +117,7 @@ final class LargeMessages {
         if (assembly == null) {
             assembly = beginAssembly(id, totalBytes);
             if (assembly.bytes == null) {
+                budget.countRefusal(AdmissionMetrics.ShedReason.MEMORY);
                 onOverBudget.onOverBudget(bytes, from, count);
             }
         }
@@ -143,9 +132,7 @@ final class LargeMessages {
             return null;
         }
         incoming.remove(id);
-        if (assembly.bytes != null) {
-            budget.release(totalBytes);
-        }
+        assembly.memory.release();
         return assembly.bytes;
     }
 
@@ -155,17 +142,17 @@ final class LargeMessages {
             throw new FrameReader.PeerProtocolException(
                     "chunked message of " + totalBytes + " bytes, allowed up to " + limit);
         }
-        Assembly assembly = new Assembly(totalBytes, budget.tryAcquire(totalBytes) ? new byte[totalBytes] : null);
+        Assembly assembly = new Assembly(totalBytes, budget.hold(MemoryPool.PEER_INPUT));
         incoming.put(id, assembly);
         return assembly;
     }
 
     /** Releases the memory of unfinished bodies when the connection closes. */
     void discardAll() {
-        incoming.values().forEach(assembly -> budget.release(assembly.bytes == null ? 0 : assembly.totalBytes));
+        incoming.values().forEach(assembly -> assembly.memory.release());
         incoming.clear();
         outgoing.clear();
-        outgoingBytes = 0;
+        queued.release();
     }
 
     /** Notified of a body that will not be reassembled. The range holds its first bytes. */

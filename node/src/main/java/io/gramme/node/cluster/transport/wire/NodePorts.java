@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.transport.wire;
 
+import io.gramme.node.base.admission.MemoryBudget;
 import io.gramme.node.base.metrics.TransportMetrics;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.cluster.transport.ClusterSecret;
@@ -18,4 +19,5 @@ public record NodePorts(
         HandshakePolicy policy,
         Supplier<byte[]> challenges,
         TransportMetrics metrics,
-        TransportConfig config) {}
+        TransportConfig config,
+        MemoryBudget memory) {}

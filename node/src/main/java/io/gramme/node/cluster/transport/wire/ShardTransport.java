@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.transport.wire;
 
+import io.gramme.node.base.admission.MemoryBudget;
 import io.gramme.node.base.metrics.TransportMetrics;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.transport.Failure;
@@ -24,7 +25,6 @@ import io.gramme.node.cluster.transport.wire.PendingRequests.Pending;
 import io.gramme.ring.NodeId;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -49,9 +49,8 @@ final class ShardTransport implements Transport, Connection.Owner {
     private final ShardPorts ports;
     private final PendingRequests pending;
     private final PeerLog log;
-    private final LargeMessages.Budget assemblyBudget;
+    private final RequestDispatcher dispatcher;
     private final ReplyHandover handover = new ReplyHandover(this);
-    private final Map<Class<?>, RequestHandler<?>> handlers = new HashMap<>();
     private final Map<NodeId, PeerLink> links = new LinkedHashMap<>();
     private final Map<PeerAddress, PeerLink> addressLinks = new LinkedHashMap<>();
     private final Set<Connection> connections = new LinkedHashSet<>();
@@ -62,7 +61,6 @@ final class ShardTransport implements Transport, Connection.Owner {
     private int oldestVersion = HelloFrame.OLDEST_VERSION;
     private int newestVersion = HelloFrame.LARGE_RECORDS_VERSION;
     private String upgradeAdvice = Verdict.WRONG_VERSION.description();
-    private boolean draining;
     private boolean closed;
     private boolean ticking;
 
@@ -72,7 +70,7 @@ final class ShardTransport implements Transport, Connection.Owner {
         this.hello = hello;
         this.pending = new PendingRequests(nowMillis());
         this.log = new PeerLog(node.ports().clock());
-        this.assemblyBudget = new LargeMessages.Budget(config().maxAssemblyBytes());
+        this.dispatcher = new RequestDispatcher(memory());
         this.overloadedRefusal = ports.codec().encode(new NotServed(Reason.OVERLOADED));
     }
 
@@ -98,8 +96,12 @@ final class ShardTransport implements Transport, Connection.Owner {
         return log;
     }
 
-    LargeMessages.Budget assemblyBudget() {
-        return assemblyBudget;
+    MemoryBudget memory() {
+        return node.ports().memory();
+    }
+
+    RequestDispatcher dispatcher() {
+        return dispatcher;
     }
 
     /** A pre-encoded refusal for use under overload. */
@@ -119,6 +121,10 @@ final class ShardTransport implements Transport, Connection.Owner {
 
     boolean isRemote(PeerAddress address) {
         return directory.isRemote(address);
+    }
+
+    long nowNanos() {
+        return node.ports().clock().monotonicNanos();
     }
 
     long nowMillis() {
@@ -282,7 +288,7 @@ final class ShardTransport implements Transport, Connection.Owner {
 
     @Override
     public <M extends Request> void handle(Class<M> type, RequestHandler<M> handler) {
-        Invariants.check(handlers.put(type, handler) == null, "second handler of %s", type);
+        dispatcher.register(type, handler);
     }
 
     /** Accepts an inbound stream. Call on this shard's event loop. */
@@ -335,13 +341,11 @@ final class ShardTransport implements Transport, Connection.Owner {
         } else if (connection.handshake().lacksClusterId() && !request.allowedWithoutClusterId()) {
             sendReply(connection, id, new NotServed(Reason.NO_CLUSTER_ID));
         } else {
-            long timeoutMillis = id == 0 ? WireLimits.MAX_BUDGET_MILLIS : budgetMillis;
-            long now = node.ports().clock().monotonicNanos();
+
             ShardTransport serving = node.shardOf(request.partition());
-            IncomingRequest incoming =
-                    new IncomingRequest(serving, connection, id, now, now + timeoutMillis * 1_000_000L);
+            IncomingRequest incoming = new IncomingRequest(serving, connection, id, budgetMillis, body.length());
             if (serving == this) {
-                serve(request, incoming);
+                dispatcher.serve(request, incoming);
             } else {
                 serving.ports.executor().execute(() -> serving.serveFromOtherShard(request, incoming));
             }
@@ -350,28 +354,11 @@ final class ShardTransport implements Transport, Connection.Owner {
 
     /** Rechecks the deadline, which may have passed while the request was queued for another event loop. */
     private void serveFromOtherShard(Request request, IncomingRequest incoming) {
-        if (incoming.deadlineNanos() - node.ports().clock().monotonicNanos() <= 0) {
+        if (incoming.deadlineNanos() - nowNanos() <= 0) {
             incoming.refuse(new NotServed(Reason.EXPIRED));
         } else {
-            serve(request, incoming);
+            dispatcher.serve(request, incoming);
         }
-    }
-
-    private void serve(Request request, IncomingRequest incoming) {
-        RequestHandler<?> handler = handlers.get(request.getClass());
-        if (draining) {
-            incoming.refuse(new NotServed(Reason.DRAINING));
-        } else if (handler == null) {
-            incoming.refuse(new NotServed(Reason.UNSUPPORTED));
-        } else {
-            call(handler, request, incoming);
-        }
-    }
-
-    /** The cast is safe because handlers are keyed by their request class. */
-    @SuppressWarnings("unchecked")
-    private static <M extends Request> void call(RequestHandler<M> handler, Request request, Responder responder) {
-        handler.onRequest((M) request, responder);
     }
 
     /** Sends a reply from this shard over a connection that may belong to another shard. */
@@ -475,7 +462,7 @@ final class ShardTransport implements Transport, Connection.Owner {
     }
 
     void drain() {
-        draining = true;
+        dispatcher.drain();
     }
 
     void close() {
@@ -490,6 +477,7 @@ final class ShardTransport implements Transport, Connection.Owner {
             return;
         }
         long now = nowMillis();
+        dispatcher.releaseOverdue(nowNanos());
         List.copyOf(connections).forEach(connection -> connection.check(now));
         links.values().forEach(link -> link.closeIfUnused(now));
         addressLinks.values().removeIf(link -> link.closeIfUnused(now));

@@ -8,51 +8,29 @@ import io.gramme.node.cluster.transport.WireLimits;
  * @param maxInFlightPerLink in-flight requests to one peer; further ones are {@code Overloaded}
  * @param maxBatchBytes bytes of small frames queued for one peer. Further requests are {@code Overloaded}, and a peer
  *     that leaves twice as many reply bytes unread is disconnected
- * @param maxLargeBytes bytes of large messages queued for one peer
- * @param maxAssemblyBytes bytes of large messages being reassembled, across all peers
+ *
  * @param maxConnections inbound connections, however many nodes are known
  * @param maxRecordBytes the largest record that a node can store, from which the limit on messages follows
  * @param timeouts keep-alive and retry timing
  */
 public record TransportConfig(
-        int maxInFlightPerLink,
-        int maxBatchBytes,
-        int maxLargeBytes,
-        int maxAssemblyBytes,
-        int maxConnections,
-        int maxRecordBytes,
-        Timeouts timeouts) {
+        int maxInFlightPerLink, int maxBatchBytes, int maxConnections, int maxRecordBytes, Timeouts timeouts) {
+
     public TransportConfig {
         if (maxInFlightPerLink < 1 || maxBatchBytes < WireLimits.MAX_FRAME_BYTES || maxConnections < 1) {
             throw new IllegalArgumentException("transport bounds too small");
-        }
-        if (Math.min(maxLargeBytes, maxAssemblyBytes) < maxRecordBytes + marginBytes(maxRecordBytes)) {
-            throw new IllegalArgumentException("one message with a record of " + maxRecordBytes + " bytes must fit");
         }
     }
 
     /** Returns a copy that allows at most this many inbound connections. */
     public TransportConfig withConnections(int max) {
         return new TransportConfig(
-                maxInFlightPerLink,
-                maxBatchBytes,
-                maxLargeBytes,
-                maxAssemblyBytes,
-                Math.min(maxConnections, max),
-                maxRecordBytes,
-                timeouts);
+                maxInFlightPerLink, maxBatchBytes, Math.min(maxConnections, max), maxRecordBytes, timeouts);
     }
 
-    /** Returns a copy for smaller records, with its queues in the same proportion. */
+    /** Returns a copy for smaller records. */
     public TransportConfig withMaxRecordBytes(int bytes) {
-        return new TransportConfig(
-                maxInFlightPerLink,
-                maxBatchBytes,
-                maxLargeBytes / (maxRecordBytes / bytes),
-                maxAssemblyBytes / (maxRecordBytes / bytes),
-                maxConnections,
-                bytes,
-                timeouts);
+        return new TransportConfig(maxInFlightPerLink, maxBatchBytes, maxConnections, bytes, timeouts);
     }
 
     /** The largest message that a peer accepts: a record, and a margin for its key and the other fields. */
@@ -92,11 +70,5 @@ public record TransportConfig(
     }
 
     public static final TransportConfig DEFAULTS = new TransportConfig(
-            2048,
-            1 << 20,
-            36 << 20,
-            68 << 20,
-            1 << 14,
-            32 << 20,
-            new Timeouts(1_000, 3_000, 2_000, 6_000, 120_000, 100, 5_000));
+            2048, 1 << 20, 1 << 14, 32 << 20, new Timeouts(1_000, 3_000, 2_000, 6_000, 120_000, 100, 5_000));
 }

@@ -1,6 +1,6 @@
 package io.gramme.node.replication.coordinator.list;
 
-import io.gramme.node.base.admission.ReadMemory;
+import io.gramme.node.base.admission.MemoryBudget;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.cluster.buckets.RegionQuorum;
@@ -274,8 +274,8 @@ final class HashListing {
 
     private void startReads() {
         if (valueBytes > ListResult.MAX_VALUE_BYTES
-                || (valueBytes > ReadMemory.SMALL_BYTES
-                        && !shard.ports.readMemory().hasRoomFor(request.requestId()))) {
+                || (valueBytes > MemoryBudget.SMALL_BYTES
+                        && !shard.ports.memory().hasRoomFor(request.requestId()))) {
             truncatePage();
         }
         while (!finished && readsInFlight < MAX_CONCURRENT_READS && !pendingReads.isEmpty()) {

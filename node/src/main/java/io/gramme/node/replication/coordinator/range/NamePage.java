@@ -1,7 +1,7 @@
 package io.gramme.node.replication.coordinator.range;
 
 import io.gramme.common.bytes.ByteSink;
-import io.gramme.node.base.admission.ReadMemory;
+import io.gramme.node.base.admission.MemoryHold;
 import io.gramme.node.cluster.transport.WireLimits;
 import io.gramme.node.store.causality.ByteSource;
 import io.gramme.node.store.causality.MalformedRecordException;
@@ -46,7 +46,7 @@ record NamePage(List<Entry> entries, byte[] position) {
     record Entry(byte[] name, long versionHash, int bytes, boolean visible, byte @Nullable [] record) {}
 
     /** Returns this page, without its records if there is no room for them. Ordinary reads then replace those. */
-    NamePage keptIn(ReadMemory.Hold memory) {
+    NamePage keptIn(MemoryHold memory) {
         long recordBytes = 0;
         for (Entry entry : entries) {
             recordBytes += entry.record == null ? 0 : entry.record.length;

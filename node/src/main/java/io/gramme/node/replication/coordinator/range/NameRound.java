@@ -1,6 +1,6 @@
 package io.gramme.node.replication.coordinator.range;
 
-import io.gramme.node.base.admission.ReadMemory;
+import io.gramme.node.base.admission.MemoryHold;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.cluster.transport.AdminMessage.ScanNames;
 import io.gramme.node.cluster.transport.AdminMessage.ScanReply;
@@ -59,7 +59,7 @@ final class NameRound {
             boolean withRecords,
             long deadlineNanos,
             RequestTimeline phases,
-            ReadMemory.Hold memory) {}
+            MemoryHold memory) {}
 
     /** Receives exactly one call, possibly from within {@link #start}. */
     interface Listener {

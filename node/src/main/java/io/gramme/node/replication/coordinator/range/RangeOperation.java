@@ -316,7 +316,7 @@ public final class RangeOperation implements RequestTimer.Timed {
                 slot.failure = failure;
             } else if (slot.listed != null && !request.memory().tryAdd(slot.listed.valueBytes())) {
                 slot.listed = null;
-                slot.failure = RequestFailure.readMemoryFull(shard.ports.readMemory());
+                slot.failure = RequestFailure.readMemoryFull(shard.ports.memory());
             }
             if (!slots.isEmpty()) {
                 advance();

@@ -1,6 +1,7 @@
 package io.gramme.node.replication.coordinator.read;
 
-import io.gramme.node.base.admission.ReadMemory;
+import io.gramme.node.base.admission.MemoryBudget;
+import io.gramme.node.base.admission.MemoryHold;
 import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.requests.RequestTimeline.ReplicaAction;
@@ -71,7 +72,7 @@ public final class ReadOperation implements RequestTimer.Timed {
     private @Nullable KeyRecord localRecord;
 
     private @Nullable String requestId;
-    private ReadMemory.@Nullable Hold memory;
+    private @Nullable MemoryHold memory;
 
     /** Whether the read was restarted, refused or cut short, so that this operation ignores all further events. */
     private boolean abandoned;
@@ -133,7 +134,7 @@ public final class ReadOperation implements RequestTimer.Timed {
     /** Counts the records in the node's memory for reads, and fails the read if that is full. Call before the start. */
     public ReadOperation chargedTo(@Nullable String clientRequestId) {
         requestId = clientRequestId;
-        memory = clientRequestId == null ? null : shard.ports.readMemory().hold(clientRequestId);
+        memory = clientRequestId == null ? null : shard.ports.memory().holdResults(clientRequestId);
         return this;
     }
 
@@ -142,9 +143,9 @@ public final class ReadOperation implements RequestTimer.Timed {
         ShardStore store = shard.store();
         return requestId != null
                 && store != null
-                && !shard.ports.readMemory().hasRoomFor(requestId)
+                && !shard.ports.memory().hasRoomFor(requestId)
                 && store.records().storage().header(KeySpace.LIVE, key) instanceof Storage.HeaderFound found
-                && found.payloadBytes() > ReadMemory.SMALL_BYTES;
+                && found.payloadBytes() > MemoryBudget.SMALL_BYTES;
     }
 
     /** Returns {@code false} after failing the read, if there is no room for the record. */
@@ -155,7 +156,7 @@ public final class ReadOperation implements RequestTimer.Timed {
             memory.add(record.valueBytes());
         } else if (!memory.tryAdd(record.valueBytes())) {
             abandoned = true;
-            onRead.accept(new QuorumRead.Failed(RequestFailure.readMemoryFull(shard.ports.readMemory())));
+            onRead.accept(new QuorumRead.Failed(RequestFailure.readMemoryFull(shard.ports.memory())));
         }
         return !abandoned;
     }
@@ -173,10 +174,10 @@ public final class ReadOperation implements RequestTimer.Timed {
             return;
         }
         if (isKnownNotToFit()) {
-            onRead.accept(new QuorumRead.Failed(RequestFailure.readMemoryFull(shard.ports.readMemory())));
+            onRead.accept(new QuorumRead.Failed(RequestFailure.readMemoryFull(shard.ports.memory())));
             return;
         }
-        measured = requestId != null && spareSlots == 0;
+        measured = requestId != null && spareSlots == 0 && !query.options().durable();
         shard.timer.add(this);
         List<ReadEffect> effects = core.start(spareSlots);
         ReadEffect localQuery = null;

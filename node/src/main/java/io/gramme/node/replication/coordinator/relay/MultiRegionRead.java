@@ -1,7 +1,7 @@
 package io.gramme.node.replication.coordinator.relay;
 
 import io.gramme.common.bytes.ByteSink;
-import io.gramme.node.base.admission.ReadMemory;
+import io.gramme.node.base.admission.MemoryHold;
 import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.requests.RequestTimeline.ReplicaAction;
@@ -147,9 +147,9 @@ public final class MultiRegionRead {
             wait.add(regionRead.call);
             regionRead.call.start();
         }
-        ReadMemory.Hold memory = chargedRequestId == null
-                ? ReadMemory.unlimited()
-                : shard.ports.readMemory().hold(chargedRequestId);
+        MemoryHold memory = chargedRequestId == null
+                ? MemoryHold.untracked()
+                : shard.ports.memory().holdResults(chargedRequestId);
         memory.add(snapshot == null ? 0 : snapshot.valueBytes());
         wait.await(this::coversReadAfter, () -> {
             onRegionsRead(wait, read.achievedQuorum());

@@ -1,5 +1,7 @@
 package io.gramme.node.replication.coordinator.relay;
 
+import io.gramme.node.base.admission.MemoryHold;
+import io.gramme.node.base.metrics.MemoryPool;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.transport.RelayMessage.Relay;
@@ -28,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Relays {
     /**
-     * The limit on the records of unacknowledged relays. Each region has an equal share, so that a cut does not affect
+     * The limit on the records of unacknowledged relays, unless the memory budget is smaller. Each region has an equal share, so that a cut does not affect
      * the others. Large records use one half of it and small ones the other, so that neither displaces the other. The
      * last record may overshoot its half.
      */
@@ -42,6 +44,7 @@ public final class Relays {
 
     final Shard shard;
     final GatewaySelector gateways;
+    private final MemoryHold memory;
 
     private final Map<BudgetKey, Long> waitingBytes = new HashMap<>();
     private final Map<Integer, Ring> ringsByRegion = new HashMap<>();
@@ -56,6 +59,7 @@ public final class Relays {
     public Relays(Shard shard) {
         this.shard = shard;
         this.gateways = new GatewaySelector(shard);
+        this.memory = shard.ports.memory().hold(MemoryPool.RELAYS);
     }
 
     /** Sets the recipient of reports on relays. Call before serving. */
@@ -111,12 +115,13 @@ public final class Relays {
 
     private long budgetShareBytes() {
         Ring ring = shard.ports.views().current().ring();
-        return MAX_WAITING_BYTES
+        return Math.min(MAX_WAITING_BYTES, shard.ports.memory().shardLimitBytes(MemoryPool.RELAYS))
                 / 2
                 / Math.max(1, ring == null ? 1 : ring.regions().size() - 1);
     }
 
     private void charge(BudgetKey budgetKey, long bytes) {
+        memory.add(bytes);
         waitingBytes.merge(budgetKey, bytes, (before, added) -> before + added == 0 ? null : before + added);
     }
 

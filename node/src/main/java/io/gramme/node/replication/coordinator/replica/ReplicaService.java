@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator.replica;
 
+import io.gramme.node.base.admission.MemoryHold;
 import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.metrics.AdmissionMetrics.RequestOrigin;
 import io.gramme.node.base.requests.RequestTimeline.ReplicaAction;
@@ -267,8 +268,15 @@ public final class ReplicaService {
     }
 
     private void receive(LocalCopy copy, ReplicaWrite write, KeyRecord record, Responder responder) {
-        LocalCopy.MergeResult mergeResult =
-                copy.receive(write.kind(), record, durability -> ack(responder, WriteStatus.STORED, durability));
+        LocalCopy.MergeResult mergeResult;
+        try (MemoryHold memory = shard.recordMemory.tryHoldForReplica(write.key(), !write.isHint())) {
+            if (memory == null) {
+                replyToRefusal(responder, LocalCopy.Refusal.OVERLOADED);
+                return;
+            }
+            mergeResult =
+                    copy.receive(write.kind(), record, durability -> ack(responder, WriteStatus.STORED, durability));
+        }
         LocalCopy.Refusal refusal = mergeResult.refusal();
         Durability settled = mergeResult.durability();
         if (refusal != null) {
@@ -336,8 +344,19 @@ public final class ReplicaService {
                 || store == null) {
             return;
         }
-        Reply unreadable = new ReadUnreadable(!ownsPartition(read.partition(), false));
-        Reply reply = shard.ports.guard().attempt(Work.REQUEST, read.key(), () -> readCopy(store, read), unreadable);
+        boolean isOwner = ownsPartition(read.partition(), false);
+        Reply reply;
+        try (MemoryHold memory = knownEntry(store, read) != null
+                ? MemoryHold.untracked()
+                : shard.recordMemory.tryHoldForReplica(read.key(), isOwner)) {
+            if (memory == null) {
+                replyToRefusal(responder, LocalCopy.Refusal.OVERLOADED);
+                return;
+            }
+            reply = shard.ports
+                    .guard()
+                    .attempt(Work.REQUEST, read.key(), () -> readCopy(store, read), new ReadUnreadable(!isOwner));
+        }
         if (durable) {
             store.records().whenDurable(read.key(), () -> reply(responder, reply));
         } else {

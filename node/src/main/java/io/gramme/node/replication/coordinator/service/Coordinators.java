@@ -1,6 +1,6 @@
 package io.gramme.node.replication.coordinator.service;
 
-import io.gramme.node.base.admission.ReadMemory;
+import io.gramme.node.base.admission.MemoryHold;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.cluster.transport.AdminMessage.Scan;
@@ -108,7 +108,7 @@ public final class Coordinators implements Coordinator {
     @Override
     public void list(ListRequest request, Consumer<ListResult> onResult) {
         ShardCoordinator home = shards.get(homeShard);
-        ReadMemory.Hold memory = home.shard().ports.readMemory().hold(request.requestId());
+        MemoryHold memory = home.shard().ports.memory().holdResults(request.requestId());
         home.list(request.withMemory(memory), new OtherShardAccess(), result -> {
             onResult.accept(result);
             memory.release();

@@ -44,6 +44,17 @@ final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
 
     @Override
     public void start(ReadRequest request, Route route, Consumer<ReadResult> onResult) {
+        shard.recordMemory.await(request, route, onResult, (waitedMillis, onRead) -> {
+            if (waitedMillis == 0) {
+                read(request, route, onRead);
+            } else {
+                long deadlineNanos = shard.nowNanos() + (request.budgetMillis() - waitedMillis) * 1_000_000L;
+                restart(request, newestRoute(route.partition()), deadlineNanos, onRead);
+            }
+        });
+    }
+
+    private void read(ReadRequest request, Route route, Consumer<ReadResult> onResult) {
         BucketSettings bucket = shard.ports.buckets().settings(request.key().bucket());
         Quorums.Result quorum = Quorums.read(request, bucket, shard.settings, route);
         ConsistencyLevel level = quorum.level();
@@ -122,7 +133,7 @@ final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
     private void restart(ReadRequest request, Route route, long deadlineNanos, Consumer<ReadResult> onResult) {
         RequestFailure refusal = ServingCheck.refusal(route.ring());
         if (refusal == null) {
-            start(
+            read(
                     request.withBudget((int) Math.max(1, (deadlineNanos - shard.nowNanos()) / 1_000_000)),
                     route,
                     onResult);

@@ -86,7 +86,8 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
 
     /** Only the node that receives a patch checks this, because the bucket's setting may reach the owners later. */
     private @Nullable RequestFailure patchRefusal(WriteRequest request, Mutation.Patch patch, Route route) {
-        if (patch.parsed().usesPathOperations() && !route.ring().level().allows(FeatureLevel.PATH_OPERATIONS)) {
+        if (!route.ring().level().allows(FeatureLevel.PATH_OPERATIONS)
+                && patch.parsed().usesPathOperations()) {
             return UnavailableFeature.pathOperations(route.ring());
         }
         BucketSettings.Siblings siblings =

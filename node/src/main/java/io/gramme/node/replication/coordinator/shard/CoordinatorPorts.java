@@ -1,7 +1,7 @@
 package io.gramme.node.replication.coordinator.shard;
 
 import io.gramme.node.base.admission.AdmissionGate;
-import io.gramme.node.base.admission.ReadMemory;
+import io.gramme.node.base.admission.MemoryBudget;
 import io.gramme.node.base.isolation.KeyGuard;
 import io.gramme.node.base.metrics.CoordinatorMetrics;
 import io.gramme.node.base.requests.RecentRequests;
@@ -34,7 +34,7 @@ public record CoordinatorPorts(
         BucketViews buckets,
         Randomness randomness,
         AdmissionGate gate,
-        ReadMemory readMemory,
+        MemoryBudget memory,
         CoordinatorMetrics metrics,
         LongSupplier peerClockMillis,
         ToLongFunction<NodeId> agreedMillisAt,
@@ -61,7 +61,7 @@ public record CoordinatorPorts(
                 buckets,
                 randomness,
                 gate,
-                new ReadMemory(Long.MAX_VALUE),
+                MemoryBudget.unlimited(clock),
                 metrics,
                 peerClockMillis,
                 peer -> clock.wallMillis(),

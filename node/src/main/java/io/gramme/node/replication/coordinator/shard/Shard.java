@@ -58,6 +58,7 @@ public final class Shard {
     public final RequestTimer timer;
     public final InFlightRequests inFlight;
     public final PauseDetector pauses;
+    public final RecordMemory recordMemory = new RecordMemory(this);
     public final HybridClock hybridClock = new HybridClock(0);
 
     private final RecentFailures failures = new RecentFailures();

@@ -4,12 +4,14 @@ import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.ServingCheck;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.replication.coordinator.quorum.ConsistencyLevel;
 import io.gramme.node.replication.coordinator.quorum.Quorums;
 import io.gramme.node.replication.coordinator.quorum.Route;
 import io.gramme.node.replication.coordinator.relay.Relays;
+import io.gramme.node.replication.coordinator.shard.Failures;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
 import java.util.function.Consumer;
@@ -17,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Starts the writes that this node coordinates. Confined to the shard's event loop. */
 public final class LocalWrites {
+    private static final int RETRY_AFTER_MILLIS = 100;
+
     final Shard shard;
     final Relays relays;
     final ForwardDelays forwardDelays = new ForwardDelays();
@@ -44,11 +48,41 @@ public final class LocalWrites {
     }
 
     public void start(ShardStore store, Route route, WriteRequest request, Consumer<WriteResult> onResult) {
-        ClientWrite write = ClientWrite.of(this, store, request, onResult);
+        shard.recordMemory.await(request, route, onResult, (waitedMillis, onWritten) -> {
+            if (waitedMillis == 0) {
+                begin(ClientWrite.of(this, store, request, onWritten), route);
+            } else {
+                WriteRequest remainder = request.withBudget(request.budgetMillis() - waitedMillis);
+                ClientWrite write = ClientWrite.of(this, store, remainder, onWritten);
+                resume(write, route, newestRoute -> begin(write, newestRoute));
+            }
+        });
+    }
+
+    private void begin(ClientWrite write, Route route) {
         if (route.ring().regions().isMultiRegion()) {
             new MultiRegionConditions(this, write, route).start();
         } else {
             coordinate(write, route);
+        }
+    }
+
+    /** Continues a write with the newest route after a wait, unless this node may no longer coordinate it. */
+    @SuppressWarnings("ReferenceEquality") // a new identity comes with a new store
+    void resume(ClientWrite write, Route route, Consumer<Route> next) {
+        Route currentRoute = Invariants.checkNotNull(shard.route(write.key()), "a ring is never forgotten");
+        RequestFailure refusal = ServingCheck.refusal(currentRoute.ring());
+        boolean sameRole =
+                currentRoute.preferences().selfIsOwner() == route.preferences().selfIsOwner();
+        if (refusal != null) {
+            write.onResult().accept(refusal);
+        } else if (shard.store() != write.store() || !sameRole || !shard.mayIssueDots(currentRoute)) {
+            String detail = "this node cannot coordinate the write now";
+            write.onResult()
+                    .accept(Failures.refused(
+                            RequestFailure.Reason.OVERLOADED, detail, RETRY_AFTER_MILLIS, currentRoute));
+        } else {
+            next.accept(currentRoute);
         }
     }
 

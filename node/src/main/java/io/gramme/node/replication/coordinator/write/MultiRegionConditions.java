@@ -4,15 +4,12 @@ import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.ReadRequest;
-import io.gramme.node.replication.coordinator.RequestFailure;
-import io.gramme.node.replication.coordinator.ServingCheck;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.quorum.ConsistencyLevel;
 import io.gramme.node.replication.coordinator.quorum.Quorums;
 import io.gramme.node.replication.coordinator.quorum.Route;
 import io.gramme.node.replication.coordinator.read.QuorumRead;
 import io.gramme.node.replication.coordinator.relay.MultiRegionRead;
-import io.gramme.node.replication.coordinator.shard.Failures;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.StoredRecord;
@@ -28,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  * own quorum read. Confined to the shard's event loop.
  */
 final class MultiRegionConditions {
-    private static final int RETRY_AFTER_MILLIS = 100;
 
     private final LocalWrites localWrites;
     private final Shard shard;
@@ -85,25 +81,16 @@ final class MultiRegionConditions {
     }
 
     /** Versions that no region has are left to the commit, which decides whether they were purged. */
-    @SuppressWarnings("ReferenceEquality") // a new identity comes with a new store
     private void onRead(QuorumRead outcome) {
         QuorumRead.Merged read =
                 outcome instanceof QuorumRead.Failed missed ? missed.staleResult() : (QuorumRead.Merged) outcome;
-        Route currentRoute = Invariants.checkNotNull(shard.route(write.key()), "a ring is never forgotten");
-        RequestFailure refusal = ServingCheck.refusal(currentRoute.ring());
-        boolean sameRole =
-                currentRoute.preferences().selfIsOwner() == route.preferences().selfIsOwner();
         if (read == null) {
             write.onResult().accept(((QuorumRead.Failed) outcome).failure());
-        } else if (refusal != null) {
-            write.onResult().accept(refusal);
-        } else if (shard.store() != write.store() || !sameRole || !shard.mayIssueDots(currentRoute)) {
-            String detail = "this node cannot coordinate the write now";
-            write.onResult()
-                    .accept(Failures.refused(
-                            RequestFailure.Reason.OVERLOADED, detail, RETRY_AFTER_MILLIS, currentRoute));
         } else {
-            localWrites.coordinate(write.afterRemoteRead(read.merged()), currentRoute);
+            localWrites.resume(
+                    write,
+                    route,
+                    newestRoute -> localWrites.coordinate(write.afterRemoteRead(read.merged()), newestRoute));
         }
     }
 }

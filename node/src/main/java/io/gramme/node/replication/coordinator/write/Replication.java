@@ -1,5 +1,7 @@
 package io.gramme.node.replication.coordinator.write;
 
+import io.gramme.node.base.admission.MemoryHold;
+import io.gramme.node.base.metrics.MemoryPool;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.requests.RequestTimeline.ReplicaAction;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
@@ -60,6 +62,9 @@ final class Replication implements RequestTimer.Timed {
     private boolean awaitsRing;
     private boolean ownersSlow;
     private boolean finished;
+
+    /** Counts the record once its request has ended, while a slow replica has not replied. */
+    private @Nullable MemoryHold memory;
 
     /** The state for one ring version: the route, this node's copy, and the decision core. */
     record Round(Route route, LocalCopy copy, WriteCore core) {}
@@ -352,6 +357,12 @@ final class Replication implements RequestTimer.Timed {
         }
         finished = (round.core.hasResponded() && (round.core.hasAllResponses() || awaitsRing))
                 || nowNanos - subject.deadlineNanos() > RequestTimer.MAX_OVERTIME_NANOS;
+        if (finished && memory != null) {
+            memory.release();
+        } else if (!finished && memory == null && round.core.hasResponded()) {
+            memory = shard.ports.memory().hold(MemoryPool.RECORDS);
+            memory.add(2L * encoded.length);
+        }
         if (finished && !staleRingReplicas.isEmpty()) {
             storeHintForStaleRing();
         }

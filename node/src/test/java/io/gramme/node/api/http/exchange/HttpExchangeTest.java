@@ -45,8 +45,8 @@ class HttpExchangeTest {
         public void forEachHeader(BiConsumer<String, String> reader) {}
 
         @Override
-        public boolean expectsContinueAbove(long bytes) {
-            return false;
+        public long bodyBytes() {
+            return 0;
         }
 
         @Override

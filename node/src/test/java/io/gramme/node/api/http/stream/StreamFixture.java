@@ -12,8 +12,10 @@ import io.gramme.node.api.http.data.DataServices;
 import io.gramme.node.api.http.data.ValueResponses;
 import io.gramme.node.api.http.exchange.AccessControl;
 import io.gramme.node.api.http.exchange.HttpSettings;
+import io.gramme.node.api.http.exchange.RequestGate;
+import io.gramme.node.base.admission.MemoryBudget;
 import io.gramme.node.base.admission.PauseDetector;
-import io.gramme.node.base.admission.ReadMemory;
+import io.gramme.node.base.metrics.AdmissionMetrics;
 import io.gramme.node.base.metrics.HttpMetrics;
 import io.gramme.node.base.metrics.ObjectiveMetrics;
 import io.gramme.node.base.requests.RecentRequests;
@@ -64,7 +66,8 @@ final class StreamFixture implements Coordinator {
     final SimClock clock = new SimClock(loop);
     final SimExecutor executor = new SimExecutor(loop, "loop");
     final Views views = new Views();
-    final ReadMemory memory = new ReadMemory(Long.MAX_VALUE);
+    final MemoryBudget memory =
+            new MemoryBudget(new MemoryBudget.Size(256L << 20, 256L << 20, 1), clock, AdmissionMetrics.NONE);
     final Streams streams;
     final List<Key> writtenKeys = new ArrayList<>();
     int listCount;
@@ -72,18 +75,18 @@ final class StreamFixture implements Coordinator {
     StreamFixture() {
         SimTimers timers = new SimTimers(loop, executor, clock);
         List<byte[]> contextSecrets = List.of(new byte[32]);
+        HttpSettings settings = new HttpSettings("c", 2_000, HttpSettings.VALUE_LIMIT_BYTES, "v", List.of());
         DataServices services = new DataServices(
                 this,
                 views,
                 bucket -> BucketSettings.NONE,
                 new ValueResponses(new EncodedContexts(contextSecrets)),
                 contextSecrets,
-                new HttpSettings("c", 2_000, HttpSettings.VALUE_LIMIT_BYTES, "v", List.of()),
+                settings,
                 clock,
                 timers,
-                new PauseDetector(clock, timers),
+                new RequestGate(new RequestGate.Ports(new PauseDetector(clock, timers), timers, memory), settings),
                 new SeededRandomness(1),
-                memory,
                 new RecentRequests(ServiceLevels.DEFAULT, ObjectiveMetrics.NONE),
                 Tracer.OFF);
         BucketEditor noEditor = null;

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.common.stream.Fields;
 import io.gramme.common.stream.Frame;
+import io.gramme.common.stream.FrameWriter;
+import io.gramme.node.base.admission.MemoryHold;
+import io.gramme.node.base.metrics.MemoryPool;
 import io.gramme.node.cluster.membership.Condition;
 import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.store.causality.CausalContext;
@@ -15,6 +18,7 @@ import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.ring.Addresses;
 import io.gramme.ring.ClusterId;
 import io.gramme.ring.FeatureLevel;
+import io.gramme.ring.Key;
 import io.gramme.ring.NodeId;
 import io.gramme.ring.Ring;
 import io.gramme.ring.RingShape;
@@ -22,11 +26,15 @@ import io.gramme.ring.change.ChangeResult;
 import io.gramme.ring.change.InitialRing;
 import io.gramme.ring.change.Recovery;
 import io.gramme.ring.plan.JoiningNode;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class StreamSessionTest {
     private static final ReadResult NOT_FOUND = new ReadResult.NotFound(null, StreamFixture.QUORUM);
@@ -208,8 +216,7 @@ class StreamSessionTest {
             fixture.completeRead(i, foundValue(valueBytes));
         }
         fixture.settle();
-        assertThat(slow.unsentBytes())
-                .isBetween(StreamSession.MAX_UNREAD_BYTES, StreamSession.MAX_UNREAD_BYTES + 2L * valueBytes);
+        assertThat(slow.unsentBytes()).isBetween(limitBytes(), limitBytes() + 2L * valueBytes);
         assertThat(slow.responses()).contains("1:200", "12:503");
     }
 
@@ -250,7 +257,7 @@ class StreamSessionTest {
             }
             unsentBytes += slowClient.unsentBytes();
         }
-        assertThat(unsentBytes).isBetween(Streams.MAX_UNSENT_BYTES, Streams.MAX_UNSENT_BYTES + 3L * valueBytes);
+        assertThat(unsentBytes).isBetween(limitBytes(), limitBytes() + 3L * valueBytes);
         assertThat(rejected).isPositive();
         StreamFixture.Client other = connect();
         other.send(StreamFixture.get(id));
@@ -259,7 +266,82 @@ class StreamSessionTest {
         assertThat(other.responses()).containsExactly(id + ":200");
         slow.forEach(client -> fixture.executor.execute(client.session::onClosed));
         fixture.settle();
-        assertThat(fixture.streams.isFull()).isFalse();
+        assertThat(fixture.memory.usedBytes(MemoryPool.READS)).isLessThanOrEqualTo(valueBytes + 1_000);
+    }
+
+    private long limitBytes() {
+        return fixture.memory.limitBytes(MemoryPool.READS);
+    }
+
+    @Test
+    void aClientThatDoesNotReadIsDisconnectedOnlyWhenOthersNeedItsMemory() {
+        StreamFixture.Client hung = connect();
+        hung.consumesOutput = false;
+        hung.send(StreamFixture.get(0));
+        fixture.completeRead(0, foundValue((int) limitBytes() - 1_000));
+        fixture.run(5_000);
+        assertThat(hung.closed).isFalse();
+
+        fixture.memory.hold(MemoryPool.READS).add(1 << 20);
+        assertThat(fixture.memory.hasRoomFor("other")).isFalse();
+        fixture.run(100);
+        assertThat(fixture.memory.hasRoomFor("other")).isTrue();
+        assertThat(hung.closed).isTrue();
+    }
+
+    private static byte[] put(int id, int valueBytes) {
+        FrameWriter writer = new FrameWriter();
+        writer.write(new Frame.Request(id, "PUT", "/v1/kv/b/k" + id, new Fields(), new byte[valueBytes]));
+        return writer.drain();
+    }
+
+    private void receive(StreamFixture.Client client, byte[] bytes, int from, int to) {
+        byte[] chunk = Arrays.copyOfRange(bytes, from, to);
+        fixture.executor.execute(() -> client.session.onBytes(chunk, chunk.length));
+        fixture.settle();
+    }
+
+    @Test
+    void aLargeFrameWaitsInTheSocketUntilItsMemoryIsFree() {
+        StreamFixture.Client client = connect();
+        MemoryHold others = fixture.memory.hold(MemoryPool.UPLOADS);
+        others.add(fixture.memory.limitBytes(MemoryPool.UPLOADS));
+        byte[] frame = put(1, 1 << 20);
+
+        receive(client, frame, 0, 100);
+        fixture.run(500);
+        assertThat(client.isReading).isFalse();
+        others.release();
+        fixture.settle();
+        assertThat(client.isReading).isTrue();
+        receive(client, frame, 100, frame.length);
+
+        assertThat(fixture.writtenKeys).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFrameWithoutMemoryIsSkippedAndTheStreamContinues(boolean isAdmittedButStalls) {
+        StreamFixture.Client client = connect();
+        byte[] frame = put(1, 1 << 20);
+        if (isAdmittedButStalls) {
+            receive(client, frame, 0, 50);
+        }
+        fixture.memory.hold(MemoryPool.UPLOADS).add(fixture.memory.limitBytes(MemoryPool.UPLOADS));
+        receive(client, frame, isAdmittedButStalls ? 50 : 0, 100);
+        fixture.run(1_100);
+        fixture.memory.hasRoom(MemoryPool.UPLOADS, null, 1 << 20);
+        fixture.settle();
+        assertThat(client.responses()).containsExactly("1:503");
+
+        receive(client, frame, 100, frame.length - 1);
+        byte[] next = put(2, 10);
+        byte[] rest =
+                ByteBuffer.allocate(1 + next.length).put((byte) 0).put(next).array();
+        receive(client, rest, 0, rest.length);
+
+        assertThat(client.isReading).isTrue();
+        assertThat(fixture.writtenKeys).containsExactly(Key.of("b", "k2"));
     }
 
     @Test

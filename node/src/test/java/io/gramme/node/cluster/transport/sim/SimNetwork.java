@@ -34,6 +34,7 @@ public final class SimNetwork {
     private final MessageLevels messageLevels = new MessageLevels();
     private final KeyFaults keyFaults = new KeyFaults();
     private int maxRecordBytes = TransportConfig.DEFAULTS.maxRecordBytes();
+    private long heapBytes = 512L << 20;
     private final Map<String, SimSockets> listening = new TreeMap<>();
     private final Set<SimPipe> throttled = new LinkedHashSet<>();
     private final TreeSet<String> unpowered = new TreeSet<>();
@@ -67,6 +68,15 @@ public final class SimNetwork {
     /** Scales down the limits on records and messages of the nodes that start from now on. */
     public void limitRecords(int bytes) {
         maxRecordBytes = bytes;
+    }
+
+    /** Sets the heap from which the nodes that start from now on derive their memory budget. */
+    public void limitHeap(long bytes) {
+        heapBytes = bytes;
+    }
+
+    public long heapBytes() {
+        return heapBytes;
     }
 
     public int maxRecordBytes() {

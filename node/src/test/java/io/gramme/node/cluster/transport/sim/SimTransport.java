@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.transport.sim;
 
+import io.gramme.node.base.admission.MemoryBudget;
 import io.gramme.node.base.metrics.TransportMetrics;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Randomness;
@@ -33,6 +34,7 @@ public final class SimTransport {
     private final List<Loop> loops;
     private final TransportMetrics metrics;
     private TransportConfig config = TransportConfig.DEFAULTS;
+    private MemoryBudget memory;
     private @Nullable WireTransport transport;
 
     /**
@@ -50,11 +52,17 @@ public final class SimTransport {
         this.randomness = randomness;
         this.loops = List.copyOf(loops);
         this.metrics = metrics;
+        this.memory = MemoryBudget.unlimited(clock);
     }
 
     /** Lowers the limit on messages. Call it before {@link #create}. */
     public SimTransport withMaxRecordBytes(int bytes) {
         config = config.withMaxRecordBytes(bytes);
+        return this;
+    }
+
+    public SimTransport withMemory(MemoryBudget budget) {
+        memory = budget;
         return this;
     }
 
@@ -82,7 +90,8 @@ public final class SimTransport {
                         .putLong(challenges.nextLong())
                         .array(),
                 metrics,
-                config);
+                config,
+                memory);
         transport =
                 new WireTransport(ports, shards, resolvers.get(Shards.CONTROL).datagrams(sockets.datagrams()), hello);
         return transport;

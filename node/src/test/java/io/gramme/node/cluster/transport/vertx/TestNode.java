@@ -1,5 +1,7 @@
 package io.gramme.node.cluster.transport.vertx;
 
+import io.gramme.node.base.admission.MemoryBudget;
+import io.gramme.node.base.metrics.AdmissionMetrics;
 import io.gramme.node.base.metrics.TransportMetrics;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.SeededRandomness;
@@ -152,7 +154,8 @@ final class TestNode implements AutoCloseable {
                         .putLong(challenges.incrementAndGet())
                         .array(),
                 counts,
-                spec.config);
+                spec.config,
+                new MemoryBudget(new MemoryBudget.Size(320L << 20, 320L << 20, 1), CLOCK, AdmissionMetrics.NONE));
         transport = new WireTransport(ports, shards, sockets.datagrams(), hello(spec.cluster));
     }
 
@@ -165,8 +168,7 @@ final class TestNode implements AutoCloseable {
                 NEVER_MILLIS,
                 backoffMillis,
                 backoffMillis);
-        return new TransportConfig(
-                64, 1 << 20, 36 << 20, 40 << 20, 32, TransportConfig.DEFAULTS.maxRecordBytes(), timeouts);
+        return new TransportConfig(64, 1 << 20, 32, TransportConfig.DEFAULTS.maxRecordBytes(), timeouts);
     }
 
     /** Waits for a condition, with a limit that only a failing test reaches. */

@@ -3,6 +3,10 @@ package io.gramme.node.cluster.transport.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gramme.node.base.admission.MemoryBudget;
+import io.gramme.node.base.metrics.AdmissionMetrics;
+import io.gramme.node.base.runtime.sim.SimClock;
+import io.gramme.node.base.runtime.sim.SimLoop;
 import io.gramme.node.cluster.transport.WireLimits;
 import io.gramme.node.cluster.transport.wire.FrameReader.PeerProtocolException;
 import java.nio.ByteBuffer;
@@ -11,10 +15,11 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class LargeMessagesTest {
-    private static final int CAPACITY = 1 << 20;
+    private static final int CAPACITY = 1_000_000;
 
-    private final LargeMessages.Budget budget = new LargeMessages.Budget(CAPACITY);
-    private final LargeMessages receiver = new LargeMessages(budget, CAPACITY);
+    private final MemoryBudget budget = new MemoryBudget(
+            new MemoryBudget.Size(8L * CAPACITY, 8L * CAPACITY, 1), new SimClock(new SimLoop()), AdmissionMetrics.NONE);
+    private final LargeMessages receiver = new LargeMessages(budget, (delayMillis, task) -> () -> {}, () -> {});
     private final List<Integer> refusedLengths = new ArrayList<>();
 
     private byte[] receiveChunk(int stream, int totalBytes, byte[] chunk) throws PeerProtocolException {
@@ -33,10 +38,10 @@ class LargeMessagesTest {
         chunk[0] = 1;
         assertThat(receiveChunk(1, 80_000, chunk)).isNull();
         assertThat(receiveChunk(2, 80_000, chunk)).isNull();
-        assertThat(budget.available()).isEqualTo(CAPACITY - 160_000);
+        assertThat(budget.totalBytes()).isEqualTo(160_000);
         assertThat(receiveChunk(2, 80_000, chunk)).hasSize(80_000).contains(1);
         assertThat(receiveChunk(1, 80_000, chunk)).hasSize(80_000);
-        assertThat(budget.available()).isEqualTo(CAPACITY);
+        assertThat(budget.totalBytes()).isZero();
     }
 
     @Test
@@ -50,7 +55,7 @@ class LargeMessagesTest {
         assertThat(receiveChunk(3, 1_000_000, chunk)).isNull();
         assertThat(refusedLengths).hasSize(1);
         receiver.discardAll();
-        assertThat(budget.available()).isEqualTo(CAPACITY);
+        assertThat(budget.totalBytes()).isZero();
     }
 
     @Test

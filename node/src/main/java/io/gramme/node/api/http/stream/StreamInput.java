@@ -1,0 +1,103 @@
+package io.gramme.node.api.http.stream;
+
+import io.gramme.common.stream.Frame;
+import io.gramme.common.stream.FrameReader;
+import io.gramme.node.api.http.exchange.Problem;
+import io.gramme.node.api.http.exchange.RequestGate;
+import io.gramme.node.base.admission.MemoryBudget;
+import io.gramme.node.base.admission.MemoryHold;
+import io.gramme.node.base.metrics.MemoryPool;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import java.util.function.ObjIntConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decodes the frames of one client stream. A frame that spans several reads first reserves its memory, and the stream
+ * is not read until then. Without room it is skipped, and its request is refused. Confined to the connection's event
+ * loop.
+ */
+final class StreamInput {
+    /** The frame's own timeout is not known yet, and the stream's other requests wait behind it. */
+    private static final long MAX_WAIT_MILLIS = 1_000;
+
+    private final FrameReader reader = new FrameReader(Streams.LIMITS.bytes());
+    private final RequestGate.Ports ports;
+    private final Runnable onWaitChanged;
+    private final ObjIntConsumer<Problem> onRefused;
+    private @Nullable MemoryHold memory;
+    private long receivedBytes;
+    private long waitedMillis;
+
+    /** @param onRefused receives the problem and the id of a skipped frame */
+    StreamInput(RequestGate.Ports ports, Runnable onWaitChanged, ObjIntConsumer<Problem> onRefused) {
+        this.ports = ports;
+        this.onWaitChanged = onWaitChanged;
+        this.onRefused = onRefused;
+    }
+
+    /** Passes the frames that a chunk completes to a handler, for as long as that returns {@code true}. */
+    void onBytes(byte[] chunk, int length, Predicate<Frame> onFrame) {
+        receivedBytes += length;
+        reader.feed(chunk, length);
+        for (Frame frame = reader.next(); frame != null; frame = reader.next()) {
+            boolean continues = onFrame.test(frame);
+            release();
+            if (!continues) {
+                return;
+            }
+        }
+        int incompleteBytes = reader.incompleteLength();
+        if (incompleteBytes == 0) {
+            // The socket is probably empty, so the next frames have not waited behind this one.
+            waitedMillis = 0;
+        } else if (memory == null && incompleteBytes > MemoryBudget.TINY_BYTES) {
+            reserve(incompleteBytes);
+        }
+    }
+
+    private void reserve(int bytes) {
+        MemoryHold hold = ports.memory().hold(MemoryPool.UPLOADS);
+        memory = hold;
+        long startMillis = ports.memory().nowMillis();
+        hold.await((long) RequestGate.BODY_COPIES * bytes, MAX_WAIT_MILLIS, ports.timers(), reserved -> {
+            long elapsedMillis = ports.memory().nowMillis() - startMillis;
+            waitedMillis = Math.max(waitedMillis / 2, elapsedMillis);
+            if (reserved) {
+                hold.yieldIfSlow(ports.timers(), () -> receivedBytes, () -> refuse(Problem.slowUpload()));
+            } else {
+                refuse(Problem.of(RequestFailure.memoryFull()));
+            }
+            onWaitChanged.run();
+        });
+        onWaitChanged.run();
+    }
+
+    private void refuse(Problem problem) {
+        release();
+        onRefused.accept(problem, reader.skipIncomplete());
+    }
+
+    /** Whether the stream must not be read. */
+    boolean isWaiting() {
+        return memory != null && memory.isWaiting();
+    }
+
+    /** Whether the current frame has its memory. */
+    boolean isReserved() {
+        return memory != null && !memory.isWaiting();
+    }
+
+    /** How long the current frame has waited in the socket for memory, its own or that of the frames before it. */
+    long waitedMillis() {
+        return waitedMillis;
+    }
+
+    void release() {
+        if (memory != null) {
+            memory.release();
+            memory = null;
+            onWaitChanged.run();
+        }
+    }
+}

@@ -1,0 +1,262 @@
+package io.gramme.node.base.admission;
+
+import io.gramme.node.base.metrics.AdmissionMetrics;
+import io.gramme.node.base.metrics.AdmissionMetrics.ShedReason;
+import io.gramme.node.base.metrics.MemoryPool;
+import io.gramme.node.base.runtime.Clock;
+import java.util.ArrayDeque;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The node's memory for everything whose size a client or a peer decides (decision 80). Such data is counted in a
+ * {@link MemoryHold} of one {@link MemoryPool}, before it is allocated if its size is known. Thread-safe.
+ *
+ * <p>A request fits while the <em>other</em> requests hold less than the pool's limit, so the largest one fits too. A
+ * ceiling on all pools together keeps several of them from overshooting at once.
+ *
+ * <p>Waits cannot form a cycle, even between nodes: a body waits before its request holds anything, a coordinator waits
+ * for a record while it holds only a body, and replicas never wait.
+ */
+public final class MemoryBudget {
+    /** A client's hold of up to this size counts in the pool for small requests, which takes no lock. */
+    public static final int SMALL_BYTES = 64 << 10;
+
+    /** Holds of up to this size have the last quarter of that pool to themselves, and do not queue. */
+    public static final int TINY_BYTES = 4 << 10;
+
+    /** A waiting request keeps what its connection had read, and may keep its place among the requests in flight. */
+    private static final long HEAP_BYTES_PER_WAITER = 2 << 20;
+
+    private static final int MIN_WAITERS = 64;
+    private static final int MAX_WAITERS = 256;
+    private static final long SCAN_INTERVAL_MILLIS = 50;
+
+    private final Clock clock;
+    private final AdmissionMetrics metrics;
+    private final Map<MemoryPool, Pool> pools = new EnumMap<>(MemoryPool.class);
+    private final Set<MemoryHold.Watch> watches = new LinkedHashSet<>();
+    private final long ceilingBytes;
+    private final int maxWaiters;
+    private final int shards;
+
+    /** All pools but that of small requests. */
+    private long largeBytes;
+
+    private volatile int waiters;
+    private volatile long nextScanMillis;
+
+    /** The memory limits of a JVM, and the number of its shards. */
+    public record Size(long heapBytes, long directBytes, int shards) {
+        public static final Size UNLIMITED = new Size(1L << 50, 1L << 50, 1);
+
+        /**
+         * G1 may need twice a large array's size, and the storage index takes a quarter of the heap. Unsent responses
+         * are in direct memory.
+         */
+        public long limitBytes(MemoryPool pool) {
+            return switch (pool) {
+                case SMALL -> Math.min(heapBytes / 12, directBytes / 5);
+                case RECORDS -> heapBytes / 10;
+                case READS -> Math.min(heapBytes / 8, directBytes / 3);
+                case UPLOADS, PEER_INPUT, PEER_OUTPUT -> heapBytes / 8;
+                case RELAYS -> heapBytes / 32;
+            };
+        }
+    }
+
+    private static final class Pool {
+        final long limitBytes;
+        final AtomicLong usedBytes = new AtomicLong();
+        final Map<String, Long> bytesByRequest = new HashMap<>();
+        final ArrayDeque<MemoryHold.Wait> queue = new ArrayDeque<>();
+
+        Pool(long limitBytes) {
+            this.limitBytes = limitBytes;
+        }
+    }
+
+    public MemoryBudget(Size size, Clock clock, AdmissionMetrics metrics) {
+        this.clock = clock;
+        this.metrics = metrics;
+        this.ceilingBytes = size.heapBytes / 2;
+        this.shards = size.shards;
+        this.maxWaiters = (int) Math.max(MIN_WAITERS, Math.min(MAX_WAITERS, size.heapBytes / HEAP_BYTES_PER_WAITER));
+        this.nextScanMillis = clock.monotonicMillis();
+        for (MemoryPool pool : MemoryPool.values()) {
+            Pool state = new Pool(size.limitBytes(pool));
+            pools.put(pool, state);
+            metrics.addMemoryPool(pool, state.limitBytes, state.usedBytes::get);
+        }
+    }
+
+    /** Returns a budget that counts, but never refuses. */
+    public static MemoryBudget unlimited(Clock clock) {
+        return new MemoryBudget(Size.UNLIMITED, clock, AdmissionMetrics.NONE);
+    }
+
+    /** Opens an empty hold, which the caller must release. */
+    public MemoryHold hold(MemoryPool pool) {
+        return new MemoryHold(this, pool, null);
+    }
+
+    /** Opens a hold for the results of a read. Holds with the same id count as one request. */
+    public MemoryHold holdResults(String requestId) {
+        return new MemoryHold(this, MemoryPool.READS, requestId);
+    }
+
+    private Pool pool(MemoryPool pool) {
+        return Objects.requireNonNull(pools.get(pool));
+    }
+
+    public long usedBytes(MemoryPool pool) {
+        return pool(pool).usedBytes.get();
+    }
+
+    /** The bytes in all pools. */
+    public long totalBytes() {
+        return pools.keySet().stream().mapToLong(this::usedBytes).sum();
+    }
+
+    public long limitBytes(MemoryPool pool) {
+        return pool(pool).limitBytes;
+    }
+
+    /** One shard's equal part of a pool. */
+    public long shardLimitBytes(MemoryPool pool) {
+        return limitBytes(pool) / shards;
+    }
+
+    /** Whether half of a pool is used. */
+    public boolean isTight(MemoryPool pool) {
+        return usedBytes(pool) >= limitBytes(pool) / 2;
+    }
+
+    public void countRefusal(ShedReason reason) {
+        metrics.shed(reason);
+    }
+
+    /** Whether a read may keep further large results. */
+    public boolean hasRoomFor(String requestId) {
+        return hasRoom(MemoryPool.READS, requestId, SMALL_BYTES);
+    }
+
+    /** Whether a large hold would fit. If not, slow clients are evicted. */
+    public synchronized boolean hasRoom(MemoryPool pool, @Nullable String requestId, long bytes) {
+        Pool state = pool(pool);
+        long usedBytes = state.usedBytes.get();
+        long ownBytes = requestId == null ? 0 : state.bytesByRequest.getOrDefault(requestId, 0L);
+        boolean isBelowCeiling = largeBytes + bytes <= ceilingBytes || largeBytes - ownBytes <= ceilingBytes / 2;
+        boolean fits = (usedBytes - ownBytes < state.limitBytes && isBelowCeiling)
+                || (pool.isForPeers() && usedBytes + bytes <= state.limitBytes);
+        if (!fits) {
+            lookForSlowClients();
+        }
+        return fits;
+    }
+
+    /** Adds bytes to a pool, or frees them if they are negative. Returns {@code false} if they do not fit. */
+    boolean count(MemoryPool pool, @Nullable String requestId, long bytes, boolean isTiny, boolean evenIfFull) {
+        boolean counted = pool == MemoryPool.SMALL
+                ? countSmall(bytes, isTiny, evenIfFull)
+                : countLarge(pool, requestId, bytes, evenIfFull);
+        if (bytes < 0 && waiters > 0) {
+            wakeFirstWaiters();
+        }
+        return counted;
+    }
+
+    private boolean countSmall(long bytes, boolean isTiny, boolean evenIfFull) {
+        Pool state = pool(MemoryPool.SMALL);
+        long othersBytes = state.usedBytes.getAndAdd(bytes);
+        if (bytes <= 0 || othersBytes < (isTiny ? state.limitBytes : state.limitBytes / 4 * 3)) {
+            return true;
+        }
+        lookForSlowClients();
+        if (!evenIfFull) {
+            state.usedBytes.addAndGet(-bytes);
+        }
+        return evenIfFull;
+    }
+
+    private synchronized boolean countLarge(
+            MemoryPool pool, @Nullable String requestId, long bytes, boolean evenIfFull) {
+        if (bytes > 0 && !hasRoom(pool, requestId, bytes) && !evenIfFull) {
+            return false;
+        }
+        Pool state = pool(pool);
+        state.usedBytes.addAndGet(bytes);
+        largeBytes += bytes;
+        if (requestId != null && bytes != 0) {
+            state.bytesByRequest.merge(requestId, bytes, (held, added) -> held + added == 0 ? null : held + added);
+        }
+        return true;
+    }
+
+    /** The monotonic time by which waits are measured. */
+    public long nowMillis() {
+        return clock.monotonicMillis();
+    }
+
+    private void lookForSlowClients() {
+        long nowMillis = nowMillis();
+        if (nowMillis - nextScanMillis >= 0) {
+            nextScanMillis = nowMillis + SCAN_INTERVAL_MILLIS;
+            synchronized (this) {
+                watches.forEach(watch -> watch.onShortage(nowMillis));
+            }
+        }
+    }
+
+    synchronized void setWatched(MemoryHold.Watch watch, boolean watched) {
+        if (watched) {
+            watches.add(watch);
+        } else {
+            watches.remove(watch);
+        }
+    }
+
+    boolean hasWaiters(MemoryPool pool) {
+        return waiters > 0 && first(pool) != null;
+    }
+
+    boolean isFirst(MemoryHold.Wait wait) {
+        return wait.equals(first(wait.queue));
+    }
+
+    private synchronized MemoryHold.@Nullable Wait first(MemoryPool pool) {
+        return pool(pool).queue.peek();
+    }
+
+    /** Returns {@code false} if too many are waiting. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only reads take no lock
+    synchronized boolean enqueue(MemoryHold.Wait wait) {
+        boolean added = pool(wait.queue).queue.size() < maxWaiters
+                && pool(wait.queue).queue.add(wait);
+        waiters += added ? 1 : 0;
+        return added;
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only reads take no lock
+    synchronized void dequeue(MemoryHold.Wait wait) {
+        if (pool(wait.queue).queue.remove(wait)) {
+            waiters--;
+            wakeFirstWaiters();
+        }
+    }
+
+    private synchronized void wakeFirstWaiters() {
+        for (Pool state : pools.values()) {
+            MemoryHold.Wait wait = state.queue.peek();
+            if (wait != null && state.usedBytes.get() < state.limitBytes) {
+                wait.wake();
+            }
+        }
+    }
+}

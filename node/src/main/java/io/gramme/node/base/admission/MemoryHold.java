@@ -1,0 +1,249 @@
+package io.gramme.node.base.admission;
+
+import io.gramme.node.base.metrics.AdmissionMetrics.ShedReason;
+import io.gramme.node.base.metrics.MemoryPool;
+import io.gramme.node.base.runtime.Timers;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The memory that one request or connection has reserved in a pool of the {@link MemoryBudget}. Its owner must release
+ * it. Thread-safe, but a wait and a watch belong to the event loop whose timers they use.
+ */
+public final class MemoryHold implements AutoCloseable {
+    private static final long RETRY_MILLIS = 100;
+
+    /** A client is slow if it has transferred less than this per millisecond, for at least a second. */
+    private static final long MIN_BYTES_PER_MILLI = 256;
+
+    private static final long SLOW_AFTER_MILLIS = 1_000;
+
+    private final @Nullable MemoryBudget budget;
+    private final MemoryPool pool;
+    private final @Nullable String requestId;
+    private volatile MemoryPool countedIn;
+    private long heldBytes;
+    private boolean released;
+    private @Nullable Wait wait;
+    private @Nullable Watch watch;
+
+    MemoryHold(@Nullable MemoryBudget budget, MemoryPool pool, @Nullable String requestId) {
+        this.budget = budget;
+        this.pool = pool;
+        this.requestId = requestId;
+        this.countedIn = poolFor(0);
+    }
+
+    /** Returns a hold that belongs to no node, for work that has its own bounds. */
+    public static MemoryHold untracked() {
+        return new MemoryHold(null, MemoryPool.READS, null);
+    }
+
+    private MemoryPool poolFor(long bytes) {
+        return bytes <= MemoryBudget.SMALL_BYTES && !pool.isForPeers() ? MemoryPool.SMALL : pool;
+    }
+
+    /** Reserves more. Returns {@code false} if the caller must not allocate these bytes, or must drop them. */
+    public synchronized boolean tryAdd(long bytes) {
+        return bytes == 0 || resize(heldBytes + bytes, false);
+    }
+
+    /** Counts bytes that exist already, even beyond the limit. */
+    public synchronized void add(long bytes) {
+        resize(heldBytes + bytes, true);
+    }
+
+    /** Like {@link #add}, for the total. */
+    public synchronized void set(long bytes) {
+        resize(bytes, true);
+    }
+
+    private boolean resize(long bytes, boolean evenIfFull) {
+        if (released || budget == null || bytes == heldBytes) {
+            return !released;
+        }
+        MemoryPool target = poolFor(bytes);
+        long addedBytes = target == countedIn ? bytes - heldBytes : bytes;
+        if (!budget.count(target, requestId, addedBytes, bytes <= MemoryBudget.TINY_BYTES, evenIfFull)) {
+            return false;
+        } else if (target != countedIn) {
+            budget.count(countedIn, requestId, -heldBytes, true, true);
+        }
+        countedIn = target;
+        heldBytes = bytes;
+        return true;
+    }
+
+    /**
+     * Reserves the bytes of an empty hold once they fit, in the order of these calls.
+     *
+     * @param onEnd receives whether they were reserved, possibly within this call; never called after the release
+     */
+    public void await(long bytes, long maxWaitMillis, Timers timers, Consumer<Boolean> onEnd) {
+        boolean mayOvertake = budget == null || bytes <= MemoryBudget.TINY_BYTES || !budget.hasWaiters(poolFor(bytes));
+        if ((mayOvertake && tryAdd(bytes)) || budget == null) {
+            onEnd.accept(true);
+        } else {
+            new Wait(budget, bytes, budget.nowMillis() + maxWaitMillis, timers, onEnd).begin();
+        }
+    }
+
+    public boolean isWaiting() {
+        return wait != null;
+    }
+
+    /** A place in a pool's queue. The budget wakes the first, which then reserves on its own event loop. */
+    final class Wait {
+        final MemoryPool queue;
+        private final MemoryBudget owner;
+        private final long bytes;
+        private final long untilMillis;
+        private final Timers timers;
+        private final Consumer<Boolean> onEnd;
+        private volatile boolean woken;
+
+        Wait(MemoryBudget owner, long bytes, long untilMillis, Timers timers, Consumer<Boolean> onEnd) {
+            this.owner = owner;
+            this.queue = poolFor(bytes);
+            this.bytes = bytes;
+            this.untilMillis = untilMillis;
+            this.timers = timers;
+            this.onEnd = onEnd;
+        }
+
+        void begin() {
+            if (owner.enqueue(this)) {
+                wait = this;
+                onTimer();
+            } else {
+                end(false);
+            }
+        }
+
+        /** Thread-safe. */
+        void wake() {
+            if (!woken) {
+                woken = true;
+                timers.schedule(0, this::retry);
+            }
+        }
+
+        private void retry() {
+            woken = false;
+            if (equals(wait) && owner.isFirst(this) && tryAdd(bytes)) {
+                end(true);
+            }
+        }
+
+        /** Each failed attempt also makes the budget look for slow clients. */
+        private void onTimer() {
+            retry();
+            long remainingMillis = untilMillis - owner.nowMillis();
+            if (equals(wait) && remainingMillis <= 0) {
+                end(false);
+            } else if (equals(wait)) {
+                timers.schedule(Math.min(RETRY_MILLIS, remainingMillis), this::onTimer);
+            }
+        }
+
+        private void end(boolean reserved) {
+            wait = null;
+            owner.dequeue(this);
+            if (!reserved) {
+                owner.countRefusal(ShedReason.MEMORY);
+            }
+            onEnd.accept(reserved);
+        }
+    }
+
+    /**
+     * Makes this hold yield if its client is slow while others need the memory.
+     *
+     * @param progressBytes grows by the bytes that the client sends or reads
+     * @param evict must lead to the release
+     */
+    public void yieldIfSlow(Timers timers, LongSupplier progressBytes, Runnable evict) {
+        if (budget != null && watch == null && !isReleased()) {
+            watch = new Watch(budget, timers, progressBytes, evict);
+            budget.setWatched(watch, true);
+        }
+    }
+
+    /** Ends {@link #yieldIfSlow}, because the node no longer waits for the client. */
+    public void stopYielding() {
+        if (budget != null && watch != null) {
+            budget.setWatched(watch, false);
+            watch = null;
+        }
+    }
+
+    /** Measures a client's speed, but only when the memory is short. */
+    final class Watch {
+        private final MemoryBudget owner;
+        private final Timers timers;
+        private final LongSupplier progressBytes;
+        private final Runnable evict;
+        private long sinceBytes;
+        private volatile long sinceMillis;
+        private volatile boolean queued;
+
+        Watch(MemoryBudget owner, Timers timers, LongSupplier progressBytes, Runnable evict) {
+            this.owner = owner;
+            this.timers = timers;
+            this.progressBytes = progressBytes;
+            this.evict = evict;
+            this.sinceBytes = progressBytes.getAsLong();
+            this.sinceMillis = owner.nowMillis();
+        }
+
+        /** Thread-safe. */
+        void onShortage(long nowMillis) {
+            if (!queued && nowMillis - sinceMillis >= SLOW_AFTER_MILLIS && owner.isTight(countedIn)) {
+                queued = true;
+                timers.schedule(0, this::check);
+            }
+        }
+
+        private void check() {
+            queued = false;
+            if (!equals(watch) || !owner.isTight(countedIn)) {
+                return;
+            }
+            long bytes = progressBytes.getAsLong();
+            long nowMillis = owner.nowMillis();
+            boolean isSlow = bytes - sinceBytes < (nowMillis - sinceMillis) * MIN_BYTES_PER_MILLI;
+            sinceBytes = bytes;
+            sinceMillis = nowMillis;
+            if (isSlow) {
+                owner.countRefusal(ShedReason.SLOW_CLIENT);
+                evict.run();
+            }
+        }
+    }
+
+    /** Whether these bytes are many and half of their pool is used, so that optional work should give them up. */
+    public boolean isUnderPressure() {
+        return budget != null && countedIn != MemoryPool.SMALL && budget.isTight(countedIn);
+    }
+
+    /** Frees the bytes, and ends a wait. Later bytes are not counted. May be repeated. */
+    public synchronized void release() {
+        if (budget != null && wait != null) {
+            budget.dequeue(wait);
+            wait = null;
+        }
+        stopYielding();
+        resize(0, true);
+        released = true;
+    }
+
+    @Override
+    public void close() {
+        release();
+    }
+
+    public synchronized boolean isReleased() {
+        return released;
+    }
+}

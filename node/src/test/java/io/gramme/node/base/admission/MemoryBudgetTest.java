@@ -1,0 +1,140 @@
+package io.gramme.node.base.admission;
+
+import static io.gramme.node.base.admission.MemoryBudget.SMALL_BYTES;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.base.metrics.AdmissionMetrics;
+import io.gramme.node.base.metrics.MemoryPool;
+import io.gramme.node.base.runtime.sim.SimClock;
+import io.gramme.node.base.runtime.sim.SimExecutor;
+import io.gramme.node.base.runtime.sim.SimLoop;
+import io.gramme.node.base.runtime.sim.SimTimers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+class MemoryBudgetTest {
+    private static final long LIMIT = 1 << 20;
+    private static final long HEAP = 8 * LIMIT;
+
+    private final SimLoop loop = new SimLoop();
+    private final SimClock clock = new SimClock(loop);
+    private final SimTimers timers = new SimTimers(loop, new SimExecutor(loop, "loop"), clock);
+    private final MemoryBudget memory =
+            new MemoryBudget(new MemoryBudget.Size(HEAP, HEAP, 1), clock, AdmissionMetrics.NONE);
+    private final List<String> events = new ArrayList<>();
+
+    private void run(long millis) {
+        loop.runFor(Duration.ofMillis(millis));
+    }
+
+    private MemoryHold occupy(MemoryPool pool, long bytes) {
+        MemoryHold hold = memory.hold(pool);
+        hold.add(bytes);
+        return hold;
+    }
+
+    private MemoryHold await(String name, long bytes) {
+        MemoryHold hold = memory.hold(MemoryPool.UPLOADS);
+        hold.await(bytes, 2_000, timers, reserved -> events.add(name + (reserved ? " admitted" : " refused")));
+        return hold;
+    }
+
+    @Test
+    void refusesARequestOnceTheOthersHoldTheLimit() {
+        MemoryHold first = memory.holdResults("first");
+        MemoryHold second = memory.holdResults("second");
+        first.add(LIMIT - 1);
+        assertThat(second.tryAdd(SMALL_BYTES + 1)).isTrue();
+        first.add(1);
+        assertThat(second.tryAdd(1)).isFalse();
+        assertThat(memory.totalBytes()).isEqualTo(LIMIT + SMALL_BYTES + 1);
+        first.release();
+        assertThat(second.tryAdd(1)).isTrue();
+    }
+
+    @Test
+    void aRequestIsNotRestrictedByItsOwnHolds() {
+        memory.holdResults("list").add(3 * LIMIT);
+        assertThat(memory.holdResults("list").tryAdd(2 * LIMIT)).isTrue();
+    }
+
+    @Test
+    void onlyOnePoolOvershootsByMuchButPeersKeepTheirRoom() {
+        assertThat(memory.hold(MemoryPool.UPLOADS).tryAdd(HEAP / 2)).isTrue();
+
+        assertThat(memory.hold(MemoryPool.READS).tryAdd(LIMIT)).isFalse();
+        assertThat(memory.hold(MemoryPool.PEER_OUTPUT).tryAdd(2 * LIMIT)).isFalse();
+        assertThat(memory.hold(MemoryPool.PEER_INPUT).tryAdd(LIMIT)).isTrue();
+    }
+
+    @Test
+    void smallHoldsHaveRoomOfTheirOwnAndTinyOnesTheLastOfIt() {
+        occupy(MemoryPool.READS, HEAP);
+        int admitted = 0;
+        while (memory.holdResults("get").tryAdd(SMALL_BYTES)) {
+            admitted++;
+        }
+
+        assertThat(admitted).isEqualTo(8);
+        assertThat(memory.usedBytes(MemoryPool.SMALL)).isEqualTo(8L * SMALL_BYTES);
+        await("tiny", 100);
+        assertThat(events).containsExactly("tiny admitted");
+    }
+
+    @Test
+    void aReleasedHoldCountsNothing() {
+        MemoryHold hold = occupy(MemoryPool.READS, 10);
+        hold.add(LIMIT);
+        hold.release();
+        hold.release();
+        hold.add(LIMIT);
+
+        assertThat(hold.tryAdd(LIMIT)).isFalse();
+        assertThat(memory.totalBytes()).isZero();
+    }
+
+    @Test
+    void waitersAreAdmittedInOrderAsSoonAsThereIsRoomOrRefusedInTime() {
+        MemoryHold holder = occupy(MemoryPool.UPLOADS, LIMIT);
+        await("gone", LIMIT).release();
+        await("first", LIMIT);
+        holder.release();
+        await("second", LIMIT);
+        run(1);
+        assertThat(events).containsExactly("first admitted");
+
+        run(2_000);
+        assertThat(events).containsExactly("first admitted", "second refused");
+    }
+
+    @Test
+    void aRequestBeyondTheQueueIsRefusedAtOnce() {
+        occupy(MemoryPool.UPLOADS, LIMIT);
+        for (int i = 0; i <= 64; i++) {
+            await("request " + i, LIMIT);
+        }
+        assertThat(events).containsExactly("request 64 refused");
+    }
+
+    @Test
+    void onlySlowClientsAreEvictedAndOnlyWhileOthersWait() {
+        AtomicLong progress = new AtomicLong();
+        MemoryHold fast = occupy(MemoryPool.UPLOADS, LIMIT / 2);
+        MemoryHold slow = occupy(MemoryPool.UPLOADS, LIMIT / 2);
+        fast.yieldIfSlow(timers, progress::get, () -> events.add("fast evicted"));
+        slow.yieldIfSlow(timers, () -> progress.get() / 10, () -> {
+            events.add("slow evicted");
+            slow.release();
+        });
+        run(5_000);
+        progress.set(5_000_000);
+        assertThat(events).isEmpty();
+
+        await("waiter", LIMIT);
+        run(1);
+        assertThat(events).containsExactly("slow evicted", "waiter admitted");
+    }
+}
