@@ -35,6 +35,7 @@ import io.vertx.core.http.impl.HttpServerConnection;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Enforces HTTP/1.1 rules between the decoder and Vert.x on each connection. It validates request heads
@@ -76,8 +77,8 @@ final class ProtocolGuard extends ChannelDuplexHandler {
     /** When the connection was opened, or when its last response was complete. */
     private long lastActiveMillis;
 
-    /** When the last request arrived that found no other pending. */
-    private long busySinceNanos;
+    /** Created for the first pipelined request. */
+    private @Nullable PipelineArrivals arrivals;
 
     private final RequestPreprocessor preprocessor;
     private final ConnectionTimeouts timeouts;
@@ -191,7 +192,7 @@ final class ProtocolGuard extends ChannelDuplexHandler {
         if (discardingInput) {
             ReferenceCountUtil.release(message);
         } else if (message instanceof HttpRequest request) {
-            markIfPipelined(request.headers());
+            markIfQueued(request.headers());
             pendingResponses++;
             methodTakesBody = METHODS_WITH_BODY.contains(request.method());
             isRepeat =
@@ -209,14 +210,34 @@ final class ProtocolGuard extends ChannelDuplexHandler {
         }
     }
 
-    /** Vert.x holds a pipelined request back, and the stalls during that wait count against its deadline. */
-    private void markIfPipelined(HttpHeaders headers) {
-        if (pendingResponses == 0) {
-            busySinceNanos = preprocessor.monotonicNanos();
-            headers.remove(HttpCall.QUEUED_SINCE);
-        } else {
-            headers.set(HttpCall.QUEUED_SINCE, Long.toString(busySinceNanos));
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        context.fireChannelReadComplete();
+        trackReading(context);
+    }
+
+    /** Called when the reading resumes. */
+    @Override
+    public void read(ChannelHandlerContext context) {
+        trackReading(context);
+        context.read();
+    }
+
+    private void trackReading(ChannelHandlerContext context) {
+        if (arrivals != null) {
+            arrivals.setReading(context.channel().config().isAutoRead(), preprocessor.monotonicNanos());
         }
+    }
+
+    /** The wait behind earlier requests counts against a request's deadline. */
+    private void markIfQueued(HttpHeaders headers) {
+        if (arrivals == null && pendingResponses == 0) {
+            headers.remove(HttpCall.QUEUED_SINCE);
+            return;
+        }
+        long nowNanos = preprocessor.monotonicNanos();
+        arrivals = arrivals == null ? new PipelineArrivals(nowNanos) : arrivals;
+        headers.set(HttpCall.QUEUED_SINCE, Long.toString(arrivals.arrivalNanos(nowNanos)));
     }
 
     @SuppressWarnings("ReferenceEquality") // Vert.x accepts only the two constants, not equal values (http/1.1)

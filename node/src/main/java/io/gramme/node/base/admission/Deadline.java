@@ -99,6 +99,7 @@ public final class Deadline {
             return "the client gave up before the change could start";
         }
         return "the timeout expired before the change could start"
-                + (spansPause() ? ", because this node was paused" : "") + "; retry if the change is still wanted";
+                + (spansPause() ? ", because this node was paused or its clock jumped" : "")
+                + "; retry if the change is still wanted";
     }
 }

@@ -53,6 +53,7 @@ public final class BatchRoutes {
     private static final int MAX_CONCURRENT = 16;
     /** A parsed operation and its result, without their values. */
     private static final int OPERATION_BYTES = 1 << 10;
+
     private static final Set<String> PARAMETERS = Set.of("timeout", "encoding");
 
     private final DataServices services;

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * @param ports count the unsent response, or {@code null} for a small response from a node that is starting
  */
 public record HttpCall(HttpServerRequest request, RequestGate.@Nullable Ports ports) implements Call {
-    /** Set by the node on a pipelined request: the monotonic time since which its connection has been busy. */
+    /** Set by the node on a pipelined request: the monotonic time at which it arrived. */
     public static final CharSequence QUEUED_SINCE = HttpHeaders.createOptimized("Gramme-Queued-Since");
 
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.http");

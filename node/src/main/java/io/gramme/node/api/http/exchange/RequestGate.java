@@ -1,11 +1,11 @@
 package io.gramme.node.api.http.exchange;
 
-import io.gramme.node.replication.coordinator.RequestFailure;
-import io.gramme.node.base.metrics.AdmissionMetrics;
 import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.admission.MemoryBudget;
 import io.gramme.node.base.admission.PauseDetector;
+import io.gramme.node.base.metrics.AdmissionMetrics;
 import io.gramme.node.base.runtime.Timers;
+import io.gramme.node.replication.coordinator.RequestFailure;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -81,6 +81,7 @@ public final class RequestGate {
     final class Ticket {
         private final HttpExchange exchange;
         private final Deadline.@Nullable Limits limits;
+        private final long queuedMillis;
         private Deadline deadline = Deadline.NONE;
         private @Nullable RequestBody body;
 
@@ -88,6 +89,9 @@ public final class RequestGate {
         private Ticket(HttpExchange exchange, Deadline.@Nullable Limits limits) {
             this.exchange = exchange;
             this.limits = limits;
+            this.queuedMillis = limits == null
+                    ? 0
+                    : exchange.call().waitedMillis() + exchange.nowMillis() - exchange.firstReadNanos() / 1_000_000;
         }
 
         Deadline deadline() {
@@ -128,9 +132,7 @@ public final class RequestGate {
                 next.run();
                 return;
             }
-            deadline = ports.pauses.deadline(
-                    exchange.firstReadNanos(),
-                    limits.after(waitedMillis + exchange.call().waitedMillis()));
+            deadline = ports.pauses.deadline(exchange.firstReadNanos(), limits.after(waitedMillis + queuedMillis));
             if (isComplete && ports.pauses.isReadingBacklog()) {
                 // If the client gave up during the stall, the end of its connection follows its request.
                 ports.timers.schedule(

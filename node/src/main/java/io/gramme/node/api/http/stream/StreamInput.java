@@ -88,7 +88,12 @@ final class StreamInput {
         return memory != null && !memory.isWaiting();
     }
 
-    /** How long the current frame has waited in the socket for memory, its own or that of the frames before it. */
+    /** Records that the stream was not read for this long, because its client did not read. */
+    void onResumed(long pausedMillis) {
+        waitedMillis = Math.max(waitedMillis, pausedMillis);
+    }
+
+    /** How long the current frame may have waited in the socket. */
     long waitedMillis() {
         return waitedMillis;
     }

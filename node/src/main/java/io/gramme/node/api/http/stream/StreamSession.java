@@ -56,6 +56,7 @@ public final class StreamSession {
     private boolean recheckScheduled;
     private boolean reading = true;
     private boolean paused;
+    private long pausedAtMillis;
     /** Whether the node is stopping and new requests are rejected. */
     private boolean draining;
     /** Whether the grace period has ended; the stream then closes once no request is in flight. */
@@ -271,6 +272,7 @@ public final class StreamSession {
             port.end();
         } else if (!paused && unsentBytes > FULL_BYTES) {
             paused = true;
+            pausedAtMillis = entry.memory().nowMillis();
             lastOutputTick = streams.ticks();
             updateReading();
         }
@@ -291,6 +293,7 @@ public final class StreamSession {
         updateUnsentBytes(port.unsentBytes());
         if (paused && !closed) {
             paused = false;
+            in.onResumed(entry.memory().nowMillis() - pausedAtMillis);
             lastInputTick = streams.ticks();
             updateReading();
         }

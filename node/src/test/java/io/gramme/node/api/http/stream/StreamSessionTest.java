@@ -140,6 +140,20 @@ class StreamSessionTest {
     }
 
     @Test
+    void dropsAChangeThatHasWaitedBehindUnreadResponses() {
+        StreamFixture.Client slow = connect();
+        slow.consumesOutput = false;
+        slow.send(StreamFixture.get(9));
+        fixture.completeRead(0, foundValue(StreamSession.FULL_BYTES));
+        fixture.run(3_000);
+        slow.consumeAll();
+
+        slow.send(changes().get(0));
+        assertThat(slow.responses()).containsExactly("9:200", "1:504");
+        assertThat(fixture.writtenKeys).isEmpty();
+    }
+
+    @Test
     void pausesAStalledClientWithoutBlockingOthers() {
         StreamFixture.Client slow = connect();
         StreamFixture.Client other = connect();
