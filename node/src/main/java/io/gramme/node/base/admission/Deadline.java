@@ -46,6 +46,18 @@ public final class Deadline {
         this.limits = limits;
     }
 
+    private Deadline(Deadline original) {
+        this.pauses = original.pauses;
+        this.arrivalNanos = original.arrivalNanos;
+        this.arrivalWallMillis = original.arrivalWallMillis;
+        this.limits = original.limits;
+    }
+
+    /** Returns a copy that the client cannot end early. */
+    public Deadline irrevocable() {
+        return new Deadline(this);
+    }
+
     /** Ends the deadline, because the client has closed its connection or cancelled the request. */
     public void abandon() {
         abandoned = pauses != null;

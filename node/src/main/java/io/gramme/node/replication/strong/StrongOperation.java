@@ -58,7 +58,7 @@ final class StrongOperation implements RequestTimer.Timed {
 
     private final StrongDependencies dependencies;
     private final Proposer proposer;
-    private final Job job;
+    private Job job;
     private final Consumer<ProposalOutcome> onEnd;
     private final long startNanos;
     private final BitSet tried = new BitSet(0);
@@ -89,7 +89,11 @@ final class StrongOperation implements RequestTimer.Timed {
             int hops,
             boolean choosesSince,
             boolean mayBeCopy,
-            RequestTimeline phases) {}
+            RequestTimeline phases) {
+        Job irrevocable() {
+            return new Job(key, deadlineNanos, deadline.irrevocable(), hops, choosesSince, mayBeCopy, phases);
+        }
+    }
 
     /** @param onEnd called once by the deadline, possibly at the start */
     StrongOperation(
@@ -369,6 +373,8 @@ final class StrongOperation implements RequestTimer.Timed {
         if (undecided.mayBeApplied() && proposal.command().isChange()) {
             mayBeApplied = true;
             proposal = proposal.asRepeat();
+            // Even if the client has gone: only a receipt keeps the open attempt from being applied much later.
+            job = job.irrevocable();
         }
         if (undecided.cause() != Cause.PREEMPTED && undecided.cause() != Cause.OVERLOADED) {
             tryNextProposer();

@@ -95,7 +95,7 @@ class HttpTlsIT {
                                         loop,
                                         MemoryBudget.unlimited(clock)),
                                 new HttpSettings("c", 60_000, LARGE_BYTES, "v", List.of()))
-                        .admit(exchange, false, admitted -> {});
+                        .admit(exchange, RequestGate.Kind.DATA, admitted -> {});
                 exchange.readBody(
                         LARGE_BYTES,
                         body -> exchange.send(

@@ -84,7 +84,7 @@ class UnresponsivePeerTest {
         AdminForwarder forwarder = new AdminForwarder(services, transportWith(outcome));
         gate.admit(
                 exchange,
-                true,
+                RequestGate.Kind.ADMINISTRATIVE,
                 admitted -> assertThat(forwarder.tryForward(admitted, "n2")).isTrue());
         return Objects.requireNonNull(
                 Json.parse(Objects.requireNonNull(response.get()).body()));

@@ -130,6 +130,17 @@ class PausedNodeSimTest {
     }
 
     @Test
+    void refusesAConditionalWriteThatMayHaveBeenRetriedDuringAPause() {
+        TestCluster cluster = new TestCluster(3);
+        TestNode first = cluster.owner(KEY, 0);
+        written(first.put(request("current", 1)));
+        first.clock.stepWall(1_200);
+
+        assertThat(failure(first.put(replace("replayed", 2))).outcome()).isEqualTo(Outcome.NONE);
+        assertThat(values(cluster.owner(KEY, 1).get(KEY))).containsExactly("current");
+    }
+
+    @Test
     void withinTheirTimeoutRefusesOnlyTheLwwWritesThatMayHaveBeenRetried() {
         TestCluster cluster = new TestCluster(3);
         TestNode node = cluster.node(0);

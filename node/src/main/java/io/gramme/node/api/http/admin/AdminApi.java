@@ -104,7 +104,7 @@ public final class AdminApi {
             audit(exchange, entry);
         }
         if (authorize(exchange)) {
-            gate.admit(exchange, true, this::forwardOrRoute);
+            gate.admit(exchange, RequestGate.Kind.ADMINISTRATIVE, this::forwardOrRoute);
         }
     }
 
@@ -131,7 +131,8 @@ public final class AdminApi {
         exchange.setEpoch(services.views().current().epoch());
         if (!OperatorRoutes.ADMIN_ONLY_PATHS.contains(exchange.path())
                 || AccessControl.permits(exchange, Permission.ADMIN, null)) {
-            exchange.<HttpExchange>withErrorResponse(forwarded -> gate.admit(forwarded, true, this::route))
+            exchange.<HttpExchange>withErrorResponse(
+                            forwarded -> gate.admit(forwarded, RequestGate.Kind.ADMINISTRATIVE, this::route))
                     .accept(exchange);
         }
     }

@@ -19,6 +19,7 @@ import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.replication.coordinator.AchievedQuorum;
 import io.gramme.node.replication.coordinator.AchievedRegions;
 import io.gramme.node.replication.coordinator.KeyRequest;
+import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.replication.coordinator.RequestFailure;
@@ -113,6 +114,10 @@ public final class BatchRoutes {
         if (operations.size() > MAX_OPERATIONS) {
             exchange.problem(Problem.invalidParameter(
                     "the batch has more than " + MAX_OPERATIONS + " operations; send them in several batches"));
+        } else if (exchange.deadline().hasPassed()
+                && !operations.stream()
+                        .allMatch(operation -> operation.path("op").asText().equals("get"))) {
+            exchange.problem(Problem.late(exchange.deadline()));
         } else if (exchange.reserveOrRefuse((long) OPERATION_BYTES * operations.size() - body.length)) {
             new Batch(exchange, operations, budgetMillis, responseType).start();
         }
@@ -341,7 +346,7 @@ public final class BatchRoutes {
 
         private ObjectNode writeDocument(BatchOperation operation, Key key, WriteResult result) {
             if (result instanceof RequestFailure failure) {
-                ObjectNode json = failureDocument(operation, Problem.of(failure));
+                ObjectNode json = failureDocument(operation, Problem.of(asExpiryAfterPause(failure)));
                 if (failure.context() != null) {
                     json.put("context", services.responses().contexts().encode(key, failure.context()));
                 }
@@ -359,6 +364,17 @@ public final class BatchRoutes {
             json.put("owners", written.achievedQuorum().owners());
             json.put("hinted", written.achievedQuorum().hinted());
             return withRegions(json, written.achievedQuorum());
+        }
+
+        /** Only for an expiry does a client repeat all operations on a key, in their order. */
+        private RequestFailure asExpiryAfterPause(RequestFailure failure) {
+            boolean isExpiry = failure.isOverload()
+                    && failure.outcome() == Outcome.NONE
+                    && exchange.deadline().spansPause()
+                    && exchange.header(Headers.START_BY) != null;
+            return isExpiry
+                    ? RequestFailure.of(RequestFailure.Reason.ATTEMPT_EXPIRED, Outcome.NONE, failure.detail())
+                    : failure;
         }
 
         private static ObjectNode withRegions(ObjectNode json, AchievedQuorum achieved) {

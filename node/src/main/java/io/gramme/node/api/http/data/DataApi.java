@@ -139,7 +139,8 @@ public final class DataApi {
             auditTrail.observe(exchange, adminPrefix);
         }
         if (access.authenticate(exchange) && !rejectIfNotServing(exchange, path)) {
-            services.gate().admit(exchange, adminPrefix != null, this::route);
+            RequestGate.Kind kind = path.equals(BatchRoutes.PATH) ? RequestGate.Kind.BATCH : RequestGate.Kind.DATA;
+            services.gate().admit(exchange, adminPrefix == null ? kind : RequestGate.Kind.ADMINISTRATIVE, this::route);
         }
     }
 

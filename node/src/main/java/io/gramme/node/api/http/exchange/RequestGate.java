@@ -31,6 +31,14 @@ public final class RequestGate {
     /** The event loop's dependencies. */
     public record Ports(PauseDetector pauses, Timers timers, MemoryBudget memory) {}
 
+    /** The kinds of request whose deadlines differ. */
+    public enum Kind {
+        DATA,
+        /** A batch may consist of reads, so it is admitted even if it is late. Its changes are then refused. */
+        BATCH,
+        ADMINISTRATIVE
+    }
+
     public RequestGate(Ports ports, HttpSettings settings) {
         this.ports = ports;
         this.settings = settings;
@@ -41,11 +49,11 @@ public final class RequestGate {
     }
 
     /** Runs a request's route, or responds with a problem. */
-    public void admit(HttpExchange exchange, boolean isAdministrative, Consumer<HttpExchange> route) {
+    public void admit(HttpExchange exchange, Kind kind, Consumer<HttpExchange> route) {
         if (!RepeatHeader.isMutating(exchange.method())) {
             // Reads show too that the loop runs.
             ports.pauses.isReadingBacklog();
-            exchange.setTicket(new Ticket(exchange, null));
+            exchange.setTicket(new Ticket(exchange, kind, null));
             route.accept(exchange);
             return;
         }
@@ -60,9 +68,10 @@ public final class RequestGate {
         Long timeoutMillis = new Query(exchange.query(), TIMEOUT).millis("timeout", 1, HttpSettings.MAX_TIMEOUT_MILLIS);
         Ticket ticket = new Ticket(
                 exchange,
+                kind,
                 new Deadline.Limits(
                         timeoutMillis == null ? settings.requestTimeoutMillis() : timeoutMillis,
-                        isAdministrative && timeoutMillis == null ? PEER_WAIT_MILLIS : 0,
+                        kind == Kind.ADMINISTRATIVE && timeoutMillis == null ? PEER_WAIT_MILLIS : 0,
                         startByMillis));
         exchange.setTicket(ticket);
         ticket.pass(0, !exchange.call().isBodyPending(), () -> route.accept(exchange));
@@ -80,14 +89,16 @@ public final class RequestGate {
     /** What one admitted request has been given. */
     final class Ticket {
         private final HttpExchange exchange;
+        private final Kind kind;
         private final Deadline.@Nullable Limits limits;
         private final long queuedMillis;
         private Deadline deadline = Deadline.NONE;
         private @Nullable RequestBody body;
 
         /** @param limits {@code null} for a read */
-        private Ticket(HttpExchange exchange, Deadline.@Nullable Limits limits) {
+        private Ticket(HttpExchange exchange, Kind kind, Deadline.@Nullable Limits limits) {
             this.exchange = exchange;
+            this.kind = kind;
             this.limits = limits;
             this.queuedMillis = limits == null
                     ? 0
@@ -145,7 +156,7 @@ public final class RequestGate {
         }
 
         private void unlessLate(Runnable next) {
-            if (deadline.hasPassed()) {
+            if (kind != Kind.BATCH && deadline.hasPassed()) {
                 exchange.problem(Problem.late(deadline));
             } else {
                 next.run();

@@ -54,7 +54,8 @@ final class WriteConditions {
      * Refuses a write that is late, and returns {@code null} for any other. Call it in the task that creates the version.
      *
      * <p>A write with a request id may have been retried elsewhere during a pause of this node, even within its timeout.
-     * This node could not tell, and the write would override later ones if its timestamp decides.
+     * This node could not tell, and the write would override later ones if its timestamp decides, or if it reads
+     * its context now.
      */
     static @Nullable RequestFailure checkDeadline(
             WriteRequest request, BucketSettings bucket, Shard shard, Route route) {
@@ -62,9 +63,11 @@ final class WriteConditions {
         if (deadline.hasPassed()) {
             return RequestFailure.late(deadline);
         }
-        boolean timestampDecides = bucket.siblings() == BucketSettings.Siblings.LWW || request.changesDocument(bucket);
+        boolean overridesLaterWrites = bucket.siblings() == BucketSettings.Siblings.LWW
+                || request.changesDocument(bucket)
+                || needsRead(request);
         if (request.id() != null
-                && timestampDecides
+                && overridesLaterWrites
                 && (deadline.spansPause() || deadline.spansPauseOf(shard.pauses))) {
             String detail = "this node was paused, and the write may have been retried through another node meanwhile";
             return Failures.refused(Reason.OVERLOADED, detail, PAUSED_RETRY_MILLIS, route);
