@@ -130,6 +130,11 @@ public final class RunningNode {
         return service;
     }
 
+    /** Passes an HTTP request to the data routes. Call it on the first event loop; requires a ring. */
+    public void serve(io.gramme.node.api.http.exchange.Call call) {
+        streams().serve(call);
+    }
+
     /** Reports a request from a client stream to the tap, and returns the observer of its result. */
     Consumer<Object> observe(Object request) {
         if (request instanceof WriteRequest write) {

@@ -4,6 +4,7 @@ import io.gramme.node.api.http.audit.AuditTrail;
 import io.gramme.node.api.http.data.BucketRoutes;
 import io.gramme.node.api.http.data.DataApi;
 import io.gramme.node.api.http.data.DataServices;
+import io.gramme.node.api.http.data.IndexRoutes;
 import io.gramme.node.api.http.data.ValueResponses;
 import io.gramme.node.api.http.exchange.AccessControl;
 import io.gramme.node.api.http.exchange.HttpSettings;
@@ -30,22 +31,31 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Serves a node's data routes over client streams, on its first event loop. The request tap observes them. */
+/** Serves a node's data routes on its first event loop. The request tap observes the requests of client streams. */
 final class StreamService {
     private static final int TIMEOUT_MILLIS = 2_000;
 
     private final RunningNode running;
     private final Streams streams;
+    private final DataApi httpApi;
 
     StreamService(RunningNode running, NodePorts ports, Ring ring) {
         Node node = running.node();
         this.running = running;
         LoopPorts loop = ports.shards().get(0);
+        DataApi api = dataApi(new ObservedCoordinator(node.coordinator(0)), ports, ring, "http");
+        streams = new Streams(new Streams.Ports(api, node.views(0), loop.timers(), loop.loop()));
+        httpApi = dataApi(node.coordinator(0), ports, ring, "plain http");
+    }
+
+    private DataApi dataApi(Coordinator coordinator, NodePorts ports, Ring ring, String name) {
+        Node node = running.node();
+        LoopPorts loop = ports.shards().get(0);
         List<byte[]> contextKeys = node.contextKeys(ring.shape().cluster());
         HttpSettings settings =
                 new HttpSettings("sim", TIMEOUT_MILLIS, HttpSettings.VALUE_LIMIT_BYTES, "sim", List.of());
         DataServices services = new DataServices(
-                new ObservedCoordinator(node.coordinator(0)),
+                coordinator,
                 node.views(0),
                 node.bucketViews(0),
                 new ValueResponses(new EncodedContexts(contextKeys)),
@@ -54,7 +64,7 @@ final class StreamService {
                 ports.clock(),
                 loop.timers(),
                 new RequestGate(running.inspector().entry(0), settings),
-                ports.randomness().fork("http"),
+                ports.randomness().fork(name),
                 node.recentRequests(0),
                 Tracer.OFF);
         DataApi api = new DataApi(
@@ -63,7 +73,12 @@ final class StreamService {
                 HttpMetrics.NONE,
                 new AccessControl(node.tokens(0), services.settings(), ports.clock()),
                 new AuditTrail(node.audit(), () -> "sim", ports.clock()));
-        streams = new Streams(new Streams.Ports(api, node.views(0), loop.timers(), loop.loop()));
+        api.setIndexRoutes(new IndexRoutes(services, node.indexes(0), node.finds(0)));
+        return api;
+    }
+
+    void serve(io.gramme.node.api.http.exchange.Call call) {
+        httpApi.handle(call);
     }
 
     StreamSession open(StreamPort port) {

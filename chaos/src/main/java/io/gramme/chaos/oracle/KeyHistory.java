@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 final class KeyHistory {
     private static final int MAX_VALUE_CHARS = 12;
 
-    /** After a shorter pause, a node does not check for writes that it may have missed. */
-    private static final long PAUSE_NANOS = 1_000_000_000L;
+    /** Covers the pauses that a node does not notice, and the drift between the clocks that issue timestamps. */
+    private static final long LATE_NANOS = 1_000_000_000L;
 
     private final Key key;
     private final boolean lww;
@@ -186,14 +186,14 @@ final class KeyHistory {
     }
 
     /**
-     * Checks that a delayed attempt of a write that was acknowledged elsewhere did not create a new version. A node
-     * that executes it more than a second late must detect the duplicate, or it would override newer writes.
+     * Checks that a delayed attempt of a write that was acknowledged elsewhere did not create a new version after its
+     * timeout, which would override newer writes.
      */
     private void checkNotLate(LogicalWrite write, Sibling sibling, Object source) {
         long settledNanos = write.settledNanos();
         boolean duplicate = write.attempts().stream()
                 .anyMatch(attempt -> attempt.dot() != null && !sibling.dot().equals(attempt.dot()));
-        if (!duplicate || writes.size() - writes.indexOf(write) > KeyRecord.MAX_RETIRED) {
+        if (!duplicate) {
             return;
         }
         for (ObservedDot dot : dots.values()) {
@@ -202,7 +202,7 @@ final class KeyHistory {
                     && newer.isAcked()
                     && newer.startNanos() > settledNanos
                     && dot.sibling().hlc() < sibling.hlc()
-                    && newer.startNanos() - settledNanos + nanosBetween(dot.sibling(), sibling) > PAUSE_NANOS) {
+                    && newer.startNanos() - settledNanos + nanosBetween(dot.sibling(), sibling) > LATE_NANOS) {
                 problems.accept(source + ": a late attempt of " + write + " of " + key + " created " + describe(sibling)
                         + ", later than " + describe(dot.sibling()) + " of " + newer
                         + ", which began after it had completed");

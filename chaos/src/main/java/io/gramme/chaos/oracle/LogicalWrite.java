@@ -61,14 +61,12 @@ public final class LogicalWrite {
     public static final class Attempt {
         private final long startNanos;
         private final long budgetNanos;
-        private final String region;
         private Responders responders = Responders.NONE;
         private State state = State.PENDING;
         private @Nullable Dot dot;
         private @Nullable AchievedQuorum achievedQuorum;
 
-        Attempt(long startNanos, int budgetMillis, String region) {
-            this.region = region;
+        Attempt(long startNanos, int budgetMillis) {
             this.startNanos = startNanos;
             this.budgetNanos = budgetMillis * 1_000_000L;
         }
@@ -153,8 +151,8 @@ public final class LogicalWrite {
         return attempts;
     }
 
-    Attempt newAttempt(long nowNanos, int budgetMillis, String region) {
-        Attempt attempt = new Attempt(nowNanos, budgetMillis, region);
+    Attempt newAttempt(long nowNanos, int budgetMillis) {
+        Attempt attempt = new Attempt(nowNanos, budgetMillis);
         attempts.add(attempt);
         return attempt;
     }
@@ -187,23 +185,11 @@ public final class LogicalWrite {
         return attempts.isEmpty() ? Long.MAX_VALUE : attempts.get(0).startNanos;
     }
 
-    /**
-     * The time at which all attempts have timed out, and a majority of the owners has acknowledged the write in each
-     * region that received an attempt, because a late attempt looks for the others only in its own. That may be never.
-     */
+    /** The time at which all attempts have timed out. */
     long settledNanos() {
         return attempts.stream()
-                .mapToLong(attempt ->
-                        Math.max(attempt.startNanos + attempt.budgetNanos, firstMajorityNanos(attempt.region)))
+                .mapToLong(attempt -> attempt.startNanos + attempt.budgetNanos)
                 .max()
-                .orElse(Long.MAX_VALUE);
-    }
-
-    private long firstMajorityNanos(String region) {
-        return attempts.stream()
-                .filter(attempt -> attempt.responders.hasMajorityIn(region))
-                .mapToLong(Attempt::ackedNanos)
-                .min()
                 .orElse(Long.MAX_VALUE);
     }
 

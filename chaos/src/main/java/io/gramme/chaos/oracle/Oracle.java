@@ -107,9 +107,9 @@ public final class Oracle {
         return history(spec.key()).add(++writeCount, spec);
     }
 
-    /** Registers an attempt of a write, at a node of the given region. */
-    public LogicalWrite.Attempt beginAttempt(LogicalWrite write, long nowNanos, int budgetMillis, String region) {
-        return write.newAttempt(nowNanos, budgetMillis, region);
+    /** Registers an attempt of a write. */
+    public LogicalWrite.Attempt beginAttempt(LogicalWrite write, long nowNanos, int budgetMillis) {
+        return write.newAttempt(nowNanos, budgetMillis);
     }
 
     /**

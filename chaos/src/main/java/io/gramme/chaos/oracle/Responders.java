@@ -78,10 +78,4 @@ public record Responders(
     int localReplicas() {
         return quorums.values().iterator().next().replicas;
     }
-
-    /** Whether a majority of the owners responded in a region. */
-    boolean hasMajorityIn(String region) {
-        Quorum quorum = quorums.get(region);
-        return quorum != null && quorum.isMajority();
-    }
 }

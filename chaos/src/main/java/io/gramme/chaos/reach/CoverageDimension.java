@@ -30,6 +30,7 @@ public enum CoverageDimension {
     BACKUPS(CoverageEvent.BACKUP_COMPARED),
     SDK(CoverageEvent.SDK_CART_CHECKED),
     SDK_LOCKS(CoverageEvent.SDK_LOCK_GRANTED),
+    PLAIN_HTTP(CoverageEvent.HTTP_CHANGE_ACKNOWLEDGED),
     BUCKET_SETTINGS(CoverageEvent.SETTING_CHANGED, CoverageEvent.SETTING_PENDING),
     PURGES(CoverageEvent.PURGE_COMPLETED),
     FORGOTTEN_PURGES(CoverageEvent.LEDGER_ENTRY_EXPIRED),

@@ -55,6 +55,8 @@ public enum Action {
     INDEX_CHANGE(false),
     /** A walk through a secondary index. */
     FIND(false),
+    /** Starts a client that sends changes by plain HTTP, one after another. */
+    HTTP_CLIENT(false),
 
     /** A power failure: any unsynced page or directory entry may be lost. */
     POWER_CUT(true),
@@ -220,6 +222,7 @@ public enum Action {
                 && this != START_FEED_CONSUMER
                 && this != BUCKET_CHANGE
                 && this != COMPACT
+                && this != HTTP_CLIENT
                 && this != START_BACKUP
                 && this != DISTURB_BACKUP
                 && !isIndexOperation()

@@ -30,7 +30,8 @@ final class ConvergencePhase {
     /** Waits for equal copies and checks them. If a node is waiting for the dead machine, the check is deferred. */
     void converge() {
         run.enterPhase("converging");
-        Supplier<List<Key>> otherKeys = () -> Stream.concat(run.strong.keys().stream(), run.documents.keys().stream())
+        Supplier<List<Key>> otherKeys = () -> Stream.of(run.strong.keys(), run.documents.keys(), run.http.keys())
+                .flatMap(List::stream)
                 .toList();
         ConvergenceCheck convergence = new ConvergenceCheck(cluster, oracle, otherKeys, run.faults, run.deadMachine());
         run.collectionChecks.awaitNameIndexBuilds(run.faults);

@@ -37,6 +37,7 @@ final class HealingPhase {
         run.feeds.stopFaults();
         run.backup.stopFaults();
         run.sdk.heal();
+        run.http.stop();
         run.spares.withdraw();
 
         run.faults.heal(plan.deadMachine());

@@ -5,6 +5,7 @@ import io.gramme.chaos.cluster.BootstrappedDisks;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.documents.DocumentClients;
 import io.gramme.chaos.feed.FeedConsumers;
+import io.gramme.chaos.http.HttpClients;
 import io.gramme.chaos.oracle.DiskLosses;
 import io.gramme.chaos.oracle.Oracle;
 import io.gramme.chaos.oracle.RecordTap;
@@ -39,6 +40,7 @@ final class RunContext {
     final FeedConsumers feeds;
     final BackupTraffic backup;
     final SdkClients sdk;
+    final HttpClients http;
     final InFlightCalls inFlightCalls;
     final RegionOracles regionOracles;
     final RegionOperator regionOperator;
@@ -104,7 +106,13 @@ final class RunContext {
         this.limits = new LimitFaults(this);
         this.fullDisks = new FullDisks(this);
         this.spares = new Spares(this);
-        this.cluster.tapMessages(coverage.tap(documents.tap(new RecordTap(oracle, SdkClients::owns)), cluster));
+        this.http = new HttpClients(cluster, plan.clocksAgree(), oracle::reportProblem, coverage);
+        tapMessages();
+    }
+
+    private void tapMessages() {
+        RecordTap records = new RecordTap(oracle, key -> SdkClients.owns(key) || HttpClients.owns(key));
+        cluster.tapMessages(coverage.tap(documents.tap(records), cluster));
     }
 
     private void addEmptyMachines(NodeMetrics metrics) {

@@ -68,6 +68,7 @@ final class SwarmRun {
         runStage(convergence::idleDocuments);
         run.feeds.stop();
         runStage(run.settingChanges::check);
+        runStage(run.http::check);
         runStage(liveness::checkSessions);
         runStage(liveness::checkBuckets);
         runIf(plan.hasRestorePhase(), () -> new RestorePhase(run).run());

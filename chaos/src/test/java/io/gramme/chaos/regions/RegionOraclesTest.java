@@ -163,7 +163,7 @@ class RegionOraclesTest {
         WriteRequest request = request(RegionQuorum.LOCAL);
         LogicalWrite write =
                 oracle.begin(new LogicalWrite.WriteSpec(KEY, request.mutation().content(), null, null, false));
-        LogicalWrite.Attempt attempt = oracle.beginAttempt(write, nowNanos(), Cluster.BUDGET_MILLIS, "ap");
+        LogicalWrite.Attempt attempt = oracle.beginAttempt(write, nowNanos(), Cluster.BUDGET_MILLIS);
         write(
                 request,
                 result -> oracle.onResponse(

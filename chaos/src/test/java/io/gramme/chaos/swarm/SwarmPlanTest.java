@@ -19,6 +19,7 @@ class SwarmPlanTest {
             Map.entry("feeds", hasAction(Action.START_FEED_CONSUMER)),
             Map.entry("backups", hasAction(Action.START_BACKUP)),
             Map.entry("indexes", hasAction(Action.FIND)),
+            Map.entry("plain HTTP", hasAction(Action.HTTP_CLIENT)),
             Map.entry("packing", hasAction(Action.COMPACT)),
             Map.entry("clears", hasAction(Action.CLEAR)),
             Map.entry("clock steps", hasAction(Action.CLOCK_STEP)),

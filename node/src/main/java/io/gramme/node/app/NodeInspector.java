@@ -65,6 +65,11 @@ public final class NodeInspector {
         return node.metadataMaps.buckets().timestamps(bucket);
     }
 
+    /** Whether the index is defined, even if the definition is not durable yet. */
+    public boolean hasIndex(byte[] bucket, String name) {
+        return node.metadataMaps.indexes().isDefined(bucket, name);
+    }
+
     public List<FailingKey> failingKeys() {
         return node.shards.failingKeys();
     }

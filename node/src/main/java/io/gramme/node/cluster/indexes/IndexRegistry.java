@@ -151,6 +151,11 @@ public final class IndexRegistry {
         });
     }
 
+    /** Whether this node's copy defines the index. */
+    public boolean isDefined(byte[] bucket, String name) {
+        return specOf(new IndexName(bucket, name)) != null;
+    }
+
     private static NeedsUpgrade needsUpgrade(String feature, int needed, FeatureLevel level) {
         return new NeedsUpgrade(feature + " need feature level " + needed + ", but the cluster is at level "
                 + level.number() + "; upgrade all nodes, then run gramme cluster upgrade");

@@ -1,0 +1,103 @@
+package io.gramme.chaos.http;
+
+import io.gramme.node.api.http.exchange.Call;
+import io.vertx.core.http.HttpMethod;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** The node's end of a connection with one complete request. Confined to the node's first event loop. */
+final class ConnectionCall implements Call {
+    private final HttpChange change;
+    private final String query;
+    private final byte[] body;
+    private final Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    private final IntConsumer onStatus;
+    private Runnable onDisconnect = () -> {};
+    private boolean finished;
+
+    ConnectionCall(HttpChange change, String query, IntConsumer onStatus) {
+        this.change = change;
+        this.query = query;
+        this.body = change.body().getBytes(StandardCharsets.UTF_8);
+        this.onStatus = onStatus;
+        headers.put("Host", "localhost");
+        headers.put("Content-Type", "application/json");
+        headers.putAll(change.headers());
+    }
+
+    /** The node reads the end of the connection. */
+    void close() {
+        if (!finished) {
+            finished = true;
+            onDisconnect.run();
+        }
+    }
+
+    @Override
+    public HttpMethod method() {
+        return HttpMethod.valueOf(change.method());
+    }
+
+    @Override
+    public String path() {
+        return change.path();
+    }
+
+    @Override
+    public @Nullable String query() {
+        return query.isEmpty() ? null : query;
+    }
+
+    @Override
+    public @Nullable String header(CharSequence name) {
+        return headers.get(name.toString());
+    }
+
+    @Override
+    public void forEachHeader(BiConsumer<String, String> action) {
+        headers.forEach(action);
+    }
+
+    @Override
+    public long bodyBytes() {
+        return body.length;
+    }
+
+    @Override
+    public void readBody(BodyReader reader) {
+        reader.onFullBody(body);
+    }
+
+    @Override
+    public void closeAfterLinger() {}
+
+    @Override
+    public void onDisconnect(Runnable task) {
+        onDisconnect = task;
+    }
+
+    @Override
+    public boolean isFinished() {
+        return finished;
+    }
+
+    @Override
+    public void setHeader(CharSequence name, CharSequence value) {}
+
+    @Override
+    public void respond(int status, byte @Nullable [] body) {
+        if (!finished) {
+            finished = true;
+            onStatus.accept(status);
+        }
+    }
+
+    @Override
+    public void onInternalError(RuntimeException fault) {
+        throw fault;
+    }
+}
