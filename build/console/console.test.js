@@ -3,7 +3,16 @@ import assert from "node:assert/strict";
 import {test} from "node:test";
 import {appState, hasPermission} from "./ui/state.js";
 import {svgPath, roundUpScale} from "./ui/chart.js";
-import {loadBetween, mergeBudgets, mergeHotKeys, perSecond, quantile, parseScrape, findSlowDisk} from "./ui/metrics.js";
+import {
+  loadBetween,
+  memoryBudgetFacts,
+  mergeBudgets,
+  mergeHotKeys,
+  perSecond,
+  quantile,
+  parseScrape,
+  findSlowDisk,
+} from "./ui/metrics.js";
 import {formatBytes, percentDecode, renderText, renderBytes, percentEncode, shortenNodeNames} from "./ui/text.js";
 import {previewStart, differingLines, indentJson, isEditable, firstDifference, displayText} from "./ui/value.js";
 
@@ -90,6 +99,22 @@ test("finds and ranges count as reads", () => {
   const lines = ["find", "range", "patch"].map((op) => `gramme_coordinator_seconds_count{op="${op}",result="ok"} 1`);
   const {counts} = parseScrape(lines.join("\n"), 0);
   assert.deepEqual([counts.reads, counts.writes], [2, 1]);
+});
+
+test("a node shows its fullest memory pool and its refusals for memory", () => {
+  const text = `gramme_memory_used_bytes{pool="uploads"} 500
+gramme_memory_used_bytes{pool="peer_input"} 150
+gramme_memory_limit_bytes{pool="uploads"} 1000
+gramme_memory_limit_bytes{pool="peer_input"} 200
+gramme_shed_total{reason="memory"} 1
+gramme_shed_total{reason="read_memory"} 2
+gramme_shed_total{reason="slow_client"} 4
+gramme_shed_total{reason="inflight"} 8`;
+  assert.deepEqual(memoryBudgetFacts(parseScrape(text, 0)), [
+    ["Fullest memory pool", `peer_input, 75% of ${formatBytes(200)}`],
+    ["Refused for memory", "7 requests since the start"],
+  ]);
+  assert.deepEqual(memoryBudgetFacts(parseScrape(metricsText(1, [0, 0, 0]), 0)), []);
 });
 
 test("no rates are computed across a restart", () => {

@@ -1,6 +1,6 @@
 /** Pure functions that derive throughput, latency and error rates from the nodes' metrics. */
 import {encodedPathOf} from "./address.js";
-import {encodedNameOf} from "./text.js";
+import {encodedNameOf, formatBytes, formatCount, formatNumber} from "./text.js";
 
 /**
  * A cumulative latency histogram.
@@ -37,8 +37,9 @@ const LINE = /^(\w+)(?:\{(.*)\})? (\S+)$/u;
 const LABEL = /(\w+)="((?:[^"\\]|\\.)*)"/gu;
 const SUCCESS_RESULTS = new Set(["ok", "not_found", "conflict"]);
 const READ_OPERATIONS = new Set(["get", "range", "strong_get", "feed", "find"]);
+const MEMORY_REFUSALS = new Set(["memory", "read_memory", "slow_client"]);
 
-/** Maps metric names to gauge names. A kind or area label is appended to the name. */
+/** Maps metric names to gauge names. A kind, area or pool label is appended to the name. */
 const GAUGES = new Map([
   ["gramme_storage_keys", "keys"],
   ["gramme_storage_full", "full"],
@@ -49,6 +50,8 @@ const GAUGES = new Map([
   ["gramme_storage_bytes", "disk"],
   ["gramme_storage_logical_bytes", "logical"],
   ["jvm_memory_used_bytes", "memory"],
+  ["gramme_memory_used_bytes", "poolUsed"],
+  ["gramme_memory_limit_bytes", "poolLimit"],
 ]);
 
 /**
@@ -78,7 +81,7 @@ export function parseScrape(text, at) {
 function recordMetric(result, metric, labels, value) {
   const gauge = GAUGES.get(metric);
   if (gauge !== undefined) {
-    const label = labels.kind ?? labels.area;
+    const label = labels.kind ?? labels.area ?? labels.pool;
     result.gauges[label === undefined ? gauge : `${gauge}.${label}`] = value;
   } else if (metric === "gramme_coordinator_seconds_count") {
     addToCounter(result.counts, READ_OPERATIONS.has(labels.op) ? "reads" : "writes", value);
@@ -96,6 +99,7 @@ function recordMetric(result, metric, labels, value) {
     addToCounter(result.counts, `background.${labels.task}`, value);
   } else if (metric === "gramme_shed_total") {
     addToCounter(result.counts, "errors", value);
+    addToCounter(result.counts, "memoryRefusals", MEMORY_REFUSALS.has(labels.reason) ? value : 0);
   } else if (metric === "jvm_uptime_seconds") {
     result.uptime = value;
   } else if (metric === "gramme_build_info") {
@@ -127,6 +131,35 @@ function addToHistogram(histograms, name, bound, value) {
     histogram.bounds.push(bound);
     histogram.counts.push(value);
   }
+}
+
+/**
+ * Finds the pool of a node's memory budget that has the largest share in use.
+ * @param {Record<string, number>} gauges
+ * @returns {{pool: string, share: number, limit: number} | null} null if the node's release has no budget
+ */
+function fullestPool(gauges) {
+  const pools = Object.entries(gauges).flatMap(([name, limit]) => {
+    const [gauge, pool] = name.split(".");
+    return gauge === "poolLimit" && limit > 0 ? [{pool, share: (gauges[`poolUsed.${pool}`] ?? 0) / limit, limit}] : [];
+  });
+  return pools.sort((a, b) => b.share - a.share)[0] ?? null;
+}
+
+/**
+ * Labels and texts for the state of a node's memory budget.
+ * @param {Scrape} scrape
+ * @returns {[string, string][]}
+ */
+export function memoryBudgetFacts({gauges, counts}) {
+  const fullest = fullestPool(gauges);
+  if (fullest === null) {
+    return [];
+  }
+  return [
+    ["Fullest memory pool", `${fullest.pool}, ${formatNumber(100 * fullest.share)}% of ${formatBytes(fullest.limit)}`],
+    ["Refused for memory", `${formatCount(counts.memoryRefusals ?? 0, "request")} since the start`],
+  ];
 }
 
 /**

@@ -2,7 +2,7 @@
 import {fetchJson} from "./api.js";
 import {h} from "./lib/preact.module.js";
 import {loadCharts} from "./loads.js";
-import {recentLoad, quantile} from "./metrics.js";
+import {memoryBudgetFacts, recentLoad, quantile} from "./metrics.js";
 import {problemItem, slowDiskWarning, pendingHints} from "./overview.js";
 import {
   buttonRow,
@@ -171,6 +171,7 @@ function nodeDetails(member) {
       ["Disk", diskUsage(scrape.gauges)],
       ["Live records", liveRecords(scrape.gauges)],
       ["Memory", formatBytes(scrape.gauges["memory.heap"] ?? 0)],
+      ...memoryBudgetFacts(scrape),
       ["Clock skew", formatLatency(Math.abs(scrape.gauges.skew ?? 0))],
       ["Connections", formatNumber(scrape.gauges.connections ?? 0)],
     );

@@ -327,6 +327,22 @@ final class Dashboard {
                         "{{instance}}",
                         selector(Families.JVM_MEMORY_USED, "area=\"heap\"") + " / "
                                 + selector(Families.JVM_MEMORY_MAX, "area=\"heap\"")));
+        panel(
+                Families.MEMORY_USED,
+                "Memory budget in use, by pool",
+                "percentunit",
+                new PanelQuery(
+                        "{{instance}} {{pool}}",
+                        selector(Families.MEMORY_USED) + " / " + selector(Families.MEMORY_LIMIT)));
+        panel(
+                Families.SHED,
+                "Requests refused for lack of memory",
+                "reqps",
+                new PanelQuery(
+                        "{{instance}} {{reason}}",
+                        "sum by (instance, reason) (rate("
+                                + selector(Families.SHED, "reason=~\"memory|read_memory|slow_client\"")
+                                + "[$__rate_interval]))"));
         perNodePanel(Families.HTTP_CONNECTIONS, "Client connections", "short");
         panel(
                 Families.INFLIGHT,
