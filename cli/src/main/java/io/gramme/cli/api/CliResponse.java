@@ -88,7 +88,11 @@ public record CliResponse(URI baseUri, int status, Map<String, String> headers, 
 
     /** Whether the node is overloaded, or the token has exceeded its rate limit. */
     public boolean isBusy() {
-        return isRateLimited() || problemType().equals("overloaded");
+        return isRateLimited() || isOverloaded();
+    }
+
+    public boolean isOverloaded() {
+        return problemType().equals("overloaded");
     }
 
     public boolean isRateLimited() {

@@ -20,6 +20,9 @@ public final class RetryPolicy {
     /** The attempts of a request that is part of a long job. The pauses between them add up to 23 s. */
     public static final int MAX_ATTEMPTS = 8;
 
+    /** With the longest pause after each, these refusals last ten minutes. */
+    private static final int MAX_EXCUSED_OVERLOADS = 60;
+
     private static final long FIRST_PAUSE_MILLIS = 200;
     private static final long MAX_PAUSE_MILLIS = 10_000;
 
@@ -48,6 +51,7 @@ public final class RetryPolicy {
     private Duration window = ChronoUnit.FOREVER.getDuration();
     private @Nullable Predicate<CliResponse> needsRetry;
     private int failures;
+    private int excusableOverloads;
 
     /** The response to the last attempt that reached a node, if it got one. */
     private @Nullable CliResponse response;
@@ -79,6 +83,12 @@ public final class RetryPolicy {
     /** Repeats an uncertain change only for as long as nodes recognize a repeat. */
     RetryPolicy repeatableFor(Duration repeatWindow) {
         window = repeatWindow;
+        return this;
+    }
+
+    /** For a bulk load, which should outlast an overload: refusals for it do not count as failures at first. */
+    public RetryPolicy outlastingOverload() {
+        excusableOverloads = MAX_EXCUSED_OVERLOADS;
         return this;
     }
 
@@ -114,6 +124,10 @@ public final class RetryPolicy {
             } while (next == Next.RESTART);
             response = received;
             failures += received.isNotServing() ? 0 : 1;
+            if (excusableOverloads > 0 && received.isOverloaded()) {
+                excusableOverloads--;
+                maxFailures++;
+            }
             return needsRetry == null ? next : needsRetry.test(received) ? Next.RETRY : Next.STOP;
         } catch (NodeHttp.NoNodeReachable unreachable) {
             noResponse = Objects.requireNonNullElse(noResponse, unreachable);
@@ -137,8 +151,8 @@ public final class RetryPolicy {
             return false;
         }
         if (attempts >= endpoints) {
-            Duration backoff =
-                    Duration.ofMillis(Math.min(FIRST_PAUSE_MILLIS << (attempts - endpoints), MAX_PAUSE_MILLIS));
+            int doublings = Math.min(attempts - endpoints, Integer.SIZE);
+            Duration backoff = Duration.ofMillis(Math.min(FIRST_PAUSE_MILLIS << doublings, MAX_PAUSE_MILLIS));
             Duration requested = response == null ? backoff : response.retryAfter(backoff);
             boolean isBusy = response != null && response.isBusy() && !requested.isZero();
             if (isBusy && elapsed().plus(requested).compareTo(timeout) > 0) {

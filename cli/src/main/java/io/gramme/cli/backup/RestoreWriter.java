@@ -166,6 +166,7 @@ final class RestoreWriter implements AutoCloseable {
                     .remove("repeat"));
             List<Change> pending = new ArrayList<>(changes);
             new RetryPolicy()
+                    .outlastingOverload()
                     .send((number, headers) -> attempt(owner + number, pending, number > 0))
                     .orFail();
             changes.removeIf(change -> change.operations.isEmpty());
@@ -188,10 +189,13 @@ final class RestoreWriter implements AutoCloseable {
             } else if (response.isSuccess() || response.isRetryable()) {
                 String detail = describe(change.next()) + ": "
                         + result.path("problem").path("detail").asText();
-                byte[] problem =
-                        Json.compact(Json.object().put("detail", detail)).getBytes(StandardCharsets.UTF_8);
+                ObjectNode problem = Json.object().put("detail", detail);
+                if (result.at("/problem/type").asText().endsWith("/overloaded")) {
+                    problem.set("type", result.at("/problem/type"));
+                }
+                byte[] body = Json.compact(problem).getBytes(StandardCharsets.UTF_8);
                 response = new CliResponse(
-                        response.baseUri(), result.path("status").asInt(), Map.of(), problem);
+                        response.baseUri(), result.path("status").asInt(), response.headers(), body);
             }
         }
         if (changes.hasNext()) {
@@ -237,6 +241,7 @@ final class RestoreWriter implements AutoCloseable {
                 .filter(member -> member.getKey().matches("(bucket|key|sort)(Base64)?|strong|pw"))
                 .forEach(member -> get.set(member.getKey().replace("pw", "r"), member.getValue()));
         JsonNode current = new RetryPolicy()
+                .outlastingOverload()
                 .send((number, headers) -> sender.send(
                         ownerOf.applyAsInt(get) + number, Json.array().add(get)))
                 .orFail()

@@ -142,7 +142,7 @@ public final class ImportCommand implements Callable<Integer> {
     private void runImport(ImportPlan plan, ResumeCheckpoint checkpoint, JsonNode ring) throws IOException {
         int inFlight = Math.min(Math.max(1, maxInFlight), MAX_IN_FLIGHT);
         try (GrammeClient client = Sdk.builder(cli).maxInFlightPerNode(inFlight).build()) {
-            ImportRequests requests = new ImportRequests(client, cli, ring);
+            ImportRequests requests = new ImportRequests(client, cli, ring, inFlight);
             Set<String> lwwBuckets = new TreeSet<>();
             ImportRun run = new ImportRun(checkpoint, inFlight, cli.console());
             IndexCheck indexes = bucket != null && format.hasRecords() && !strong ? new IndexCheck(cli, bucket) : null;

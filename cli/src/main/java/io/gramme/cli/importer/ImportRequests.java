@@ -32,7 +32,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the requests of an import to the live nodes in turn. Its reads block, and several threads may send. */
+/**
+ * Sends the requests of an import to the live nodes in turn, and fewer at a time to an overloaded one. Its methods
+ * block, and several threads may send.
+ */
 final class ImportRequests {
     static final int HTTP_MULTIPLE_CHOICES = 300;
     static final int HTTP_PRECONDITION_FAILED = 412;
@@ -53,11 +56,12 @@ final class ImportRequests {
     private final @Nullable String timeoutParameter;
     private final StartTimes startTimes;
     private final List<URI> nodes;
+    private final List<NodeWindow> windows;
     private final @Nullable String token;
     private final AtomicInteger nextNode = new AtomicInteger();
     private final Map<String, Optional<String>> siblingsSettings = new HashMap<>();
 
-    ImportRequests(GrammeClient client, CliContext cli, JsonNode ring) {
+    ImportRequests(GrammeClient client, CliContext cli, JsonNode ring, int maxInFlight) {
         this.client = client;
         this.timeout = cli.timeoutOr(DEFAULT_TIMEOUT);
         // A node accepts at most a minute.
@@ -65,6 +69,7 @@ final class ImportRequests {
         this.startTimes = cli.http().startTimes();
         List<URI> liveMembers = TargetCluster.liveEndpoints(ring, cli.baseUris().get(0));
         this.nodes = liveMembers.isEmpty() ? cli.baseUris() : liveMembers;
+        this.windows = nodes.stream().map(node -> new NodeWindow(maxInFlight)).toList();
         this.token = cli.target().token();
     }
 
@@ -108,7 +113,7 @@ final class ImportRequests {
 
     /** Returns a success or a 404. */
     CliResponse read(KeyName name, CliRequest request) {
-        CliResponse response = new RetryPolicy().send(new Attempts(request));
+        CliResponse response = new RetryPolicy().outlastingOverload().send(new Attempts(request));
         return response.status() == ExitCodes.HTTP_NOT_FOUND
                 ? response
                 : name.requireSupported(response).orFail();
@@ -122,12 +127,16 @@ final class ImportRequests {
      */
     record Write(CompletableFuture<Boolean> storedAtOnce, Supplier<CliResponse> result) {}
 
-    /** Does not block. The attempts for a strong key, whose headers come from its rules, wait for the result's caller. */
+    /**
+     * Blocks only while the node's window is full. The attempts for a strong key, whose headers come from its rules,
+     * wait for the result's caller.
+     */
     Write write(KeyName name, String requestId, CliRequest request) {
         RetryPolicy policy = new RetryPolicy(
-                name.strong()
-                        ? RetryRules.forStrongChange(requestId, System.currentTimeMillis())
-                        : RetryRules.forPatch());
+                        name.strong()
+                                ? RetryRules.forStrongChange(requestId, System.currentTimeMillis())
+                                : RetryRules.forPatch())
+                .outlastingOverload();
         Attempts attempts = new Attempts(request.withHeaders(Map.of("Idempotency-Key", requestId)));
         Wording wording = new Wording("the write", "not written", "run the same command again", name.strong());
         return new Write(
@@ -160,9 +169,24 @@ final class ImportRequests {
         return response.status() == HTTP_PRECONDITION_FAILED || response.status() == HTTP_PRECONDITION_REQUIRED;
     }
 
+    /** The next node in turn that has room for a request, if any has. */
+    private int chooseNode() {
+        int turn = nextNode.getAndIncrement();
+        for (int i = 0; i < nodes.size(); i++) {
+            if (window(turn + i).hasRoom()) {
+                return turn + i;
+            }
+        }
+        return turn;
+    }
+
+    private NodeWindow window(int turn) {
+        return windows.get(Math.floorMod(turn, windows.size()));
+    }
+
     /** Each request begins at the next node, and each of its repeats goes to the one after that. */
     private final class Attempts implements RetryPolicy.Attempt {
-        private final int first = nextNode.getAndIncrement();
+        private final int first = chooseNode();
         private final CliRequest request;
         private @Nullable CompletableFuture<RawAnswer> sentEarly;
 
@@ -182,8 +206,21 @@ final class ImportRequests {
         }
 
         private CompletableFuture<RawAnswer> exchange(int number, Map<String, String> headers) {
-            byte[] body = Objects.requireNonNullElse(request.body(), new byte[0]);
+            NodeWindow window = window(first + number);
+            window.acquire();
             URI node = node(number);
+            try {
+                return transmit(node, headers)
+                        .whenComplete((response, failure) -> window.release(failure == null
+                                && CliResponse.of(node, response).isOverloaded()));
+            } catch (RuntimeException notSent) {
+                window.release(false);
+                throw notSent;
+            }
+        }
+
+        private CompletableFuture<RawAnswer> transmit(URI node, Map<String, String> headers) {
+            byte[] body = Objects.requireNonNullElse(request.body(), new byte[0]);
             Map<String, String> allHeaders =
                     startTimes.add(node, request.withHeaders(headers), timeout).headers();
             return client.exchange(node, new RawRequest(request.method(), request.path(), allHeaders, body), timeout)

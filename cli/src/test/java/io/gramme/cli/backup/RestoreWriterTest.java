@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -41,7 +42,7 @@ class RestoreWriterTest {
             }
             String body = "{'results':[{'status':" + status + ",'problem':{'type':'x/" + problem
                     + "'},'siblings':[{'text':'" + storedText + "'}]}]}";
-            return new CliResponse(URI.create("http://127.0.0.1"), 200, Map.of(), json(body));
+            return new CliResponse(URI.create("http://127.0.0.1"), 200, Map.of("Retry-After", "0"), json(body));
         };
         PrintStream discarded = new PrintStream(OutputStream.nullOutputStream());
         try (RestoreWriter writer =
@@ -99,6 +100,16 @@ class RestoreWriterTest {
 
         assertThat(write("", LOST, status, 204).isEmpty()).isEqualTo(becomesPlain);
         assertThat(sent.stream().anyMatch(put -> !put.has("document"))).isEqualTo(becomesPlain);
+    }
+
+    @Test
+    void outlastsALongOverload() throws IOException {
+        problem = "overloaded";
+        int[] statuses =
+                IntStream.rangeClosed(0, 20).map(i -> i < 20 ? 503 : 204).toArray();
+
+        assertThat(write("", statuses)).isEmpty();
+        assertThat(sent).hasSize(22);
     }
 
     @Test

@@ -93,9 +93,9 @@ class ImportRetriesIT {
 
     @Test
     void givesUpWithAReadableMessageIfTheLastResponseIsLost() throws IOException {
-        node.on(PUT, 503, RETRY_NOW, problem("overloaded", "none"));
+        node.on(PUT, 503, RETRY_NOW, problem("quorum-failed", "none"));
         for (int attempt = 2; attempt < 8; attempt++) {
-            node.enqueue(PUT, 503, RETRY_NOW, problem("overloaded", "none"));
+            node.enqueue(PUT, 503, RETRY_NOW, problem("quorum-failed", "none"));
         }
         node.enqueue(PUT, FakeNode.NO_RESPONSE, Map.of(), "");
 
@@ -104,6 +104,14 @@ class ImportRetriesIT {
         assertThat(result.code()).isEqualTo(ExitCodes.TIMEOUT);
         assertThat(result.err()).contains("line 1: the outcome is unknown").doesNotContain("Exception");
         assertThat(sent("Gramme-Repeat")).hasSize(8);
+    }
+
+    @Test
+    void givesUpIfAnOverloadNeverEnds() throws IOException {
+        node.on(PUT, 503, RETRY_NOW, problem("overloaded", "none"));
+
+        assertThat(importKey("--plain").code()).isEqualTo(ExitCodes.UNAVAILABLE);
+        assertThat(sent("Gramme-Repeat")).hasSize(68).containsOnly("-");
     }
 
     @Test
