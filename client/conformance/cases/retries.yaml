@@ -51,6 +51,18 @@
     - {call: put, key: k, value: v}
     - {notBeforeMillis: 1900}
 
+# The suggested pauses of these calls add up to 3.4 s on average.
+- name: overload
+  rule: 4
+  steps:
+    - {call: put, key: k, value: v}
+    - {fault: respond, to: ^PUT, always: true, as: full, status: 503, headers: {retry-after: 1}, problem: {type: overloaded, outcome: none, retryable: true}}
+    - {call: put, key: k, value: w, times: 6, error: {type: overloaded, outcome: none}}
+    - {notBeforeMillis: 1200}
+    - {requests: ^PUT, atMost: 100}
+    - {release: full}
+    - {call: put, key: other, value: v}
+
 - name: errors-that-are-not-retryable
   rule: 4
   steps:
