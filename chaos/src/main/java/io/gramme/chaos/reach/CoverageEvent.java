@@ -38,6 +38,7 @@ public enum CoverageEvent {
     DISCONNECTED("a connection between two nodes was lost or closed"),
     HELLO_REFUSED("a handshake was rejected"),
     LARGE_RECORD_SENT("a record was sent in several frames"),
+    MEMORY_REFUSED("the memory budget refused a request or a message"),
     SUSPICION_REFUTED("a node refuted a suspicion"),
     DECLARED_DEAD("a node was declared dead"),
     STALE_EPOCH_MET("a request encountered a different ring epoch"),

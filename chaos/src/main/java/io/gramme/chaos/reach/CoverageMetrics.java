@@ -21,13 +21,24 @@ final class CoverageMetrics {
         return new NodeMetrics(
                 membership(coverage),
                 coordinator(coverage),
-                AdmissionMetrics.NONE,
+                admission(coverage),
                 handoff(coverage),
                 antiEntropy(coverage),
                 BackgroundMetrics.NONE,
                 purge(coverage),
                 () -> storage(coverage),
                 ObjectiveMetrics.NONE);
+    }
+
+    private static AdmissionMetrics admission(CoverageCounts coverage) {
+        return new AdmissionMetrics() {
+            @Override
+            public void shed(ShedReason reason) {
+                if (reason == ShedReason.MEMORY || reason == ShedReason.READ_MEMORY) {
+                    coverage.count(CoverageEvent.MEMORY_REFUSED);
+                }
+            }
+        };
     }
 
     private static StorageMetrics storage(CoverageCounts coverage) {

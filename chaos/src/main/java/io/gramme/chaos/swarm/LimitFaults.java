@@ -3,20 +3,30 @@ package io.gramme.chaos.swarm;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.reach.CoverageEvent;
+import io.gramme.chaos.sim.SimNode;
+import io.gramme.node.base.admission.MemoryBudget;
 import io.gramme.node.base.isolation.FailingKey;
 import io.gramme.node.base.isolation.Work;
+import io.gramme.node.base.metrics.MemoryPool;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.ring.Key;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** Makes single keys too large or makes their work throw, and resolves the keys that the nodes report as too large. */
 final class LimitFaults {
     /** The storage limit of a run with tight limits. Clients may write half of it. */
     static final int MAX_RECORD_BYTES = 128 << 10;
+    /** The heap of such a run. One large value fills any pool of the memory budget. */
+    static final int HEAP_BYTES = 2 * MAX_RECORD_BYTES;
+
+    private static final Duration RELEASE_TIME = Duration.ofSeconds(15);
 
     private static final List<Work> FAILING_WORK = List.of(
             Work.REQUEST, Work.MERGE, Work.HANDOFF, Work.TRANSFER, Work.REPAIR, Work.PURGE, Work.EXPIRY, Work.RESTORE);
@@ -81,6 +91,33 @@ final class LimitFaults {
             }
         }
         return run.loop.nowNanos() < resolvingUntilNanos;
+    }
+
+    /** Once the clients have stopped, the memory budget of every node must return to zero. */
+    void checkMemoryIsFree() {
+        run.enterPhase("waiting for the memory budgets to empty");
+        long endNanos = run.loop.nowNanos() + RELEASE_TIME.toNanos();
+        for (SimNode<RunningNode> machine : cluster.machines()) {
+            while (!reservedBytes(machine).isEmpty() && run.loop.nowNanos() < endNanos) {
+                cluster.run(Duration.ofMillis(100));
+            }
+            if (!reservedBytes(machine).isEmpty()) {
+                run.oracle.reportProblem(machine.name() + " has not freed its memory: " + reservedBytes(machine));
+            }
+        }
+    }
+
+    private Map<MemoryPool, Long> reservedBytes(SimNode<RunningNode> machine) {
+        Map<MemoryPool, Long> bytes = new TreeMap<>();
+        if (machine.isRunning()) {
+            MemoryBudget memory = cluster.node(cluster.machines().indexOf(machine))
+                    .inspector()
+                    .entry(0)
+                    .memory();
+            List.of(MemoryPool.values()).forEach(pool -> bytes.put(pool, memory.usedBytes(pool)));
+            bytes.values().removeIf(used -> used == 0);
+        }
+        return bytes;
     }
 
     private void replace(Key key, Randomness choices) {

@@ -60,6 +60,7 @@ final class RunContext {
         this.loop = simulation.loop();
         if (plan.hasTightLimits()) {
             simulation.network().limitRecords(LimitFaults.MAX_RECORD_BYTES);
+            simulation.network().limitHeap(LimitFaults.HEAP_BYTES);
             coverage.report(CoverageDimension.TIGHT_LIMITS);
         }
         this.oracle = new Oracle(

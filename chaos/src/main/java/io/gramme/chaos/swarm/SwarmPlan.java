@@ -178,7 +178,7 @@ public record SwarmPlan(
         return steps.stream().anyMatch(step -> step.action().isIndexOperation());
     }
 
-    /** Whether the limits on records, messages and queues are scaled down. */
+    /** Whether the limits on records, messages, queues and memory are scaled down. */
     boolean hasTightLimits() {
         return has(Action.WRITE_BURST);
     }

@@ -81,6 +81,7 @@ final class SwarmRun {
         runStage(run.collectionChecks::auditAll);
         run.strong.checkHistory();
         runIf(!plan.hasRestorePhase() && !plan.losesNodes(), new HealthCheck(run, liveness)::run);
+        runStage(run.limits::checkMemoryIsFree);
         checkUnexpectedStops();
         checkEventLoops();
         return oracle.problems();

@@ -34,6 +34,7 @@ public final class MemoryBudget {
     /** A waiting request keeps what its connection had read, and may keep its place among the requests in flight. */
     private static final long HEAP_BYTES_PER_WAITER = 2 << 20;
 
+    private static final int MIN_SMALL_HOLDS = 128;
     private static final int MIN_WAITERS = 64;
     private static final int MAX_WAITERS = 256;
     private static final long SCAN_INTERVAL_MILLIS = 50;
@@ -43,6 +44,7 @@ public final class MemoryBudget {
     private final Map<MemoryPool, Pool> pools = new EnumMap<>(MemoryPool.class);
     private final Set<MemoryHold.Watch> watches = new LinkedHashSet<>();
     private final long ceilingBytes;
+    private final long smallBytes;
     private final int maxWaiters;
     private final int shards;
 
@@ -86,6 +88,7 @@ public final class MemoryBudget {
         this.clock = clock;
         this.metrics = metrics;
         this.ceilingBytes = size.heapBytes / 2;
+        this.smallBytes = Math.min(SMALL_BYTES, size.limitBytes(MemoryPool.SMALL) / MIN_SMALL_HOLDS);
         this.shards = size.shards;
         this.maxWaiters = (int) Math.max(MIN_WAITERS, Math.min(MAX_WAITERS, size.heapBytes / HEAP_BYTES_PER_WAITER));
         this.nextScanMillis = clock.monotonicMillis();
@@ -109,6 +112,10 @@ public final class MemoryBudget {
     /** Opens a hold for the results of a read. Holds with the same id count as one request. */
     public MemoryHold holdResults(String requestId) {
         return new MemoryHold(this, MemoryPool.READS, requestId);
+    }
+
+    boolean isSmall(long bytes) {
+        return bytes <= smallBytes;
     }
 
     private Pool pool(MemoryPool pool) {
@@ -153,7 +160,10 @@ public final class MemoryBudget {
         long usedBytes = state.usedBytes.get();
         long ownBytes = requestId == null ? 0 : state.bytesByRequest.getOrDefault(requestId, 0L);
         boolean isBelowCeiling = largeBytes + bytes <= ceilingBytes || largeBytes - ownBytes <= ceilingBytes / 2;
-        boolean fits = (usedBytes - ownBytes < state.limitBytes && isBelowCeiling)
+        // A request takes several pools in turn, and must not be stopped by what it holds in the earlier ones.
+        boolean isAlone = usedBytes == ownBytes && pool != MemoryPool.UPLOADS;
+        boolean fits = isAlone
+                || (usedBytes - ownBytes < state.limitBytes && isBelowCeiling)
                 || (pool.isForPeers() && usedBytes + bytes <= state.limitBytes);
         if (!fits) {
             lookForSlowClients();

@@ -41,7 +41,7 @@ public final class MemoryHold implements AutoCloseable {
     }
 
     private MemoryPool poolFor(long bytes) {
-        return bytes <= MemoryBudget.SMALL_BYTES && !pool.isForPeers() ? MemoryPool.SMALL : pool;
+        return (budget == null || budget.isSmall(bytes)) && !pool.isForPeers() ? MemoryPool.SMALL : pool;
     }
 
     /** Reserves more. Returns {@code false} if the caller must not allocate these bytes, or must drop them. */

@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class MemoryBudgetTest {
-    private static final long LIMIT = 1 << 20;
+    private static final long LIMIT = 16 << 20;
     private static final long HEAP = 8 * LIMIT;
 
     private final SimLoop loop = new SimLoop();
@@ -62,12 +62,14 @@ class MemoryBudgetTest {
     }
 
     @Test
-    void onlyOnePoolOvershootsByMuchButPeersKeepTheirRoom() {
-        assertThat(memory.hold(MemoryPool.UPLOADS).tryAdd(HEAP / 2)).isTrue();
+    void aboveTheCeilingEachLaterPoolAdmitsOneRequestAndPeersKeepTheirRoom() {
+        assertThat(memory.hold(MemoryPool.READS).tryAdd(HEAP / 2)).isTrue();
 
-        assertThat(memory.hold(MemoryPool.READS).tryAdd(LIMIT)).isFalse();
-        assertThat(memory.hold(MemoryPool.PEER_OUTPUT).tryAdd(2 * LIMIT)).isFalse();
-        assertThat(memory.hold(MemoryPool.PEER_INPUT).tryAdd(LIMIT)).isTrue();
+        assertThat(memory.hold(MemoryPool.UPLOADS).tryAdd(LIMIT / 4)).isFalse();
+        assertThat(memory.hold(MemoryPool.RECORDS).tryAdd(LIMIT / 4)).isTrue();
+        assertThat(memory.hold(MemoryPool.RECORDS).tryAdd(LIMIT / 4)).isFalse();
+        assertThat(memory.hold(MemoryPool.PEER_INPUT).tryAdd(LIMIT / 4)).isTrue();
+        assertThat(memory.hold(MemoryPool.PEER_INPUT).tryAdd(LIMIT / 4)).isTrue();
     }
 
     @Test
@@ -78,8 +80,8 @@ class MemoryBudgetTest {
             admitted++;
         }
 
-        assertThat(admitted).isEqualTo(8);
-        assertThat(memory.usedBytes(MemoryPool.SMALL)).isEqualTo(8L * SMALL_BYTES);
+        assertThat(admitted).isEqualTo(128);
+        assertThat(memory.usedBytes(MemoryPool.SMALL)).isEqualTo(128L * SMALL_BYTES);
         await("tiny", 100);
         assertThat(events).containsExactly("tiny admitted");
     }
