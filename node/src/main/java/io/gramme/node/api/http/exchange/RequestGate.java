@@ -94,6 +94,7 @@ public final class RequestGate {
         private final long queuedMillis;
         private Deadline deadline = Deadline.NONE;
         private @Nullable RequestBody body;
+        private boolean disconnected;
 
         /** @param limits {@code null} for a read */
         private Ticket(HttpExchange exchange, Kind kind, Deadline.@Nullable Limits limits) {
@@ -156,7 +157,7 @@ public final class RequestGate {
         }
 
         private void unlessLate(Runnable next) {
-            if (kind != Kind.BATCH && deadline.hasPassed()) {
+            if (disconnected || (kind != Kind.BATCH && deadline.hasPassed())) {
                 exchange.problem(Problem.late(deadline));
             } else {
                 next.run();
@@ -165,6 +166,7 @@ public final class RequestGate {
 
         /** A route that has its body keeps the memory until it responds. */
         void onDisconnect() {
+            disconnected = true;
             deadline.abandon();
             if (body != null && !body.isDelivered()) {
                 body.release();
