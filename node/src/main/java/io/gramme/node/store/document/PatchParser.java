@@ -20,6 +20,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 
 /** Parses and validates one request's body. It stops at the first fault or exceeded limit. */
@@ -196,8 +197,12 @@ final class PatchParser {
         if (members.isEmpty()) {
             countOperation(path);
         }
-        // A chain of objects with one member each is the densest input, and a hash table for each triples its size.
-        return new Patch.Members(members.size() <= 1 ? Map.copyOf(members) : members);
+        if (members.size() == 1) {
+            // A chain of objects with one member each is the densest input, and a hash table for each triples its size.
+            String name = members.keySet().iterator().next();
+            return new Patch.Members(Map.of(name, Objects.requireNonNull(members.get(name))));
+        }
+        return new Patch.Members(members.isEmpty() ? Map.of() : members);
     }
 
     private void parseMembers(String operation, List<SetElement> into) throws IOException, InvalidPatchException {
