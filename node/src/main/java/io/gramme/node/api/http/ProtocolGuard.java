@@ -7,6 +7,7 @@ import io.gramme.node.api.http.exchange.Json;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.RepeatHeader;
 import io.gramme.node.api.http.exchange.RequestHead;
+import io.gramme.node.base.admission.SocketBacklog;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFutureListener;
@@ -77,8 +78,8 @@ final class ProtocolGuard extends ChannelDuplexHandler {
     /** When the connection was opened, or when its last response was complete. */
     private long lastActiveMillis;
 
-    /** Created for the first pipelined request. */
-    private @Nullable PipelineArrivals arrivals;
+    /** Created for the first pipelined request, which Vert.x holds back; it soon stops reading too. */
+    private @Nullable SocketBacklog arrivals;
 
     private final RequestPreprocessor preprocessor;
     private final ConnectionTimeouts timeouts;
@@ -236,7 +237,7 @@ final class ProtocolGuard extends ChannelDuplexHandler {
             return;
         }
         long nowNanos = preprocessor.monotonicNanos();
-        arrivals = arrivals == null ? new PipelineArrivals(nowNanos) : arrivals;
+        arrivals = arrivals == null ? new SocketBacklog(nowNanos) : arrivals;
         headers.set(HttpCall.QUEUED_SINCE, Long.toString(arrivals.arrivalNanos(nowNanos)));
     }
 

@@ -26,13 +26,13 @@ class PausedRequestsTest {
     }
 
     @Test
-    void aWriteOfABatchThatAPauseStopsCountsAsExpiredIfTheClientGaveAStartTime() {
+    void aWriteOfABatchThatAPauseStopsCountsAsExpired() {
         String put = "{\"op\":\"put\",\"bucket\":\"b\",\"key\":\"k\",\"text\":\"v\",\"idempotencyKey\":\"i\"}";
         client.expect(201, "PATCH /v1/buckets/b {\"siblings\":\"lww\"}");
-        String startBy = Long.toString(cluster.clock(0).wallMillis() + 60_000);
+
         cluster.nodes().stepClock(0, Duration.ofMillis(1_300));
 
-        JsonNode results = client.batch("?timeout=1m", List.of(put), "Gramme-Start-By", startBy);
+        JsonNode results = client.batch("?timeout=1m", List.of(put));
 
         assertThat(results.at("/0/status").asInt()).isEqualTo(408);
     }

@@ -370,8 +370,7 @@ public final class BatchRoutes {
         private RequestFailure asExpiryAfterPause(RequestFailure failure) {
             boolean isExpiry = failure.isOverload()
                     && failure.outcome() == Outcome.NONE
-                    && exchange.deadline().spansPause()
-                    && exchange.header(Headers.START_BY) != null;
+                    && exchange.deadline().spansPause();
             return isExpiry
                     ? RequestFailure.of(RequestFailure.Reason.ATTEMPT_EXPIRED, Outcome.NONE, failure.detail())
                     : failure;

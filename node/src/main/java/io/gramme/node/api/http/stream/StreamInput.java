@@ -6,6 +6,7 @@ import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.RequestGate;
 import io.gramme.node.base.admission.MemoryBudget;
 import io.gramme.node.base.admission.MemoryHold;
+import io.gramme.node.base.admission.SocketBacklog;
 import io.gramme.node.base.metrics.MemoryPool;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import java.util.function.ObjIntConsumer;
@@ -27,13 +28,14 @@ final class StreamInput {
     private final ObjIntConsumer<Problem> onRefused;
     private @Nullable MemoryHold memory;
     private long receivedBytes;
-    private long waitedMillis;
+    private final SocketBacklog backlog;
 
     /** @param onRefused receives the problem and the id of a skipped frame */
     StreamInput(RequestGate.Ports ports, Runnable onWaitChanged, ObjIntConsumer<Problem> onRefused) {
         this.ports = ports;
         this.onWaitChanged = onWaitChanged;
         this.onRefused = onRefused;
+        this.backlog = new SocketBacklog(nowNanos());
     }
 
     /** Passes the frames that a chunk completes to a handler, for as long as that returns {@code true}. */
@@ -48,10 +50,7 @@ final class StreamInput {
             }
         }
         int incompleteBytes = reader.incompleteLength();
-        if (incompleteBytes == 0) {
-            // The socket is probably empty, so the next frames have not waited behind this one.
-            waitedMillis = 0;
-        } else if (memory == null && incompleteBytes > MemoryBudget.TINY_BYTES) {
+        if (memory == null && incompleteBytes > MemoryBudget.TINY_BYTES) {
             reserve(incompleteBytes);
         }
     }
@@ -59,17 +58,16 @@ final class StreamInput {
     private void reserve(int bytes) {
         MemoryHold hold = ports.memory().hold(MemoryPool.UPLOADS);
         memory = hold;
-        long startMillis = ports.memory().nowMillis();
-        hold.await((long) RequestGate.BODY_COPIES * bytes, MAX_WAIT_MILLIS, ports.timers(), reserved -> {
-            long elapsedMillis = ports.memory().nowMillis() - startMillis;
-            waitedMillis = Math.max(waitedMillis / 2, elapsedMillis);
-            if (reserved) {
-                hold.yieldIfSlow(ports.timers(), () -> receivedBytes, () -> refuse(Problem.slowUpload()));
-            } else {
-                refuse(Problem.of(RequestFailure.memoryFull()));
-            }
-            onWaitChanged.run();
-        });
+        // An old backlog waits no further, so that the stream catches up.
+        hold.await(
+                (long) RequestGate.BODY_COPIES * bytes, MAX_WAIT_MILLIS - waitedMillis(), ports.timers(), reserved -> {
+                    if (reserved) {
+                        hold.yieldIfSlow(ports.timers(), () -> receivedBytes, () -> refuse(Problem.slowUpload()));
+                    } else {
+                        refuse(Problem.of(RequestFailure.memoryFull()));
+                    }
+                    onWaitChanged.run();
+                });
         onWaitChanged.run();
     }
 
@@ -88,14 +86,18 @@ final class StreamInput {
         return memory != null && !memory.isWaiting();
     }
 
-    /** Records that the stream was not read for this long, because its client did not read. */
-    void onResumed(long pausedMillis) {
-        waitedMillis = Math.max(waitedMillis, pausedMillis);
+    void setReading(boolean isReading) {
+        backlog.setReading(isReading, nowNanos());
+    }
+
+    private long nowNanos() {
+        return ports.memory().nowMillis() * 1_000_000;
     }
 
     /** How long the current frame may have waited in the socket. */
     long waitedMillis() {
-        return waitedMillis;
+        long nowNanos = nowNanos();
+        return (nowNanos - backlog.arrivalNanos(nowNanos)) / 1_000_000;
     }
 
     void release() {

@@ -56,7 +56,7 @@ public final class StreamSession {
     private boolean recheckScheduled;
     private boolean reading = true;
     private boolean paused;
-    private long pausedAtMillis;
+
     /** Whether the node is stopping and new requests are rejected. */
     private boolean draining;
     /** Whether the grace period has ended; the stream then closes once no request is in flight. */
@@ -94,6 +94,7 @@ public final class StreamSession {
         boolean wanted = !paused && !in.isWaiting();
         if (reading != wanted && !closed) {
             reading = wanted;
+            in.setReading(wanted);
             port.setReading(wanted);
         }
     }
@@ -272,7 +273,7 @@ public final class StreamSession {
             port.end();
         } else if (!paused && unsentBytes > FULL_BYTES) {
             paused = true;
-            pausedAtMillis = entry.memory().nowMillis();
+
             lastOutputTick = streams.ticks();
             updateReading();
         }
@@ -293,7 +294,7 @@ public final class StreamSession {
         updateUnsentBytes(port.unsentBytes());
         if (paused && !closed) {
             paused = false;
-            in.onResumed(entry.memory().nowMillis() - pausedAtMillis);
+
             lastInputTick = streams.ticks();
             updateReading();
         }

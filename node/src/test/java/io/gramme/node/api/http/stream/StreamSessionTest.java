@@ -149,8 +149,13 @@ class StreamSessionTest {
         slow.consumeAll();
 
         slow.send(changes().get(0));
-        assertThat(slow.responses()).containsExactly("9:200", "1:504");
+        slow.send(changes().get(0));
+        assertThat(slow.responses()).containsExactly("9:200", "1:504", "1:504");
         assertThat(fixture.writtenKeys).isEmpty();
+
+        fixture.run(500);
+        slow.send(changes().get(0));
+        assertThat(fixture.writtenKeys).hasSize(1);
     }
 
     @Test

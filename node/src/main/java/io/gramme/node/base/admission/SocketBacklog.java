@@ -1,12 +1,10 @@
-package io.gramme.node.api.http;
-
-import io.gramme.node.base.admission.PauseDetector;
+package io.gramme.node.base.admission;
 
 /**
- * Estimates when the pipelined requests of one connection reached the node. Vert.x holds such a request back until the
- * earlier ones have their responses, and soon stops reading, so that further ones wait in the socket.
+ * Estimates how long bytes have waited in a socket that the node does not always read. As after a stall, whatever is
+ * read shortly after a long stop counts as having arrived when the stop began. Confined to the connection's event loop.
  */
-final class PipelineArrivals {
+public final class SocketBacklog {
     private static final long LONG_STOP_NANOS = PauseDetector.MIN_STALL_MILLIS * 1_000_000;
 
     private boolean reading = true;
@@ -15,11 +13,11 @@ final class PipelineArrivals {
     private long backlogSinceNanos;
     private long backlogUntilNanos;
 
-    PipelineArrivals(long nowNanos) {
+    public SocketBacklog(long nowNanos) {
         backlogUntilNanos = nowNanos;
     }
 
-    void setReading(boolean isReading, long nowNanos) {
+    public void setReading(boolean isReading, long nowNanos) {
         if (reading && !isReading) {
             stoppedNanos = nowNanos;
             unreadSinceNanos = arrivalNanos(nowNanos);
@@ -31,7 +29,7 @@ final class PipelineArrivals {
     }
 
     /** The earliest time at which the bytes that are read now can have arrived. */
-    long arrivalNanos(long nowNanos) {
+    public long arrivalNanos(long nowNanos) {
         return nowNanos - backlogUntilNanos < 0 ? backlogSinceNanos : nowNanos;
     }
 }
