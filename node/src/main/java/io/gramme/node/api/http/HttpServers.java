@@ -135,7 +135,7 @@ public final class HttpServers {
                     new EventLoop(Vertx.currentContext(), ((ContextInternal) Vertx.currentContext())::reportException);
             server.connectionHandler(connection -> {
                 limiter.onConnection(connection, ProtocolGuard.install(connection, preprocessor, timeouts, tls, log));
-                HeadMemory.install(connection, parts.memory(), loop);
+                ConnectionMemory.install(connection, parts.memory(), loop);
             });
             server.requestHandler(request -> {
                 preprocessor.addCommonHeaders(request);

@@ -55,7 +55,7 @@ final class StreamSocket extends ChannelInboundHandlerAdapter implements StreamP
         channel.config().setWriteBufferWaterMark(WATER_MARKS);
         pipeline.remove("httpEncoder");
         ProtocolGuard.uninstall(pipeline);
-        HeadMemory.uninstall(pipeline);
+        ConnectionMemory.uninstall(pipeline);
         pipeline.addBefore(serverContext.name(), "stream", this);
         byte[] response = ("HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: " + Frame.PROTOCOL
                         + "\r\n" + Headers.API + ": " + Headers.API_LEVEL + "\r\n" + Headers.REQUEST_ID + ": "

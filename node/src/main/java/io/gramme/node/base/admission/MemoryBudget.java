@@ -109,9 +109,14 @@ public final class MemoryBudget {
         return new MemoryHold(this, pool, null);
     }
 
-    /** Opens a hold for the results of a read. Holds with the same id count as one request. */
+    /** Opens a hold that may grow beyond its pool's limit. Holds with the same id count as one request. */
+    public MemoryHold hold(MemoryPool pool, String requestId) {
+        return new MemoryHold(this, pool, requestId);
+    }
+
+    /** Opens a hold for the results of a read. */
     public MemoryHold holdResults(String requestId) {
-        return new MemoryHold(this, MemoryPool.READS, requestId);
+        return hold(MemoryPool.READS, requestId);
     }
 
     boolean isSmall(long bytes) {

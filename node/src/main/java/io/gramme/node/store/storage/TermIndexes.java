@@ -32,12 +32,15 @@ import org.jspecify.annotations.Nullable;
 public final class TermIndexes {
     /** Differs from every expiry, so that the successor of an unreadable record writes all of its entries. */
     private static final long UNKNOWN_EXPIRY = -1;
+    /** The heap that an entry needs besides its term and key. */
+    private static final int ENTRY_OVERHEAD_BYTES = 64;
 
     private final IndexGroup group;
     private final Partitions partitions;
     private final DeadRanges deadRanges = new DeadRanges();
     private final Map<Long, TermIndex> byId = new LinkedHashMap<>();
     private Map<ByteBuffer, List<TermIndex>> maintainedByBucket = Map.of();
+    private long uncommittedBytes;
     private boolean awaitsFlush;
     private @Nullable IndexDamage damage;
 
@@ -120,6 +123,7 @@ public final class TermIndexes {
      */
     public Runnable prepare(Key key, Storage.ReadOutcome before, Storage.ReadOutcome after, KeyGuard guard) {
         List<Runnable> updates = new ArrayList<>(1);
+        long entryBytes = 0;
         int partition = partitions.of(key.hash());
         Function<IndexSpec, Terms> ofBefore = termsOf(key, before, UNKNOWN_EXPIRY, guard);
         Function<IndexSpec, Terms> ofAfter = termsOf(key, after, 0, guard);
@@ -127,8 +131,27 @@ public final class TermIndexes {
             Terms termsBefore = ofBefore.apply(index.spec());
             Terms termsAfter = ofAfter.apply(index.spec());
             updates.add(() -> index.replace(key, partition, termsBefore, termsAfter));
+            entryBytes += heapBytes(termsBefore, key) + heapBytes(termsAfter, key);
         }
-        return () -> updates.forEach(Runnable::run);
+        long addedBytes = entryBytes;
+        uncommittedBytes += addedBytes;
+        return () -> {
+            uncommittedBytes -= addedBytes;
+            updates.forEach(Runnable::run);
+        };
+    }
+
+    private static long heapBytes(Terms terms, Key key) {
+        long bytes = (long) terms.encoded().size() * (ENTRY_OVERHEAD_BYTES + KeyNames.of(key).length);
+        for (byte[] term : terms.encoded()) {
+            bytes += term.length;
+        }
+        return bytes;
+    }
+
+    /** The most heap that the entries of the prepared writes will take. A small value can have megabytes of them. */
+    public long uncommittedBytes() {
+        return uncommittedBytes;
     }
 
     /** Adds the entries of a committed record to an index that is being filled, and returns their number. */

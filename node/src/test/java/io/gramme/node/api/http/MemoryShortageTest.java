@@ -85,6 +85,26 @@ class MemoryShortageTest {
     }
 
     @Test
+    void aChunkedBodyReservesInProportionToWhatHasArrived() {
+        SimRequest batch =
+                cluster.data(0).begin("POST", "/v1/batch", Map.of("Transfer-Encoding", "chunked"), new byte[8 << 20]);
+        batch.hangAfter(1_500_000);
+        cluster.run(Duration.ofMillis(10));
+
+        assertThat(cluster.nodes().memory(0).usedBytes(MemoryPool.UPLOADS)).isBetween(4_500_000L, 9_000_000L);
+        batch.close();
+    }
+
+    @Test
+    void controlCharactersDoNotMultiplyTheSizeOfAResponse() {
+        Map<String, String> text = Map.of("Content-Type", "text/plain");
+        assertThat(statusOf(put(0, "zeros", text))).isEqualTo(204);
+
+        assertThat(client.expect(200, "GET /v1/kv/b?values=true").body().length)
+                .isBetween(VALUE_BYTES, 2 * VALUE_BYTES);
+    }
+
+    @Test
     void theWaitForMemoryCountsAgainstTheDeadline() {
         client.expect(204, "PUT /v1/kv/b/large v");
         MemoryHold others = fill(0, MemoryPool.UPLOADS, 0);

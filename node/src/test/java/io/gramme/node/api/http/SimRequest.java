@@ -63,7 +63,9 @@ final class SimRequest {
         this.requestBody = body;
         requestHeaders.add("Host", "localhost");
         headers.forEach(requestHeaders::set);
-        if (body.length > 0 || method.equals("PUT") || method.equals("POST")) {
+        if (headers.containsKey("Transfer-Encoding")) {
+            return;
+        } else if (body.length > 0 || method.equals("PUT") || method.equals("POST")) {
             requestHeaders.set("Content-Length", Integer.toString(body.length));
         }
     }

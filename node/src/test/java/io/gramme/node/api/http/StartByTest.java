@@ -36,7 +36,7 @@ class StartByTest {
     }
 
     @Test
-    void rejectsAStartTimeThatCanHaveNoEffect() {
+    void rejectsAnInvalidStartTimeAndHonoursAValidOneOnEveryRoute() {
         SimHttpClient http =
                 new SimHttpClient(SimHttpCluster.start(3).withStrongKeys().data(0));
 
@@ -45,7 +45,7 @@ class StartByTest {
         }
         String batch = json("POST /v1/batch {'operations':[{'op':'put','bucket':'b','key':'k','value':'v'}]}");
         for (String request : new String[] {"PUT /v1/strong/b/k v", "POST /v1/locks/b/k", "POST /v1/clear/b", batch}) {
-            http.expectRejected(400, "unsupported-header", request, START_BY, "1");
+            http.expect(408, request, START_BY, "1");
         }
     }
 

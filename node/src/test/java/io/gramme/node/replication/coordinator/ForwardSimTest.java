@@ -13,6 +13,7 @@ import io.gramme.node.replication.coordinator.TestCluster.TestNode;
 import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.HybridClock;
 import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,6 +99,7 @@ class ForwardSimTest {
 
     @Test
     void ownersWhoseClocksAreAheadOfEveryStartTimeStillAcceptWrites() {
+        cluster.publish(cluster.ring().with(FeatureLevel.SUPPORTED));
         for (int slot = 0; slot < 3; slot++) {
             cluster.owner(KEY, slot).clock.stepWall(5_000);
         }

@@ -35,6 +35,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads and writes the API's JSON. */
 public final class Json {
+    private static final int MIN_LIMITED_ESCAPE_BYTES = 1 << 10;
+
     /** Deeper values are treated as bytes, so that embedding one cannot exceed the writer's nesting limit. */
     private static final int MAX_DEPTH = 500;
 
@@ -244,11 +246,20 @@ public final class Json {
             if (!line.equals(text)) {
                 writeBase64(out, "valueBase64", bytes);
             }
-        } else if (text != null && isText(contentType)) {
+        } else if (text != null && isText(contentType) && !isMostlyEscapes(bytes)) {
             out.writeStringField("text", text);
         } else {
             writeBase64(out, "base64", bytes);
         }
+    }
+
+    /** JSON needs six bytes for a control character, but the memory of a response is reserved by the stored size. */
+    private static boolean isMostlyEscapes(byte[] bytes) {
+        long extraBytes = 0;
+        for (byte each : bytes) {
+            extraBytes += each >= 0 && each < ' ' && each != '\n' && each != '\r' && each != '\t' ? 5 : 0;
+        }
+        return extraBytes > Math.max(bytes.length, MIN_LIMITED_ESCAPE_BYTES);
     }
 
     /** Checks the syntax without building a tree. */

@@ -17,8 +17,10 @@ final class RequestBody implements Call.BodyReader {
     private static final int TOO_LARGE = 413;
     private static final byte[] EMPTY = {};
 
-    /** A body of unknown length reserves this much at first, and the route's limit if it is longer. */
+    /** A body of unknown length waits for these two amounts in turn, and then grows only while there is room. */
     private static final int FIRST_BYTES = 16 << 10;
+
+    private static final int SECOND_BYTES = 1 << 20;
 
     private final HttpExchange exchange;
     private final Call call;
@@ -29,6 +31,7 @@ final class RequestBody implements Call.BodyReader {
     private MemoryHold memory = MemoryHold.untracked();
     private byte[] buffered = EMPTY;
     private long declaredBytes;
+    private long reservedBytes;
     private long length;
     private long waitedMillis;
     private boolean paused;
@@ -69,7 +72,8 @@ final class RequestBody implements Call.BodyReader {
     private void reserve(long bytes) {
         RequestGate.Ports ports = ticket.ports();
         memory.release();
-        memory = ports.memory().hold(MemoryPool.UPLOADS);
+        memory = ports.memory().hold(MemoryPool.UPLOADS, exchange.requestId());
+        reservedBytes = bytes;
         if (call.isBodyReserved()) {
             memory.add(RequestGate.BODY_COPIES * bytes);
             return;
@@ -125,8 +129,11 @@ final class RequestBody implements Call.BodyReader {
         exchange.caller().charge(chunk.length());
         if (length > maxBytes) {
             release();
-        } else if (!discarding && declaredBytes < 0 && offset <= FIRST_BYTES && length > FIRST_BYTES) {
-            reserve(maxBytes);
+        } else if (!discarding && length > reservedBytes && reservedBytes <= FIRST_BYTES) {
+            reserve(Math.min(maxBytes, SECOND_BYTES));
+        } else if (!discarding && length > reservedBytes && !memory.isWaiting()) {
+            long addedBytes = Math.min(maxBytes, 2 * length) - reservedBytes;
+            reservedBytes += ticket.reserveOrRefuse(RequestGate.BODY_COPIES * addedBytes) ? addedBytes : 0;
         }
         if (!discarding) {
             if (length > buffered.length) {

@@ -24,6 +24,8 @@ final class GroupedTermIndexes implements ShardTermIndexes {
     /** The cost of passing or removing an entry: about the bytes read and later flushed. */
     private static final int ENTRY_BYTES = 128;
 
+    private static final long MIN_UNCOMMITTED_LIMIT_BYTES = 4 << 20;
+
     private final ShardStorage shard;
     private final List<GroupMaintenance> maintenance;
     private final EngineContext context;
@@ -72,17 +74,20 @@ final class GroupedTermIndexes implements ShardTermIndexes {
     }
 
     /**
-     * Whether new data must wait for a flush. Entries are not logged, so the log's backpressure does not bound the heap
+     * Whether new data must wait for a flush or a commit. Entries are not logged, so the log's backpressure does not bound the heap
      * that they take.
      */
     boolean isBehindWithFlushes() {
         List<GroupStore> groups = shard.ownedGroups();
+        long uncommittedBytes = 0;
         for (int i = 0; i < groups.size(); i++) {
+            uncommittedBytes += groups.get(i).terms().uncommittedBytes();
             if (!groups.get(i).terms().all().isEmpty() && hasFullDeltas(groups.get(i), 3)) {
                 return true;
             }
         }
-        return false;
+        return uncommittedBytes
+                > Math.max(MIN_UNCOMMITTED_LIMIT_BYTES, context.settings().deltaBytes() * groups.size() / 4);
     }
 
     private boolean hasFullDeltas(GroupStore group, int count) {

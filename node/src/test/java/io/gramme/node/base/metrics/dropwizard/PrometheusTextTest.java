@@ -12,6 +12,7 @@ import io.gramme.node.base.metrics.CoordinatorMetrics;
 import io.gramme.node.base.metrics.HandoffMetrics;
 import io.gramme.node.base.metrics.HttpMetrics;
 import io.gramme.node.base.metrics.MembershipMetrics;
+import io.gramme.node.base.metrics.MemoryPool;
 import io.gramme.node.base.metrics.Staleness;
 import io.gramme.node.base.metrics.StorageMetrics;
 import io.gramme.node.base.metrics.TransportMetrics;
@@ -177,6 +178,7 @@ class PrometheusTextTest {
         storage.synced(2_000_000, 64, 4_096);
         storage.diskUsage(StorageMetrics.Kind.LOG_LIVE, 7);
         AdmissionMetrics admission = metrics.admission();
+        admission.addMemoryPool(MemoryPool.UPLOADS, 10, () -> 1);
         admission.admitted(AdmissionMetrics.RequestOrigin.CLIENT);
         admission.admitted(AdmissionMetrics.RequestOrigin.CLIENT);
         admission.ended(AdmissionMetrics.RequestOrigin.CLIENT);

@@ -59,6 +59,20 @@ class TermIndexLimitsTest {
     }
 
     @Test
+    void writesAreRefusedWhileTheUncommittedOnesHaveMegabytesOfEntries() {
+        fixture.build(BY_A);
+        String json = "{'a':" + IntStream.range(0, 1_000).boxed().toList() + "}";
+        int count = 0;
+        for (; count < 100 && accepts(WriteKind.ORDINARY); count++) {
+            fixture.write(EngineFixture.key("k".repeat(900) + count), TermFixture.value(json));
+        }
+        assertThat(count).isEqualTo(5);
+
+        fixture.settle();
+        assertThat(accepts(WriteKind.ORDINARY)).isTrue();
+    }
+
+    @Test
     void writesAreRefusedWhileAFlushIsStalled() {
         fixture.build(BY_A);
         assertRefusesUntilTheBackgroundResumes();

@@ -1,0 +1,104 @@
+package io.gramme.node.api.http;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.base.admission.MemoryBudget;
+import io.gramme.node.base.admission.MemoryHold;
+import io.gramme.node.base.metrics.AdmissionMetrics;
+import io.gramme.node.base.metrics.MemoryPool;
+import io.gramme.node.base.runtime.sim.SimClock;
+import io.gramme.node.base.runtime.sim.SimExecutor;
+import io.gramme.node.base.runtime.sim.SimLoop;
+import io.gramme.node.base.runtime.sim.SimTimers;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.HttpRequestDecoder;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpVersion;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class ConnectionMemoryTest {
+    private static final String GET = "GET / HTTP/1.1\r\nHost: h\r\n\r\n";
+    private static final String LARGE_HEAD = "GET / HTTP/1.1\r\nCookie: " + "a".repeat(60_000) + "\r\n";
+    private static final long HEAP = 128 << 20;
+
+    private final SimLoop loop = new SimLoop();
+    private final SimClock clock = new SimClock(loop);
+    private final SimTimers timers = new SimTimers(loop, new SimExecutor(loop, "loop"), clock);
+    private final MemoryBudget memory =
+            new MemoryBudget(new MemoryBudget.Size(HEAP, HEAP, 1), clock, AdmissionMetrics.NONE);
+    private final List<EmbeddedChannel> channels = new ArrayList<>();
+
+    private EmbeddedChannel send(String text) {
+        EmbeddedChannel channel = new EmbeddedChannel();
+        channel.pipeline()
+                .addLast("httpDecoder", new HttpRequestDecoder(1 << 16, 1 << 16, 1 << 16))
+                .addLast("routes", new ChannelInboundHandlerAdapter());
+        ConnectionMemory.install(channel.pipeline(), "routes", memory, timers);
+        channel.writeInbound(Unpooled.wrappedBuffer(text.getBytes(US_ASCII)));
+        channels.add(channel);
+        return channel;
+    }
+
+    private static EmbeddedChannel respond(EmbeddedChannel channel) {
+        channel.writeOutbound(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK));
+        return channel;
+    }
+
+    @AfterEach
+    void closedConnectionsHoldNothing() {
+        channels.forEach(EmbeddedChannel::finishAndReleaseAll);
+        assertThat(memory.totalBytes()).isZero();
+    }
+
+    @Test
+    void unfinishedHeadsTakeAtMostHalfOfThePool() {
+        long open = Stream.generate(() -> send(LARGE_HEAD))
+                .limit(200)
+                .filter(EmbeddedChannel::isOpen)
+                .count();
+
+        assertThat(open).isEqualTo(memory.limitBytes(MemoryPool.SMALL) / 2 / LARGE_HEAD.length());
+    }
+
+    @Test
+    void aLargeHeadIsNotEvenDecodedWhileThePoolIsOverfull() {
+        try (MemoryHold others = memory.hold(MemoryPool.SMALL)) {
+            others.add(HEAP);
+            assertThat(send(LARGE_HEAD + "\r\n").inboundMessages()).isEmpty();
+            assertThat(send(GET).inboundMessages()).isNotEmpty();
+        }
+    }
+
+    @Test
+    void onlySomeIdleConnectionsKeepTheBufferOfALargeHead() {
+        long open = Stream.generate(() -> respond(send(LARGE_HEAD + "\r\n")))
+                .limit(200)
+                .filter(EmbeddedChannel::isOpen)
+                .count();
+
+        assertThat(open).isBetween(40L, 50L);
+        assertThat(respond(send(GET)).isOpen()).isTrue();
+    }
+
+    @Test
+    void pipelinedRequestsCountUntilTheirResponses() {
+        long open = Stream.generate(() -> send(GET.repeat(1_024)))
+                .limit(30)
+                .filter(EmbeddedChannel::isOpen)
+                .count();
+        assertThat(open).isEqualTo(16);
+
+        for (int i = 0; i < 1_024; i++) {
+            respond(channels.get(0));
+        }
+        assertThat(memory.usedBytes(MemoryPool.UPLOADS)).isEqualTo(15 << 20);
+    }
+}
