@@ -51,17 +51,43 @@
     - {call: put, key: k, value: v}
     - {notBeforeMillis: 1900}
 
-# The suggested pauses of these calls add up to 3.4 s on average.
+# The calls outlast both the default limit of 8 attempts and the retry budget.
 - name: overload
   rule: 4
   steps:
-    - {call: put, key: k, value: v}
-    - {fault: respond, to: ^PUT, always: true, as: full, status: 503, headers: {retry-after: 1}, problem: {type: overloaded, outcome: none, retryable: true}}
-    - {call: put, key: k, value: w, times: 6, error: {type: overloaded, outcome: none}}
+    - {call: put, key: w, value: v}
+    - {fault: respond, to: ^PUT, status: 504, problem: {type: quorum-timeout, outcome: unknown, retryable: true}}
+    - {fault: respond, to: ^PUT, always: true, as: puts, status: 503, headers: {retry-after: 1}, problem: &overloaded {type: overloaded, outcome: none, retryable: true}}
+    - {fault: respond, to: ^GET /v1/kv/\w+/w, always: true, as: polls, status: 503, headers: {retry-after: 1}, problem: *overloaded}
+    - {fault: respond, to: ^GET /v1/kv/\w+/r, always: true, as: gets, status: 503, headers: {retry-after: 1}, problem: *overloaded}
+    - fault: respond
+      to: ^POST /v1/batch
+      always: true
+      as: batches
+      status: 200
+      body: >-
+        {"results":[
+        {"status":503,"problem":{"type":"https://gramme.io/problems/overloaded","outcome":"none","retryable":true}},
+        {"status":503,"problem":{"type":"https://gramme.io/problems/overloaded","outcome":"none","retryable":true}}]}
+    - {start: put, key: k, value: v, as: write}
+    - {start: batch, operations: [{op: siblings, key: w}, {op: put, key: b, value: v}], as: batch}
+    - {call: watch, handle: w, key: w}
+    - {start: next, handle: w, as: current}
+    - {fired: puts, atLeast: 10}
     - {notBeforeMillis: 1200}
-    - {requests: ^PUT, atMost: 100}
-    - {release: full}
-    - {call: put, key: other, value: v}
+    - {fired: batches, atLeast: 10}
+    - {fired: polls, atLeast: 10}
+    - {start: get, key: r<i>, as: reads, times: 60}
+    - {fired: gets, atLeast: 400}
+    - {release: puts}
+    - {release: batches}
+    - {release: polls}
+    - {release: gets}
+    - {await: write}
+    - {await: batch, expect: [{ok: {values: [v]}}, {error: null}]}
+    - {await: current, expect: [v]}
+    - {await: reads, expect: null}
+    - {requests: ^PUT /v1/kv/\w+/k, same: [id, body], later: {gramme-repeat: "true"}}
 
 - name: errors-that-are-not-retryable
   rule: 4

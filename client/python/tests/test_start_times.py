@@ -1,17 +1,18 @@
-"""The start times of attempts that are not hedged. The tests execute the effects themselves, in virtual time."""
+"""The start times of attempts that are not hedged, and overloads. The tests execute the effects in virtual time."""
 
 import json
 from types import SimpleNamespace
 
 import pytest
 
-from gramme import _call
+from gramme import UnavailableError, _call
 from gramme._call import Attempts, Call, Kind
 from gramme._core import Core
 from gramme._effects import NoResponse, Response, Sleep
 from gramme._settings import Settings
 
 EXPIRED = {"type": "attempt-expired", "outcome": "none", "retryable": True}
+OVERLOADED = {"type": "overloaded", "outcome": "none", "retryable": True}
 
 
 class Node:
@@ -100,3 +101,21 @@ def test_batch_repeats_an_expired_operation_and_the_later_ones_on_its_key(node):
             batch.send()
 
     assert sizes == [1, 3, 2]
+
+
+def test_explicit_attempt_limit_applies_to_an_overload(start):
+    node = start(max_attempts=8)
+    with pytest.raises(UnavailableError):
+        node.put(lambda _: node.response(503, OVERLOADED))
+    assert len(node.allowed) == 8
+
+
+def test_overload_without_retry_budget_is_retried_once_a_second_until_the_timeout(start):
+    node = start()
+    while node.core.take_retry_token():
+        pass
+    deadline = node.now + 10
+    with pytest.raises(UnavailableError):
+        node.put(lambda _: node.response(503, OVERLOADED))
+    assert len(node.allowed) <= 10
+    assert node.now >= deadline - 1.25

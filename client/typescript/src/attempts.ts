@@ -44,6 +44,8 @@ export interface AttemptContext {
   readonly timeoutMs: number;
   readonly attemptTimeoutMs: number;
   readonly maxAttempts: number;
+  /** Whether the user has set `maxAttempts`. */
+  readonly hasAttemptLimit: boolean;
   readonly budget: RetryBudget;
   readonly hedging: Hedging | undefined;
   readonly closed: AbortSignal;
@@ -319,19 +321,19 @@ export class Attempts {
   async retries(error: GrammeError, isChange: boolean): Promise<boolean> {
     const cluster = this.#cluster;
     const isExcused = error.status === 504 && now() - (this.#expiredEarlyAt ?? -Infinity) < RECOVERY_MS;
-    this.#excused += isExcused ? 1 : 0;
+    const isOverloaded = error.type === "overloaded";
+    this.#excused += isExcused || (isOverloaded && !cluster.hasAttemptLimit) ? 1 : 0;
     if (!error.retryable || ++this.#failures - this.#excused >= cluster.maxAttempts) {
       return false;
     }
     if (error.status === 504) {
       this.#limitMs *= 2;
     }
-    const isRateLimited = error.status === 429;
-    const isImmediate = this.#failsOver && cluster.endpoints.all.some((other) => !this.#tried.includes(other));
-    const backoff = isImmediate ? 0 : backoffMs(this.#failures) + (isRateLimited ? (error.retryAfterMs ?? 1000) : 0);
-    const pauseMs = Math.max(backoff, error.outcome === "none" ? 0 : Math.ceil(this.#mayStartUntil - now()));
+    const fenceMs = error.outcome === "none" ? 0 : Math.ceil(this.#mayStartUntil - now());
+    const pauseMs = Math.max(isOverloaded ? this.#overloadPauseMs(error) : this.#pauseMs(error), fenceMs);
     const end = Math.min(this.#deadline, isChange ? this.#startedAt + RETRY_WINDOW_MS : Infinity);
-    if (now() + pauseMs >= end || !(this.#failsOver || isExcused || isRateLimited || cluster.budget.allowsRetry())) {
+    const isFree = this.#failsOver || isExcused || isOverloaded || error.status === 429;
+    if (now() + pauseMs >= end || !(isFree || cluster.budget.allowsRetry())) {
       return false;
     }
     if (pauseMs > 0) {
@@ -339,6 +341,19 @@ export class Attempts {
     }
     // The process may have been paused for longer than it asked.
     return now() < end;
+  }
+
+  #pauseMs(error: GrammeError): number {
+    const isRateLimited = error.status === 429;
+    const isImmediate = this.#failsOver && this.#cluster.endpoints.all.some((other) => !this.#tried.includes(other));
+    return isImmediate ? 0 : backoffMs(this.#failures) + (isRateLimited ? (error.retryAfterMs ?? 1000) : 0);
+  }
+
+  /** Doubles up to `Retry-After`. Beyond the default attempts or the retry budget, it is that of a 429. */
+  #overloadPauseMs({retryAfterMs = 1000}: GrammeError): number {
+    const {maxAttempts, budget} = this.#cluster;
+    const isShort = this.#failures < maxAttempts && budget.allowsRetry();
+    return isShort ? backoffMs(this.#failures, retryAfterMs) : retryAfterMs + backoffMs(this.#failures);
   }
 }
 

@@ -164,7 +164,8 @@ function settle(cluster: Cluster, slots: Slot[], results: (WireResult | GrammeEr
       cluster.resetSince(change.since);
       unresolved.push(slot);
     } else if (error.retryable) {
-      cause = cause?.status === 429 ? cause : error;
+      const keepsCause = cause?.status === 429 || (cause?.type === "overloaded" && error.status !== 429);
+      cause = keepsCause ? cause : error;
       unresolved.push(slot);
     } else {
       finishedPaths.add(operation.path);

@@ -22,6 +22,7 @@ export class Cluster implements AttemptContext {
   readonly timeoutMs: number;
   readonly attemptTimeoutMs: number;
   readonly maxAttempts: number;
+  readonly hasAttemptLimit: boolean;
   readonly budget = new RetryBudget();
   readonly hedging: Hedging | undefined;
   /** Is undefined if requests may be resent without the client's knowledge (rule 12). */
@@ -43,6 +44,7 @@ export class Cluster implements AttemptContext {
     this.timeoutMs = positive(options.timeoutMs ?? 2000, "timeoutMs");
     this.attemptTimeoutMs = positive(options.attemptTimeoutMs ?? 1000, "attemptTimeoutMs");
     this.maxAttempts = positive(options.maxAttempts ?? 8, "maxAttempts");
+    this.hasAttemptLimit = options.maxAttempts !== undefined;
     this.hedging = (options.hedging ?? true) && this.endpoints.all.length > 1 ? new Hedging() : undefined;
     this.#token = typeof options.token === "string" ? checkToken(options.token) : options.token;
     this.transport = transportFor(options);

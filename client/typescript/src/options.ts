@@ -23,7 +23,7 @@ export interface GrammeOptions {
   timeoutMs?: number;
   /** The time after which a first attempt is abandoned for another node; 1,000 by default. It then doubles. */
   attemptTimeoutMs?: number;
-  /** The limit of attempts per call; 8 by default. */
+  /** The limit of attempts per call; by default 8, not counting those that a node refuses as overloaded. */
   maxAttempts?: number;
   /** Whether a late attempt is repeated on another endpoint, for at most 5 % of the calls; true by default. */
   hedging?: boolean;

@@ -1,10 +1,11 @@
-// The start times of attempts that are not hedged (rule 15), in virtual time and without a network.
+// The start times of attempts that are not hedged (rule 15), and overloads, in virtual time and without a network.
 import assert from "node:assert/strict";
 import {test} from "node:test";
 import {Gramme} from "gramme-client";
 import {never, NODE_HEADERS} from "./servers.js";
 
 const EXPIRED = {type: "attempt-expired", outcome: "none", retryable: true};
+const OVERLOADED = {type: "overloaded", outcome: "none", retryable: true};
 
 /** Returns a client that has written once. `node.allowed` has the milliseconds that each later attempt had to start. */
 async function simulate(t, {sendsClock = true, ...options} = {}) {
@@ -72,4 +73,18 @@ test("a batch repeats an expired operation and the later ones on its key", async
   };
   await run(client.batch([bucket.op.put("other", 1), bucket.op.put("k", 1), bucket.op.get("k")]));
   assert.deepEqual(sent.slice(1), [["put k", "get k"]]);
+});
+
+test("an explicit attempt limit applies to an overload", async (t) => {
+  const {bucket, node, run} = await simulate(t, {maxAttempts: 8});
+  node.respond = () => [503, OVERLOADED];
+  await assert.rejects(run(bucket.put("k", 1)), {type: "overloaded"});
+  assert.equal(node.allowed.length, 8);
+});
+
+test("beyond the retry budget, an overload is retried once a second until the timeout", async (t) => {
+  const {bucket, node, run} = await simulate(t, {timeoutMs: 3000});
+  node.respond = () => [503, OVERLOADED];
+  await run(Promise.allSettled(Array.from({length: 200}, () => bucket.get("k"))));
+  assert.ok(node.allowed.length >= 600 && node.allowed.length <= 700, `${node.allowed.length} attempts`);
 });

@@ -223,7 +223,8 @@ class _Batch(Bound[M]):
             errors = [each.result.error for each in pending if each.result.error]
             temporary = [error for error in errors if error.retryable]
             if temporary:
-                if not (yield from attempts.pause(max(temporary, key=lambda error: error.status == 429), kind)):
+                cause = max(temporary, key=lambda error: (error.status == 429, error.type == "overloaded"))
+                if not (yield from attempts.pause(cause, kind)):
                     return None
             elif attempts.remaining <= 0:
                 return None

@@ -41,8 +41,12 @@ def backoff(failures: int, first: float = 0.025, longest: float = 0.25) -> float
 
 
 def retry_after(error: GrammeError) -> float:
+    return _retry_after_header(error) if error.status == 429 else 0
+
+
+def _retry_after_header(error: GrammeError) -> int:
     text = error._headers.get("retry-after", "")
-    return (int(text) if text.isdecimal() else 1) if error.status == 429 else 0
+    return int(text) if text.isdecimal() else 1
 
 
 class Progress:
@@ -220,18 +224,28 @@ class Attempts:
         self._tried += (self.endpoint.url,)
         early = self._expired_early
         is_excused = early is not None and error.status == 504 and monotonic() - early < _RECOVERY_SECONDS
-        self._excused += is_excused
+        is_overloaded = error.type == "overloaded"
+        self._excused += is_excused or (is_overloaded and not core.settings.has_attempt_limit)
         if not error.retryable or self._failures - self._excused >= core.settings.max_attempts:
             return False
         fails_over, self._fails_over = self._fails_over, False
         at_once = fails_over and len(self._tried) < len(core.endpoints)
         seconds = max(0 if at_once else backoff(self._failures) + retry_after(error), self._not_before - monotonic())
         end = self._deadline if kind is Kind.READ else min(self._deadline, self._started + _RETRY_WINDOW_SECONDS)
-        is_free = fails_over or is_excused or error.status == 429
+        if is_overloaded:
+            seconds = max(self._overload_pause(error), self._not_before - monotonic())
+        is_free = fails_over or is_excused or is_overloaded or error.status == 429
         if monotonic() + seconds >= end or not (is_free or core.take_retry_token()):
             return False
         yield Sleep(seconds)
         return monotonic() < end
+
+    def _overload_pause(self, error: GrammeError) -> float:
+        """Doubles up to `Retry-After`. Beyond the default attempts or the retry budget, it is that of a 429."""
+        longest = _retry_after_header(error) or 1
+        if self._failures < self._core.settings.max_attempts and self._core.take_retry_token():
+            return backoff(self._failures, longest=longest)
+        return longest + backoff(self._failures)
 
     def fresh_since(self) -> Op[int]:
         if monotonic() - self._core.since_received > _SINCE_MAX_AGE_SECONDS:

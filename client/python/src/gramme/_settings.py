@@ -37,7 +37,7 @@ class Options(TypedDict, total=False):
     attempt_timeout: Duration
     """The limit of the first attempt, which doubles after each stall; 1 second by default."""
     max_attempts: int
-    """The attempts of a call; 8 by default."""
+    """The attempts of a call; by default 8, not counting those that a node refuses as overloaded."""
     max_connections: int
     """The connections for ordinary calls, divided among the endpoints; 100 by default. Further calls wait."""
     hedging: bool
@@ -58,6 +58,7 @@ class Settings:
         self.timeout = seconds(options.get("timeout", 2), "timeout")
         self.attempt_timeout = seconds(options.get("attempt_timeout", 1), "attempt_timeout")
         self.max_attempts = positive(options.get("max_attempts", 8), "max_attempts")
+        self.has_attempt_limit = "max_attempts" in options
         share = max(1, positive(options.get("max_connections", 100), "max_connections") // len(self.endpoints))
         self.connections_per_endpoint = {Pool.CALLS: share, Pool.LEASES: _LEASE_CONNECTIONS}
         self.hedging = options.get("hedging", True)

@@ -86,6 +86,13 @@ final class BatchResults {
         return Long.parseLong(result.at("sum").text(""));
     }
 
+    /** Whether the node shed the operation without any effect. */
+    static boolean isOverloaded(Json result) {
+        Json problem = result.at("problem");
+        return problem.at("type").text("").endsWith("/overloaded")
+                && problem.at("outcome").text("").equals("none");
+    }
+
     /** Whether the result reports a missing key. */
     static boolean isNotFound(Json result) {
         return status(result) == 404 && result.at("problem").at("type").text("").endsWith("/key-not-found");

@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * own.
  *
  * <p>A get that fails with 503 or 504 is sent again until the request timeout has passed, unless it would then
- * follow a later operation on its key.
+ * follow a later operation on its key. So is a change other than a patch that was refused as overloaded, if no attempt
+ * can have had an effect.
  */
 record BatchSender(CallExecutor calls) {
     private static final String BODY_PREFIX = "{\"operations\":[";
@@ -43,8 +44,12 @@ record BatchSender(CallExecutor calls) {
 
     static final int MAX_PATCHES_PER_KEY = 64;
 
-    /** The {@code number}th request in a row that follows refused gets. None starts after the deadline. */
+    /** The {@code number}th request in a row that follows refused operations. None starts after the deadline. */
     private record Retry(int number, long deadlineNanos) {}
+
+    /** The operations to send again. {@code retry} is {@code null} unless some of them were refused. */
+    private record Resend(
+            List<BatchOperation> operations, @Nullable Retry retry) {}
 
     CompletableFuture<Void> send(List<BatchOperation> operations) {
         CompletableFuture<Void> done = new CompletableFuture<>();
@@ -96,16 +101,15 @@ record BatchSender(CallExecutor calls) {
                         response -> parseResults(response, part.size()))
                 .thenCompose(results -> deliver(part, results, next))
                 .thenCompose(unfinished -> patchesDone.handle((ignored, patchFailure) -> unfinished))
-                .whenComplete((toResend, failure) -> {
+                .whenComplete((resend, failure) -> {
                     if (failure != null) {
                         fail(part, deferred, Bucket.cause(failure));
                         done.completeExceptionally(failure);
-                    } else if (toResend.isEmpty() && deferred.isEmpty()) {
+                    } else if (resend.operations.isEmpty() && deferred.isEmpty()) {
                         done.complete(null);
                     } else {
-                        boolean retriesGets = toResend.stream().anyMatch(BatchOperation::isRead);
-                        toResend.addAll(deferred);
-                        send(toResend, retriesGets ? next : null, done);
+                        resend.operations.addAll(deferred);
+                        send(resend.operations, resend.retry, done);
                     }
                 });
     }
@@ -188,35 +192,51 @@ record BatchSender(CallExecutor calls) {
         return new Results(results, response);
     }
 
-    /** Returns the positions of the gets that another attempt may serve, and that no later operation has overtaken. */
-    private static BitSet refusedGets(List<BatchOperation> part, Results results) {
+    /** Returns the positions of the operations that another attempt may serve, and that no later one has overtaken. */
+    private static BitSet refused(List<BatchOperation> part, Results results, boolean mayResendChanges) {
         BitSet refused = new BitSet();
         Set<Key> overtakenKeys = new HashSet<>();
         for (int i = part.size() - 1; i >= 0; i--) {
             Json result = results.entries.get(i);
-            if (part.get(i).isRead() && ErrorMapper.mayLackQuorum(BatchResults.status(result))) {
-                refused.set(i, !overtakenKeys.contains(part.get(i).key()));
+            BatchOperation operation = part.get(i);
+            boolean isRefused = operation.isRead()
+                    ? ErrorMapper.mayLackQuorum(BatchResults.status(result))
+                    : mayResendChanges
+                            && !(operation instanceof PatchBatchOperation)
+                            && BatchResults.isOverloaded(result);
+            if (isRefused) {
+                refused.set(i, !overtakenKeys.contains(operation.key()));
             } else {
-                overtakenKeys.add(part.get(i).key());
+                overtakenKeys.add(operation.key());
             }
         }
         return refused;
     }
 
-    /** Delivers the results, and returns the operations that must be sent again, after the pause for refused gets. */
-    private CompletableFuture<List<BatchOperation>> deliver(List<BatchOperation> part, Results results, Retry next) {
+    /** Delivers the results, and returns the operations that must be sent again, after the pause for refused ones. */
+    private CompletableFuture<Resend> deliver(List<BatchOperation> part, Results results, Retry next) {
         RequestDispatcher requests = calls.requests();
-        BitSet refused = refusedGets(part, results);
-        if (!refused.isEmpty() && requests.settings().maxAttempts() > 1) {
-            Duration pause =
-                    requests.backoff().delayBefore(next.number, requests.wire().random());
-            if (pause.toNanos() < next.deadlineNanos - requests.wire().nanos()
-                    && requests.retryBudget().tryAcquire()) {
-                List<BatchOperation> toResend = deliverExcept(part, results, refused);
-                return calls.onUserExecutor(requests.completeAfter(pause)).thenApply(elapsed -> toResend);
+        long remainingNanos = next.deadlineNanos - requests.wire().nanos();
+        long elapsedNanos = requests.settings().requestTimeout().toNanos() - remainingNanos;
+        // A new request would not carry the uncertainty of an earlier attempt.
+        boolean mayResendChanges =
+                results.response.earlierOutcome() == Outcome.NONE && elapsedNanos < SenderPool.RETRY_WINDOW.toNanos();
+        BitSet refused = refused(part, results, mayResendChanges);
+        Integer limit = requests.settings().attemptLimit();
+        if (!refused.isEmpty() && (limit == null || next.number < limit)) {
+            boolean isOverloaded =
+                    refused.stream().mapToObj(results.entries::get).anyMatch(BatchResults::isOverloaded);
+            Duration pause = isOverloaded
+                    ? new OverloadPauses(requests).take(next.number, null)
+                    : requests.backoff()
+                            .delayBefore(next.number, requests.wire().random());
+            if (pause.toNanos() < remainingNanos
+                    && (isOverloaded || requests.retryBudget().tryAcquire())) {
+                Resend resend = new Resend(deliverExcept(part, results, refused), next);
+                return calls.onUserExecutor(requests.completeAfter(pause)).thenApply(elapsed -> resend);
             }
         }
-        return CompletableFuture.completedFuture(deliverExcept(part, results, new BitSet()));
+        return CompletableFuture.completedFuture(new Resend(deliverExcept(part, results, new BitSet()), null));
     }
 
     private List<BatchOperation> deliverExcept(List<BatchOperation> part, Results results, BitSet retried) {

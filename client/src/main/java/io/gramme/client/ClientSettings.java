@@ -5,13 +5,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The validated settings of a client.
  *
  * @param requestTimeout the limit for a logical request, including all attempts and backoff
  * @param attemptTimeout the time without a response after which a parallel attempt starts on another node
- * @param maxAttempts attempts per logical request, including hedges; 1 to 10
+ * @param attemptLimit attempts per logical request, including hedges; 1 to 10, or {@code null} if the user set none
  * @param maxInFlightPerNode the limit on requests in flight to one node
  * @param maxPending the limit on unfinished logical requests; further requests fail immediately
  * @param hedging whether late requests are also sent to another node
@@ -22,12 +23,14 @@ record ClientSettings(
         List<URI> endpoints,
         Duration requestTimeout,
         Duration attemptTimeout,
-        int maxAttempts,
+        @Nullable Integer attemptLimit,
         int maxInFlightPerNode,
         int maxPending,
         boolean hedging,
         Supplier<Map<String, String>> headerSource,
         List<String> regions) {
+    private static final int DEFAULT_ATTEMPTS = 8;
+
     ClientSettings {
         endpoints = List.copyOf(endpoints);
         regions = List.copyOf(regions);
@@ -37,7 +40,7 @@ record ClientSettings(
         }
         require(isPositive(requestTimeout), "requestTimeout must be above zero");
         require(isPositive(attemptTimeout), "attemptTimeout must be above zero");
-        require(maxAttempts >= 1 && maxAttempts <= 10, "maxAttempts must be 1..10");
+        require(attemptLimit == null || (attemptLimit >= 1 && attemptLimit <= 10), "maxAttempts must be 1..10");
         require(maxInFlightPerNode >= 1, "maxInFlightPerNode must be above zero");
         require(maxPending >= 1, "maxPending must be above zero");
     }
@@ -47,12 +50,16 @@ record ClientSettings(
                 endpoints,
                 requestTimeout,
                 attemptTimeout,
-                maxAttempts,
+                attemptLimit,
                 maxInFlightPerNode,
                 maxPending,
                 hedging,
                 newHeaderSource,
                 regions);
+    }
+
+    int maxAttempts() {
+        return attemptLimit == null ? DEFAULT_ATTEMPTS : attemptLimit;
     }
 
     Map<String, String> commonHeaders() {

@@ -204,7 +204,7 @@ public final class GrammeClient implements AutoCloseable {
         private boolean isSecure;
         private Duration requestTimeout = Duration.ofSeconds(2);
         private Duration attemptTimeout = Duration.ofSeconds(1);
-        private int maxAttempts = 8;
+        private @Nullable Integer maxAttempts;
         private int maxInFlightPerNode = 256;
         private int maxPending = 4096;
         private boolean hedging = true;
@@ -323,8 +323,8 @@ public final class GrammeClient implements AutoCloseable {
         }
 
         /**
-         * Sets the maximum number of attempts per request, from 1 to 10. The default is 8. Retries use exponential
-         * backoff and a retry budget that all requests share.
+         * Sets the maximum number of attempts per request, from 1 to 10. The default is 8, not counting those that
+         * a node refuses as overloaded. Retries use exponential backoff and a retry budget that all requests share.
          */
         public Builder maxAttempts(int attempts) {
             maxAttempts = attempts;

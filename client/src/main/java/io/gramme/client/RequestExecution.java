@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * towards the latencies that guide hedging and the choice of a node. A find involves every node, so it is not hedged.
  *
  * <p>Retries after a refused connection, a starting or stopping node, or an access token's rate limit do not use the
- * budget, because they put no load on the cluster. Timers are cancelled when the request ends, because they retain its
- * value.
+ * budget, because they put no load on the cluster. An overload has {@linkplain OverloadPauses its own pauses}. Timers
+ * are cancelled when the request ends, because they retain its value.
  *
  * <p>Guarded by its own lock. No thread holds the locks of two requests, because this class never calls into another
  * request while locked.
@@ -50,6 +50,7 @@ final class RequestExecution {
     private final @Nullable Supplier<Call> repeatCall;
     private final ClientTracer.@Nullable RequestSpan span;
     private final long deadlineNanos;
+    private final long windowEndNanos;
     private final Hedging.@Nullable Kind kind;
     private final StartTimes startTimes;
     private final CompletableFuture<FinalResponse> result = new CompletableFuture<>();
@@ -89,6 +90,7 @@ final class RequestExecution {
         this.span = span;
         this.repeatCall = repeatCall;
         this.deadlineNanos = deadlineNanos;
+        this.windowEndNanos = requests.wire().nanos() + SenderPool.RETRY_WINDOW.toNanos();
         this.kind = requests.hedging().kindOf(call);
         this.startTimes = new StartTimes(call);
         this.maxAttempts = requests.settings().maxAttempts();
@@ -403,12 +405,13 @@ final class RequestExecution {
                 (cause.status() == 0 && cause.outcome() == Outcome.NONE) || ErrorMapper.isUnavailable(cause);
         boolean isRateLimited = cause.status() == ErrorMapper.RATE_LIMITED;
         boolean isExcused = startTimes.excuses(cause, nowNanos());
-        maxAttempts += isExcused ? 1 : 0;
+        boolean isOverloaded = OverloadPauses.applyTo(cause);
+        maxAttempts += isExcused || (isOverloaded && requests.settings().attemptLimit() == null) ? 1 : 0;
         if (hasExpired) {
             // This retry stands for the hedge that was about to be sent.
             requests.hedging().budget().tryAcquire();
         }
-        boolean isBudgetExempt = isRefused || isRateLimited || hasExpired || isExcused;
+        boolean isBudgetExempt = isRefused || isRateLimited || hasExpired || isExcused || isOverloaded;
         if (!cause.retryable()
                 || sentCount >= maxAttempts
                 || remainingMillis() <= 0
@@ -426,11 +429,13 @@ final class RequestExecution {
                 ? Duration.ZERO
                 : requests.backoff().delayBefore(retries, requests.wire().random());
         pause = isRateLimited && cause.retryAfter() != null ? pause.plus(cause.retryAfter()) : pause;
+        pause = isOverloaded ? new OverloadPauses(requests).take(retries, cause.retryAfter()) : pause;
         if (abandoned != null) {
             long restNanos = abandoned.dueNanos - requests.wire().nanos();
             pause = Duration.ofNanos(Math.max(pause.toNanos(), restNanos));
         }
-        if (pause.toMillis() >= remainingMillis()) {
+        boolean leavesWindow = isOverloaded && !call.isRead() && pause.toNanos() >= windowEndNanos - nowNanos();
+        if (pause.toMillis() >= remainingMillis() || leavesWindow) {
             giveUp();
             return;
         }

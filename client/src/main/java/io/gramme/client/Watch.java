@@ -215,14 +215,17 @@ public final class Watch implements AutoCloseable {
             reportedFailure = shouldReport ? failure : reportedFailure;
         }
         Duration minPause = rejected ? REJECTION_PAUSE : Duration.ZERO;
+        Backoff backoff = OverloadPauses.applyTo(failure.failure())
+                ? new OverloadPauses(requests).backoff(failure.failure().retryAfter())
+                : requests.backoff();
         if (shouldReport) {
             LOG.warn("a watch in bucket {} receives no changes and keeps trying: {}", bucket(), failure.getMessage());
             calls.userExecutor().execute(() -> {
                 report(failure);
-                schedulePoll(minPause);
+                schedulePoll(backoff, minPause);
             });
         } else {
-            schedulePoll(minPause);
+            schedulePoll(backoff, minPause);
         }
     }
 
@@ -242,7 +245,7 @@ public final class Watch implements AutoCloseable {
 
     private void pollAgain() {
         if (cannotWait()) {
-            schedulePoll(Duration.ZERO);
+            schedulePoll(requests.backoff(), Duration.ZERO);
         } else {
             poll();
         }
@@ -271,7 +274,7 @@ public final class Watch implements AutoCloseable {
         return etag.isEmpty() && ticket == null;
     }
 
-    private void schedulePoll(Duration minPause) {
+    private void schedulePoll(Backoff backoff, Duration minPause) {
         Duration pause;
         synchronized (this) {
             failingSinceNanos = failures == 0 ? requests.wire().nanos() : failingSinceNanos;
@@ -279,9 +282,7 @@ public final class Watch implements AutoCloseable {
             if (failures % requests.nodes().nodeCount() == 0) {
                 failedNodes.clear();
             }
-            pause = requests.backoff()
-                    .delayBefore(failures, requests.wire().random())
-                    .plus(minPause);
+            pause = backoff.delayBefore(failures, requests.wire().random()).plus(minPause);
         }
         requests.wire().after(pause.isZero() ? Duration.ofMillis(1) : pause, this::poll);
     }

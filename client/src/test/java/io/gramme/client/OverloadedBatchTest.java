@@ -13,9 +13,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** A node whose memory for reads is full refuses single gets of a batch. */
+/** A node whose memory is full refuses single operations of a batch. */
 class OverloadedBatchTest {
     private static final String REFUSED = "{\"status\":503,\"problem\":" + problem("overloaded", "none") + "}";
+    private static final String WRITTEN = "{\"status\":204}";
     private static final String FOUND = "{\"status\":200,\"siblings\":[]}";
 
     private final ScriptedCluster cluster =
@@ -32,15 +33,15 @@ class OverloadedBatchTest {
     }
 
     @Test
-    void sendsOnlyTheRefusedGetsAgain() throws IOException {
+    void sendsOnlyTheRefusedOperationsAgain() throws IOException {
         List<CompletableFuture<Siblings<String>>> gets =
                 List.of(batch.get(cluster.bucket, "a"), batch.get(cluster.bucket, "b"), batch.get(cluster.bucket, "c"));
         CompletableFuture<WriteResult> put = batch.put(cluster.bucket, "d", "v", Context.none());
 
-        send(results(1, FOUND, REFUSED, REFUSED, REFUSED), results(1, FOUND, REFUSED), results(1, FOUND));
+        send(results(1, FOUND, REFUSED, REFUSED, REFUSED), results(1, FOUND, REFUSED, WRITTEN), results(1, FOUND));
 
         assertThat(gets).allSatisfy(get -> assertThat(get).isCompleted());
-        assertThat(failure(cluster, put)).isInstanceOf(OverloadedException.class);
+        assertThat(put).isCompleted();
         assertThat(Json.of(cluster.request(2).body()).at("operations").items())
                 .extracting(operation -> operation.at("keyBase64").text(""))
                 .containsExactly("Yw==");
@@ -61,9 +62,18 @@ class OverloadedBatchTest {
         CompletableFuture<Siblings<String>> get = batch.get(cluster.bucket, "a");
         batch.put(cluster.bucket, "a", "v", Context.none());
 
-        send(results(1, REFUSED, "{\"status\":204}"), results(1, FOUND));
+        send(results(1, REFUSED, WRITTEN), results(1, FOUND));
 
         assertThat(failure(cluster, get)).isInstanceOf(OverloadedException.class);
+    }
+
+    @Test
+    void aRefusedChangeKeepsTheUnknownOutcomeOfAnEarlierAttempt() {
+        CompletableFuture<WriteResult> put = batch.put(cluster.bucket, "a", "v", Context.none());
+
+        send(StrongResponses.failed(504, "quorum-timeout", "unknown"), results(1, REFUSED), results(1, REFUSED));
+
+        assertThat(((GrammeException) failure(cluster, put)).outcome()).isEqualTo(Outcome.UNKNOWN);
     }
 
     @Test
