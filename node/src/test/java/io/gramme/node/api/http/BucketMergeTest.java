@@ -36,6 +36,8 @@ class BucketMergeTest {
         cluster.run(Duration.ofSeconds(5));
         changeSettings(2, laterMethod, laterSettings);
         cluster.startNodes(0, 1);
+        // A node that has missed the gossip gets the settings in the next periodic exchange.
+        cluster.run(Duration.ofSeconds(30));
     }
 
     private void assertSettings(String... expected) {
