@@ -135,10 +135,7 @@ final class NodeShard {
         this.transport = new GuardedTransport(node.transport().shard(shardIndex), guard);
         this.views = node.publisher().views(shardIndex);
         this.partitions = new Partitions(config.replication().partitions());
-        Shards shards = new Shards(ports.shards().size());
-        this.shardPartitions = IntStream.range(0, partitions.count())
-                .filter(partition -> shards.of(partition) == shardIndex)
-                .toArray();
+        this.shardPartitions = partitionsOfShard();
         Randomness randomness = ports.randomness().fork("shard " + shardIndex);
         int inflight = config.limits().inflight();
         this.gate = new AdmissionGate(
@@ -185,6 +182,13 @@ final class NodeShard {
         this.repair = newRepair(randomness.fork("repair"));
         this.handoff = newHandoff();
         coordinator.setLastRepairSource(repair::lastExchangeMillis);
+    }
+
+    private int[] partitionsOfShard() {
+        Shards shards = new Shards(ports.shards().size());
+        return IntStream.range(0, partitions.count())
+                .filter(partition -> shards.of(partition) == shardIndex)
+                .toArray();
     }
 
     private Background budget() {
