@@ -8,7 +8,6 @@ import io.gramme.node.cluster.transport.WireLimits;
  * @param maxInFlightPerLink in-flight requests to one peer; further ones are {@code Overloaded}
  * @param maxBatchBytes bytes of small frames queued for one peer. Further requests are {@code Overloaded}, and a peer
  *     that leaves twice as many reply bytes unread is disconnected
- *
  * @param maxConnections inbound connections, however many nodes are known
  * @param maxRecordBytes the largest record that a node can store, from which the limit on messages follows
  * @param timeouts keep-alive and retry timing

@@ -155,7 +155,7 @@ final class TestNode implements AutoCloseable {
                         .array(),
                 counts,
                 spec.config,
-                new MemoryBudget(new MemoryBudget.Size(320L << 20, 320L << 20, 1), CLOCK, AdmissionMetrics.NONE));
+                new MemoryBudget(new MemoryBudget.Size(256L << 20, 256L << 20, 1), CLOCK, AdmissionMetrics.NONE));
         transport = new WireTransport(ports, shards, sockets.datagrams(), hello(spec.cluster));
     }
 
