@@ -1,5 +1,7 @@
 package io.gramme.node.api.http;
 
+import io.gramme.node.base.metrics.MemoryPool;
+import io.gramme.node.base.admission.MemoryBudget;
 import static io.gramme.node.api.http.StatusTableTest.assertProblem;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -115,6 +117,8 @@ class ChangeResponseTest {
 
     @Test
     void slowConsumersShareALimitWithoutStoppingOthers() {
+MemoryBudget memory = cluster.nodes().memory(0);
+memory.hold(MemoryPool.READS).add(memory.limitBytes(MemoryPool.READS) / 2 - (16 << 20));
         List<SimFeed> slow = List.of(follow("", Map.of()), follow("", Map.of()), follow("", Map.of()));
         slow.forEach(feed -> feed.request().stall());
         SimFeed fast = follow("", Map.of());
@@ -122,7 +126,8 @@ class ChangeResponseTest {
         putMebibytes("k", 8);
 
         assertThat(fast.ofType("value")).hasSize(8);
-        assertThat(slow).allSatisfy(feed -> assertThat(feed.ofType("value")).hasSize(6));
+        // The 16 MiB also hold the values that are being read.
+        assertThat(slow).allSatisfy(feed -> assertThat(feed.ofType("value")).hasSize(5));
         slow.subList(1, 3).forEach(feed -> onLoop(feed.request()::close));
         onLoop(slow.get(0).request()::resumeReading);
         slow.get(0).awaitKey("k7");

@@ -34,7 +34,6 @@ final class ChangeResponse implements FeedSink {
     private final DataServices services;
     private final HttpExchange exchange;
     private final ChangeFormat format;
-
     private final boolean follow;
 
     private @Nullable Feed feed;
@@ -78,7 +77,6 @@ final class ChangeResponse implements FeedSink {
         this.services = services;
         this.exchange = exchange;
         this.format = format;
-
         this.follow = follow;
     }
 
@@ -169,11 +167,9 @@ final class ChangeResponse implements FeedSink {
     private void write(byte[] bytes) {
         int length = bytes.length;
         unsentBytes += length;
-
         lastWriteMillis = services.clock().monotonicMillis();
         lines().write(bytes).onComplete(written -> {
             unsentBytes -= length;
-
             if (written.failed()) {
                 abort();
             } else {
