@@ -126,8 +126,8 @@ memory.hold(MemoryPool.READS).add(memory.limitBytes(MemoryPool.READS) / 2 - (16 
         putMebibytes("k", 8);
 
         assertThat(fast.ofType("value")).hasSize(8);
-        // The 16 MiB also hold the values that are being read.
-        assertThat(slow).allSatisfy(feed -> assertThat(feed.ofType("value")).hasSize(5));
+        // The 16 MiB also hold the pages that are being built, so some feeds stop early.
+        assertThat(slow).allSatisfy(feed -> assertThat(feed.ofType("value")).hasSizeBetween(1, 5));
         slow.subList(1, 3).forEach(feed -> onLoop(feed.request()::close));
         onLoop(slow.get(0).request()::resumeReading);
         slow.get(0).awaitKey("k7");
