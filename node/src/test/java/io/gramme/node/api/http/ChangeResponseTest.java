@@ -1,12 +1,12 @@
 package io.gramme.node.api.http;
 
-import io.gramme.node.base.metrics.MemoryPool;
-import io.gramme.node.base.admission.MemoryBudget;
 import static io.gramme.node.api.http.StatusTableTest.assertProblem;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.node.base.admission.MemoryBudget;
+import io.gramme.node.base.metrics.MemoryPool;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -117,8 +117,8 @@ class ChangeResponseTest {
 
     @Test
     void slowConsumersShareALimitWithoutStoppingOthers() {
-MemoryBudget memory = cluster.nodes().memory(0);
-memory.hold(MemoryPool.READS).add(memory.limitBytes(MemoryPool.READS) / 2 - (16 << 20));
+        MemoryBudget memory = cluster.nodes().memory(0);
+        memory.hold(MemoryPool.READS).add(memory.limitBytes(MemoryPool.READS) / 2 - (16 << 20));
         List<SimFeed> slow = List.of(follow("", Map.of()), follow("", Map.of()), follow("", Map.of()));
         slow.forEach(feed -> feed.request().stall());
         SimFeed fast = follow("", Map.of());

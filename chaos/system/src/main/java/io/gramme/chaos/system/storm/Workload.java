@@ -38,7 +38,7 @@ final class Workload {
     private static final int MAX_BATCH_VALUE_BYTES = 16_600_000;
     private static final long FIRST_STAMP = 1_000_000_000;
     private static final Pattern STAMP = Pattern.compile("\"stamp\":(\\d+)");
-    private static final Pattern STATUS = Pattern.compile("\"status\":(\\d+)");
+    private static final Pattern STORED_ROW = Pattern.compile("\"key\":\"\\d+-(\\d+)\"[^{}]*\"status\":2");
     private static final String LONG_ROW = "{\"op\":\"put\",\"bucket\":\"b\",\"key\":\"12345\",\"value\":1},";
     private static final ByteBuffer LONG_ROWS = text(LONG_ROW.repeat(MAX_BATCH_VALUE_BYTES / LONG_ROW.length()));
     private static final byte[] FILLER = filler();
@@ -166,11 +166,10 @@ final class Workload {
         }
         body.add(text("}]}"));
         return new Request("POST", "/v1/batch", JSON, body, response -> {
-            Matcher status = STATUS.matcher(response);
-            for (int row = 0; status.find(); row++) {
-                if (status.group(1).startsWith("2")) {
-                    onAcknowledged("/v1/kv/values/" + client + "-" + row, values.get(row));
-                }
+            Matcher stored = STORED_ROW.matcher(response);
+            while (stored.find()) {
+                int row = Integer.parseInt(stored.group(1));
+                onAcknowledged("/v1/kv/values/" + client + "-" + row, values.get(row));
             }
         });
     }
