@@ -178,7 +178,7 @@ class PrometheusTextTest {
         storage.synced(2_000_000, 64, 4_096);
         storage.diskUsage(StorageMetrics.Kind.LOG_LIVE, 7);
         AdmissionMetrics admission = metrics.admission();
-        admission.addMemoryPool(MemoryPool.UPLOADS, 10, () -> 1);
+        admission.addMemoryPool(MemoryPool.READS, 10, () -> 1);
         admission.admitted(AdmissionMetrics.RequestOrigin.CLIENT);
         admission.admitted(AdmissionMetrics.RequestOrigin.CLIENT);
         admission.ended(AdmissionMetrics.RequestOrigin.CLIENT);
