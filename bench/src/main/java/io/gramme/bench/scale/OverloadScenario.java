@@ -15,10 +15,12 @@ import java.util.stream.Stream;
  * offered rate.
  */
 final class OverloadScenario {
-    static final String DEFAULTS = "sizes=1000,1000000 factor=4 clients=8 warm=20 rounds=3 seconds=6";
+    static final String DEFAULTS = "sizes=1000,1000000 factor=4 clients=8 warm=30 rounds=3 seconds=5";
     private static final int MAX_KEYS = 50_000;
     private static final int MAX_DATA_BYTES = 200_000_000;
     private static final int LARGE_VALUE_BYTES = 100_000;
+    /** Below the limit of the load itself, which would otherwise lower the offered rate. */
+    private static final int MAX_PENDING = 16_000;
 
     private final BenchmarkRun run;
     private final MeasuredCluster cluster;
@@ -27,15 +29,18 @@ final class OverloadScenario {
     private final LongAdder sent = new LongAdder();
     private final LongAdder succeeded = new LongAdder();
 
-    private record Rates(double sent, double succeeded) {}
+    /** Puts and the nodes' CPU seconds, per second. */
+    private record Rates(double sent, double succeeded, double nodeCpu) {}
 
     private OverloadScenario(BenchmarkRun run, MeasuredCluster cluster, int valueBytes) {
         this.run = run;
         this.cluster = cluster;
         this.valueBytes = valueBytes;
         int keys = Math.min(MAX_KEYS, MAX_DATA_BYTES / valueBytes);
-        this.clients = Stream.generate(
-                        () -> cluster.client(cluster.nodes.clientBuilder().maxAttempts(1)))
+        this.clients = Stream.generate(() -> cluster.client(cluster.nodes
+                        .clientBuilder()
+                        .maxAttempts(1)
+                        .maxPending(MAX_PENDING / run.intOption("clients"))))
                 .limit(run.intOption("clients"))
                 .map(client -> client.bucket(MeasuredCluster.BUCKET, Codec.utf8(), Codec.bytes()))
                 .map(bucket -> new KeyRange(bucket.async(), valueBytes + "-", keys, valueBytes).uniformWorkload(0))
@@ -73,12 +78,17 @@ final class OverloadScenario {
                 bestRate = rate;
             }
         }
+        // The code that refuses requests needs compiling too.
+        measure(
+                Load.atRate((int) Math.ceil(run.intOption("factor") * bestRate), workload()),
+                run.intOption("warm") / 3.0);
         report("puts in flight at the peak", best);
         return best;
     }
 
     private void playRound(int concurrency) throws InterruptedException {
-        double peak = measure(Load.closedLoop(concurrency, workload()), run.intOption("seconds") / 2.0).succeeded;
+        Rates best = measure(Load.closedLoop(concurrency, workload()), run.intOption("seconds") / 2.0);
+        double peak = best.succeeded;
         if (peak == 0) {
             throw new AssertionError("no put of " + valueBytes + " bytes succeeded, even without overload");
         }
@@ -88,6 +98,10 @@ final class OverloadScenario {
         Rates rates = measure(overload, run.intOption("seconds"));
         report("offered / peak", rates.sent / peak);
         report("successful / peak", rates.succeeded / peak);
+        // The clients share the machine, and their failing requests take a part of it.
+        report("the same, per CPU second of the nodes", rates.succeeded / rates.nodeCpu / (peak / best.nodeCpu));
+        report("cores that the nodes used at the peak", best.nodeCpu);
+        report("cores that the nodes used under overload", rates.nodeCpu);
         report("errors", overload.phase().describeErrors());
         report("requests that the nodes shed", shedRequests() - shedBefore);
         // Work that is left over would lower the next peak.
@@ -113,11 +127,15 @@ final class OverloadScenario {
             load.start();
             TimeUnit.MILLISECONDS.sleep((long) (250 * seconds));
             long startNanos = System.nanoTime();
+            long cpuNanosBefore = cluster.cpuNanos();
             sent.reset();
             succeeded.reset();
             TimeUnit.MILLISECONDS.sleep((long) (1_000 * seconds));
             double elapsedSeconds = BenchmarkRun.secondsSince(startNanos);
-            return new Rates(sent.sum() / elapsedSeconds, succeeded.sum() / elapsedSeconds);
+            return new Rates(
+                    sent.sum() / elapsedSeconds,
+                    succeeded.sum() / elapsedSeconds,
+                    (cluster.cpuNanos() - cpuNanosBefore) / 1e9 / elapsedSeconds);
         }
     }
 

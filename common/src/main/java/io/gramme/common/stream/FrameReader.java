@@ -46,7 +46,9 @@ public final class FrameReader {
             return;
         }
         if (end + length > bytes.length) {
-            bytes = Arrays.copyOf(bytes, Math.max(end + length, 2 * bytes.length));
+            // Doubling beyond the frame's end would allocate up to twice its size.
+            long usefulBytes = (long) position + LENGTH_BYTES + incompleteLength() + length;
+            bytes = Arrays.copyOf(bytes, (int) Math.max(end + length, Math.min(2L * bytes.length, usefulBytes)));
         }
         System.arraycopy(chunk, 0, bytes, end, length);
         end += length;

@@ -119,8 +119,8 @@ public final class AdmissionGate {
         return expired;
     }
 
-    /** Records the rejection of a request because too many are waiting for the disk. */
-    public void onDiskQueueFull() {
+    /** Records the rejection of a request because it would wait too long, for the disk or for other requests. */
+    public void onQueueTooLong() {
         metrics.shed(ShedReason.QUEUE_DELAY);
     }
 

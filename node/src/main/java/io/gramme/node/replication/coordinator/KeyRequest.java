@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator;
 
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.ring.Key;
@@ -27,6 +28,11 @@ public interface KeyRequest<R> {
 
     /** The remaining time. */
     int budgetMillis();
+
+    /** The time until which a change may get its version. */
+    default Deadline deadline() {
+        return Deadline.NONE;
+    }
 
     /** Returns a copy of this request with another remaining time. */
     KeyRequest<R> withBudget(int millis);

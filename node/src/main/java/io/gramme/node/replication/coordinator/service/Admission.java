@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator.service;
 
+import io.gramme.node.base.admission.Congestion;
 import io.gramme.node.base.metrics.AdmissionMetrics.RequestOrigin;
 import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
 import io.gramme.node.base.metrics.CoordinatorMetrics.Result;
@@ -23,6 +24,7 @@ public final class Admission {
     private static final int STARTING_RETRY_MILLIS = 500;
 
     private final Shard shard;
+    private final Congestion congestion = new Congestion();
 
     Admission(Shard shard) {
         this.shard = shard;
@@ -30,14 +32,24 @@ public final class Admission {
 
     /** Admits a request. Returns the callback for its result, or {@code null} if it is rejected. */
     <R> @Nullable Consumer<R> admit(KeyRequest<R> request, Consumer<R> onResult) {
+        long startNanos = shard.nowNanos();
+        int work = Congestion.workOf(request.valueBytes());
+        if (congestion.refuses(
+                work, () -> Math.min(request.budgetMillis(), request.deadline().remainingMillis()), startNanos)) {
+            shard.ports.gate().onQueueTooLong();
+            return null;
+        }
         if (!shard.ports.gate().tryAdmit(RequestOrigin.CLIENT, request.operation() == Operation.FEED)) {
             return null;
         }
-        long startNanos = shard.nowNanos();
+        int workAtStart = congestion.onStarted(work);
         request.timeline().started(startNanos);
         Consumer<R> onDone = result -> {
             long nowNanos = shard.nowNanos();
             request.timeline().decided(nowNanos);
+            congestion.onEnded(work, workAtStart, nowNanos - startNanos, !(result instanceof RequestFailure));
+            if (kindOf(result) == Result.TIMED_OUT || request.deadline().hasPassed())
+                congestion.onLate(nowNanos - startNanos, nowNanos);
             if (request.timeline().crossesRegions()) {
                 shard.ports.gate().leave(RequestOrigin.CROSS_REGION);
             } else if (request.operation() == Operation.FEED) {

@@ -199,7 +199,7 @@ public final class ShardCoordinator {
             start(request, onDone);
         } else if (shard.prefetcher().isFull()) {
             // A request that times out leaves the gate, but stays in the prefetcher until its read ends.
-            shard.ports.gate().onDiskQueueFull();
+            shard.ports.gate().onQueueTooLong();
             onDone.accept(request.failed(admission.diskQueueFailure()));
         } else {
             new DiskWait<>(request, onDone).begin();

@@ -133,7 +133,7 @@ public final class Shard {
         if (!prefetcher.isFull()) {
             return false;
         }
-        ports.gate().onDiskQueueFull();
+        ports.gate().onQueueTooLong();
         responder.refuse(
                 new Refusal.NotServed(Refusal.Reason.OVERLOADED, ports.gate().retryAfterMillis()));
         return true;

@@ -1,0 +1,59 @@
+package io.gramme.node.base.admission;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class CongestionTest {
+    private static final long MILLI = 1_000_000;
+    private final Congestion congestion = new Congestion();
+
+    /** Lets requests succeed with 100 in flight, each after the given time. */
+    private void measure(long latencyMillis) {
+        congestion.onStarted(99);
+        for (int i = 0; i < 2_000; i++) {
+            congestion.onEnded(1, congestion.onStarted(1), latencyMillis * MILLI, true);
+        }
+    }
+
+    @Test
+    void refusesNothingWhileRequestsKeepTheirDeadlines() {
+        measure(1_900);
+        assertThat(congestion.refuses(1, () -> 2_000, 0)).isFalse();
+    }
+
+    @Test
+    void refusesByTheRequestsOwnTimeAndSizeAfterALateRequest() {
+        measure(400);
+        congestion.onLate(2_000 * MILLI, 0);
+        assertThat(congestion.refuses(1, () -> 2_000, 0)).isFalse();
+        assertThat(congestion.refuses(1, () -> 1_000, 0)).isTrue();
+        assertThat(congestion.refuses(Congestion.workOf(1 << 20), () -> 2_000, 0))
+                .isTrue();
+        assertThat(congestion.refuses(1, () -> 1_000, 30_000 * MILLI)).isFalse();
+    }
+
+    @Test
+    void admitsAFewRequestsHoweverSlowTheyAre() {
+        measure(1_900);
+        congestion.onLate(2_000 * MILLI, 0);
+        congestion.onEnded(68, 99, 0, false);
+        assertThat(congestion.refuses(1, () -> 1, 0)).isFalse();
+        congestion.onStarted(1);
+        assertThat(congestion.refuses(1, () -> 1, 0)).isTrue();
+    }
+
+    @Test
+    void theShortStartTimeOfAHedgedWriteIsNoSignOfOverload() {
+        measure(400);
+        congestion.onLate(20 * MILLI, 0);
+        assertThat(congestion.refuses(1, () -> 10, 0)).isFalse();
+    }
+
+    @Test
+    void aFastShardAdmitsAHedgedWrite() {
+        measure(20);
+        congestion.onLate(2_000 * MILLI, 0);
+        assertThat(congestion.refuses(1, () -> 10, 0)).isFalse();
+    }
+}
