@@ -71,6 +71,9 @@ public record FeatureLevel(int number, String release, long strongSince) {
     /** Every change accepts a start time, and a forwarded strong change carries it. */
     public static final int DEADLINES = 7;
 
+    /** Quotas, shares and states of buckets, and tokens that pay for work. */
+    public static final int TENANTS = 7;
+
     static final int MAX = 64;
     public static final int MAX_RELEASE_LENGTH = 64;
 

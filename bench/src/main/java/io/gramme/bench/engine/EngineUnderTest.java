@@ -8,6 +8,7 @@ import io.gramme.node.base.runtime.nio.SystemClock;
 import io.gramme.node.base.runtime.nio.ThreadExecutor;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Storage;
+import io.gramme.node.store.storage.StoredUsage;
 import io.gramme.node.store.storage.engine.BackgroundThrottle;
 import io.gramme.node.store.storage.engine.Compression;
 import io.gramme.node.store.storage.engine.Engine;
@@ -73,7 +74,8 @@ final class EngineUnderTest implements AutoCloseable {
                 },
                 new EngineMeter(new SystemClock(), () -> StorageMetrics.NONE),
                 Runnable::run,
-                Compression.NONE);
+                Compression.NONE,
+                new StoredUsage());
         engine = Engine.open(EngineSettings.of(PARTITIONS, new TreeKey(1, 2), shards), ports);
     }
 

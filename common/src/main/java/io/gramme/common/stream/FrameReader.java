@@ -84,6 +84,18 @@ public final class FrameReader {
         return end - position < HEADER_BYTES ? 0 : intAt(position, LENGTH_BYTES);
     }
 
+    /** Like {@link #incompleteLength}: the target of an incomplete request, or as much of it as has arrived. */
+    public String incompleteTarget() {
+        int from = position + HEADER_BYTES + 1 + Short.BYTES;
+        return from > end
+                ? ""
+                : new String(
+                        bytes,
+                        from,
+                        Math.min(intAt(from - Short.BYTES, Short.BYTES), end - from),
+                        StandardCharsets.ISO_8859_1);
+    }
+
     /** Discards the incomplete frame, including its bytes that arrive later, and returns its id. */
     public int skipIncomplete() {
         int id = intAt(position + HEADER_BYTES - ID_BYTES, ID_BYTES);

@@ -169,7 +169,7 @@ public final class Node {
                 hooks.budget(),
                 disk.stores(config, ports),
                 events,
-                hooks.slowSyncs());
+                hooks);
     }
 
     /**

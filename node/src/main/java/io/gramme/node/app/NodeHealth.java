@@ -4,6 +4,7 @@ import io.gramme.node.api.http.admin.ClusterHealthGauges;
 import io.gramme.node.api.http.admin.HealthInputs;
 import io.gramme.node.api.http.admin.ReplicationLag;
 import io.gramme.node.api.http.admin.UnmetCondition;
+import io.gramme.node.base.metrics.BucketUsage;
 import io.gramme.node.base.metrics.ClusterHealthSample;
 import io.gramme.node.base.metrics.Staleness;
 import io.gramme.node.cluster.topology.ReplacementStatus;
@@ -23,6 +24,7 @@ public final class NodeHealth {
     /** Returns the current values of the health metrics. */
     public static ClusterHealthSample sample(Node node) {
         ReplacementStatus.Outage outage = node.rebalancer().replacement().outage();
+
         return ClusterHealthGauges.sample(
                         node.views(0).current(),
                         inputs(node),
@@ -31,14 +33,16 @@ public final class NodeHealth {
                 .with(node.shards.failingKeys().stream()
                         .map(ClusterHealthGauges::sampleOf)
                         .toList())
-                .with(staleness(node), outage != null && outage.overdue());
+                .with(staleness(node), outage != null && outage.overdue())
+                .withUsage(node.shards.usage().buckets());
     }
 
     static HealthInputs inputs(Node node) {
         return new HealthInputs(
                 ShardAdapters.coordinatorSettings(node.config, node.ports.maxRecordBytes()),
                 node.membership().unjoinedWithKeys(),
-                lag(node));
+                lag(node),
+                node.shards.usage().warnings());
     }
 
     /** Thread-safe. */
@@ -65,5 +69,10 @@ public final class NodeHealth {
                 .mapToLong(HintTarget::oldestAgeSeconds)
                 .max()
                 .orElse(0);
+    }
+
+    /** Returns what each bucket uses of the node. */
+    public static List<BucketUsage> usage(Node node) {
+        return node.shards.usage().buckets();
     }
 }

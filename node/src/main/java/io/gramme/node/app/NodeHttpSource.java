@@ -22,6 +22,7 @@ import io.gramme.node.api.http.admin.TokenRoutes;
 import io.gramme.node.api.http.admin.TransferRoutes;
 import io.gramme.node.api.http.admin.UnmetCondition;
 import io.gramme.node.api.http.admin.UpgradeRoutes;
+import io.gramme.node.api.http.admin.UsageRoutes;
 import io.gramme.node.api.http.audit.AuditEvent;
 import io.gramme.node.api.http.audit.AuditTrail;
 import io.gramme.node.api.http.exchange.HttpSettings;
@@ -217,6 +218,7 @@ final class NodeHttpSource implements HttpAssembly.ComponentSource {
                 new TransferRoutes(node.rebalancer()),
                 new RepairRoutes(node.shards.repair(), views()),
                 new ThrottleRoutes(node.shards.repair().budget()),
+                new UsageRoutes(node.shards.usage()),
                 new RequestRoutes(node.requests()));
     }
 

@@ -102,6 +102,10 @@ final class NodeMetadataMaps {
         replicators.forEach(MetadataReplicator::start);
         backup.start();
         indexes.start();
+        Runnable dropIndexes = () ->
+                indexes.dropIndexesOf(bucket -> buckets.views(0).policy(bucket).isDropped());
+        buckets.onChange(dropIndexes);
+        dropIndexes.run();
     }
 
     void stop() {

@@ -8,7 +8,6 @@ import io.gramme.node.base.background.BackgroundBudget;
 import io.gramme.node.base.config.GrammeConfig;
 import io.gramme.node.base.isolation.ShardGuard;
 import io.gramme.node.base.requests.RecentRequests;
-import io.gramme.node.base.requests.SlowSyncs;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.traces.Tracer;
@@ -116,7 +115,7 @@ final class NodeShard {
             BackgroundBudget budget,
             SharedStores stores,
             ClusterEvents events,
-            SlowSyncs slowSyncs) {}
+            EngineHooks hooks) {}
 
     /** The stores of the files that the shards share. */
     record SharedStores(QuarantineFiles quarantine, PurgeHorizonStore horizons, PromiseStore promises) {}
@@ -164,7 +163,8 @@ final class NodeShard {
                         clocks::agreedMillisAt,
                         recentRequests,
                         tracer,
-                        guard),
+                        guard,
+                        node.hooks().usage()),
                 ShardAdapters.coordinatorSettings(config, ports.maxRecordBytes()));
         views.onChange(new ReconnectTrigger(transport));
         this.horizon = node.stores().horizons().port(loop.loop());
@@ -256,7 +256,11 @@ final class NodeShard {
     }
 
     RequestGate.Ports entry() {
-        return new RequestGate.Ports(coordinator.shard().pauses, loop.timers(), ports.memory());
+        return new RequestGate.Ports(
+                coordinator.shard().pauses,
+                loop.timers(),
+                ports.memory(),
+                node.buckets().views(shardIndex));
     }
 
     Tracer tracer() {
@@ -333,6 +337,7 @@ final class NodeShard {
                 new ShardService(
                         store -> handoff.open(store.records(), shardPartitions), handoff::onView, handoff::stop),
                 new ShardService(store -> openPurge(store, rebalancer), NO_VIEW_LISTENER, purge::stop),
+                TenantWiring.dropScan(node, shardIndex, this, budget()),
                 ExpiryWiring.emptying(expiry, partitions, shardPartitions),
                 ExpiryWiring.events(expiry, node.buckets().editor(shardIndex), shardPartitions),
                 IndexWiring.nameBackfill(views, budget(), loop),

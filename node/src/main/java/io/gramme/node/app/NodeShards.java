@@ -61,6 +61,7 @@ final class NodeShards {
     private final Drain drain;
     private final UnjoinedDataDetector unjoinedData;
     private final NodeRequests requests;
+    private final NodeUsage usage;
     private final RejoinMonitor rejoins;
     private final NoticeService notices;
     private final TermStart termStart;
@@ -117,7 +118,8 @@ final class NodeShards {
                 ports.control().timers(),
                 ports.loops(),
                 all.stream().map(NodeShard::recentRequests).toList(),
-                node.slowSyncs());
+                node.hooks().slowSyncs());
+        this.usage = new NodeUsage(node, all);
         this.rejoins = monitorRejoins(node, membership);
         this.notices = serveNotices(node, membership);
         this.termStart = new TermStart(
@@ -302,6 +304,10 @@ final class NodeShards {
     /** Returns the statistics of recent requests. */
     NodeRequests requests() {
         return requests;
+    }
+
+    NodeUsage usage() {
+        return usage;
     }
 
     /** Returns the check for data held by a node that is not a ring member. */

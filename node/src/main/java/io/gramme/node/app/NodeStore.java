@@ -2,6 +2,7 @@ package io.gramme.node.app;
 
 import io.gramme.node.base.config.GrammeConfig;
 import io.gramme.node.base.runtime.DurableCell;
+import io.gramme.node.cluster.buckets.StoredBuckets;
 import io.gramme.node.store.storage.engine.Compression;
 import io.gramme.node.store.storage.engine.Engine;
 import io.gramme.node.store.storage.engine.EngineMeter;
@@ -13,6 +14,7 @@ import io.gramme.node.store.storage.zstd.ZstdCodec;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Partitions;
 import java.io.IOException;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,9 +54,22 @@ record NodeStore(Engine engine, ClusterKeys keys) {
                         () -> hooks.slowSyncs()
                                 .observe(ports.metrics().storage().get())),
                 ports.readers(),
-                compression(config, hooks, settings));
+                compression(config, hooks, settings),
+                hooks.usage());
+        hooks.usage().prefer(bucketsWithSettings(ports));
         Engine engine = Engine.open(settings, enginePorts);
         return new NodeStore(engine, keys);
+    }
+
+    private static List<byte[]> bucketsWithSettings(NodePorts ports) throws IOException {
+        StoredBuckets buckets = new StoredBuckets();
+        try {
+            NodeDisk.Cell.BUCKETS.in(ports.files()).read().ifPresent(buckets::add);
+        } catch (IllegalArgumentException e) {
+            // The registry reports unreadable settings.
+            return List.of();
+        }
+        return buckets.names();
     }
 
     /** Returns one shard's part of the store. */

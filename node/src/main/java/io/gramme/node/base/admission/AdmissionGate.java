@@ -6,6 +6,7 @@ import io.gramme.node.base.metrics.AdmissionMetrics.ShedReason;
 import io.gramme.node.base.runtime.Invariants;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the number of requests in flight on one shard. Client requests and replica requests have separate limits: a
@@ -25,6 +26,7 @@ public final class AdmissionGate {
     private final int clientLimit;
     private final int replicaLimit;
     private final AdmissionMetrics metrics;
+    private final FairSlots byBucket;
     private final List<Runnable> drainListeners = new ArrayList<>();
     private int clientRequests;
     private int replicaRequests;
@@ -40,6 +42,7 @@ public final class AdmissionGate {
         Invariants.check(clientLimit > 0 && replicaLimit > 0, "limits %d and %d", clientLimit, replicaLimit);
         this.clientLimit = clientLimit;
         this.replicaLimit = replicaLimit;
+        this.byBucket = new FairSlots(clientLimit);
         this.metrics = metrics;
         metrics.setInFlightLimit(clientLimit);
     }
@@ -49,8 +52,37 @@ public final class AdmissionGate {
         return tryAdmit(kind, false);
     }
 
-    /** Like {@link #tryAdmit(RequestOrigin)}; a feed's read may also use the reserved slots. */
-    public boolean tryAdmit(RequestOrigin kind, boolean isForFeed) {
+    /**
+     * Tries to admit a client request. If it is admitted, the caller must call both {@link #leave} and {@link #release}.
+     *
+     * @param share {@code null} for a feed's read, which the limits on feeds bound, and which may use the reserved slots
+     */
+    public boolean tryAdmitClient(@Nullable BucketShare share) {
+        if (share != null
+                && hasClientSlot()
+                && !share.allows(byBucket.held(share), (long) clientLimit - clientRequests)) {
+            metrics.shed(ShedReason.BUCKET_SHARE);
+            return false;
+        }
+        boolean admitted = tryAdmit(RequestOrigin.CLIENT, share == null);
+        if (admitted && share != null) {
+            byBucket.add(share, 1);
+        }
+        return admitted;
+    }
+
+    public void release(@Nullable BucketShare share) {
+        if (share != null) {
+            byBucket.release(share);
+        }
+    }
+
+    /** Whether a bucket without requests would be admitted. */
+    public boolean hasClientSlot() {
+        return !draining && clientRequests < clientLimit;
+    }
+
+    private boolean tryAdmit(RequestOrigin kind, boolean isForFeed) {
         int limit = isForFeed ? clientLimit + FEED_RESERVE : clientLimit;
         boolean full = kind == RequestOrigin.CLIENT ? clientRequests >= limit : replicaRequests >= replicaLimit;
         if (draining && kind == RequestOrigin.CLIENT) {
@@ -122,6 +154,10 @@ public final class AdmissionGate {
     /** Records the rejection of a request because it would wait too long, for the disk or for other requests. */
     public void onQueueTooLong() {
         metrics.shed(ShedReason.QUEUE_DELAY);
+    }
+
+    public void countRefusal(ShedReason reason) {
+        metrics.shed(reason);
     }
 
     /** The retry delay for a rejected request. It grows with the number of consecutive rejections. */

@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
  * refuses nothing.
  */
 public final class Congestion {
-    /** So little work overloads no shard, and its latency shows nothing about the capacity. */
+    /** A bucket with less work is never refused, and the latency of so little shows nothing about the capacity. */
     private static final int MIN_WORK = 32;
 
     /** A shorter wait is never a reason to refuse, although a hedging client allows less for an attempt's start. */
@@ -22,7 +22,7 @@ public final class Congestion {
     /** The work after which a measurement has lost most of its weight. */
     private static final double WINDOW_WORK = 256;
 
-    private int workInFlight;
+    private final FairSlots inFlight = new FairSlots(Long.MAX_VALUE);
     private double meanNanos;
     private double meanWork;
     private boolean congested;
@@ -34,24 +34,24 @@ public final class Congestion {
     }
 
     /** Whether a request would take over a quarter of its time. The rest is a margin for its slowest replica. */
-    public boolean refuses(int work, LongSupplier remainingMillis, long nowNanos) {
+    public boolean refuses(BucketShare share, int work, LongSupplier remainingMillis, long nowNanos) {
         congested &= nowNanos - congestedNanos < EXPIRY_NANOS;
-        if (!congested || workInFlight < MIN_WORK || meanWork == 0) {
+        if (!congested || inFlight.held(share) < MIN_WORK || meanWork == 0) {
             return false;
         }
-        double expectedNanos = (workInFlight + work) * meanNanos / meanWork;
+        double expectedNanos = (inFlight.used() + work) * meanNanos / meanWork;
         return expectedNanos > Math.max(MIN_DELAY_NANOS, remainingMillis.getAsLong() * 1e6 / 4);
     }
 
     /** Returns the work that is now in flight. */
-    public int onStarted(int work) {
-        workInFlight += work;
-        return workInFlight;
+    public long onStarted(BucketShare share, int work) {
+        inFlight.add(share, work);
+        return inFlight.used();
     }
 
     /** @param workAtStart the result of {@link #onStarted} */
-    public void onEnded(int work, int workAtStart, long elapsedNanos, boolean succeeded) {
-        workInFlight -= work;
+    public void onEnded(BucketShare share, int work, long workAtStart, long elapsedNanos, boolean succeeded) {
+        inFlight.add(share, -work);
         if (succeeded && workAtStart >= MIN_WORK) {
             double weight = Math.min(1, work / WINDOW_WORK);
             meanNanos += weight * (elapsedNanos - meanNanos);

@@ -7,6 +7,7 @@ import io.gramme.node.base.runtime.Clock;
 import java.util.ArrayDeque;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
@@ -77,7 +78,9 @@ public final class MemoryBudget {
         final long limitBytes;
         final AtomicLong usedBytes = new AtomicLong();
         final Map<String, Long> bytesByRequest = new HashMap<>();
-        final ArrayDeque<MemoryHold.Wait> queue = new ArrayDeque<>();
+        final FairSlots bytesByBucket = new FairSlots(Long.MAX_VALUE);
+        final Map<@Nullable BucketShare, ArrayDeque<MemoryHold.Wait>> queues = new LinkedHashMap<>();
+        int waiters;
 
         Pool(long limitBytes) {
             this.limitBytes = limitBytes;
@@ -176,6 +179,27 @@ public final class MemoryBudget {
         return fits;
     }
 
+    /** Whether the bucket's other requests leave room for this one. If not, slow clients are evicted. */
+    synchronized boolean isWithinShare(MemoryPool pool, BucketShare share, @Nullable String requestId, long heldBytes) {
+        Pool state = pool(pool);
+        long ownBytes = requestId == null ? heldBytes : state.bytesByRequest.getOrDefault(requestId, heldBytes);
+        long bucketBytes = state.bytesByBucket.held(share) - ownBytes;
+        long limitBytes = pool == MemoryPool.SMALL ? state.limitBytes / 4 * 3 : state.limitBytes;
+        boolean fits = bucketBytes <= 0 || share.allows(bucketBytes, limitBytes - state.usedBytes.get() + ownBytes);
+        if (!fits) {
+            lookForSlowClients();
+        }
+        return fits;
+    }
+
+    synchronized void countShare(BucketShare share, MemoryPool from, long oldBytes, MemoryPool to, long newBytes) {
+        pool(from).bytesByBucket.add(share, -oldBytes);
+        pool(to).bytesByBucket.add(share, newBytes);
+        if (newBytes < oldBytes && waiters > 0) {
+            wakeFirstWaiters();
+        }
+    }
+
     /** Adds bytes to a pool, or frees them if they are negative. Returns {@code false} if they do not fit. */
     boolean count(MemoryPool pool, @Nullable String requestId, long bytes, boolean isTiny, boolean evenIfFull) {
         boolean counted = pool == MemoryPool.SMALL
@@ -237,30 +261,42 @@ public final class MemoryBudget {
         }
     }
 
-    boolean hasWaiters(MemoryPool pool) {
-        return waiters > 0 && first(pool) != null;
+    boolean hasWaiters(MemoryPool pool, @Nullable BucketShare share) {
+        return waiters > 0 && first(pool, share) != null;
     }
 
     boolean isFirst(MemoryHold.Wait wait) {
-        return wait.equals(first(wait.queue));
+        return wait.equals(first(wait.queue, wait.bucket));
     }
 
-    private synchronized MemoryHold.@Nullable Wait first(MemoryPool pool) {
-        return pool(pool).queue.peek();
+    private synchronized MemoryHold.@Nullable Wait first(MemoryPool pool, @Nullable BucketShare share) {
+        ArrayDeque<MemoryHold.Wait> queue = pool(pool).queues.get(share);
+        return queue == null ? null : queue.peek();
     }
 
     /** Returns {@code false} if too many are waiting. */
     @SuppressWarnings("NonAtomicVolatileUpdate") // only reads take no lock
     synchronized boolean enqueue(MemoryHold.Wait wait) {
-        boolean added = pool(wait.queue).queue.size() < maxWaiters
-                && pool(wait.queue).queue.add(wait);
-        waiters += added ? 1 : 0;
-        return added;
+        Pool state = pool(wait.queue);
+        ArrayDeque<MemoryHold.Wait> queue = state.queues.getOrDefault(wait.bucket, new ArrayDeque<>());
+        int free = maxWaiters - state.waiters;
+        if (wait.bucket == null ? free <= 0 : !wait.bucket.allows(queue.size(), free)) {
+            return false;
+        }
+        state.queues.put(wait.bucket, queue);
+        queue.add(wait);
+        state.waiters++;
+        waiters++;
+        return true;
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // only reads take no lock
     synchronized void dequeue(MemoryHold.Wait wait) {
-        if (pool(wait.queue).queue.remove(wait)) {
+        Pool state = pool(wait.queue);
+        ArrayDeque<MemoryHold.Wait> queue = state.queues.get(wait.bucket);
+        if (queue != null && queue.remove(wait)) {
+            state.queues.values().removeIf(ArrayDeque::isEmpty);
+            state.waiters--;
             waiters--;
             wakeFirstWaiters();
         }
@@ -268,9 +304,8 @@ public final class MemoryBudget {
 
     private synchronized void wakeFirstWaiters() {
         for (Pool state : pools.values()) {
-            MemoryHold.Wait wait = state.queue.peek();
-            if (wait != null && state.usedBytes.get() < state.limitBytes) {
-                wait.wake();
+            if (state.usedBytes.get() < state.limitBytes) {
+                state.queues.values().forEach(queue -> queue.element().wake());
             }
         }
     }

@@ -24,6 +24,7 @@ public final class MemoryHold implements AutoCloseable {
     private final @Nullable String requestId;
     private volatile MemoryPool countedIn;
     private long heldBytes;
+    private @Nullable BucketShare share;
     private boolean released;
     private @Nullable Wait wait;
     private @Nullable Watch watch;
@@ -38,6 +39,17 @@ public final class MemoryHold implements AutoCloseable {
     /** Returns a hold that belongs to no node, for work that has its own bounds. */
     public static MemoryHold untracked() {
         return new MemoryHold(null, MemoryPool.READS, null);
+    }
+
+    /** Limits this hold, which must be empty, to a bucket's share of its pool. Returns it. */
+    public MemoryHold within(BucketShare bucketShare) {
+        share = bucketShare;
+        return this;
+    }
+
+    /** Tiny holds count in no share, which spares small requests a lock. */
+    private long sharedBytes(long bytes) {
+        return share == null || bytes <= MemoryBudget.TINY_BYTES ? 0 : bytes;
     }
 
     private MemoryPool poolFor(long bytes) {
@@ -65,10 +77,19 @@ public final class MemoryHold implements AutoCloseable {
         }
         MemoryPool target = poolFor(bytes);
         long addedBytes = target == countedIn ? bytes - heldBytes : bytes;
+        long sharedBefore = sharedBytes(heldBytes);
+        long sharedAfter = sharedBytes(bytes);
+        boolean isChecked = !evenIfFull && sharedAfter > sharedBefore;
+        if (isChecked && share != null && !budget.isWithinShare(target, share, requestId, bytes - addedBytes)) {
+            return false;
+        }
         if (!budget.count(target, requestId, addedBytes, bytes <= MemoryBudget.TINY_BYTES, evenIfFull)) {
             return false;
         } else if (target != countedIn) {
             budget.count(countedIn, requestId, -heldBytes, true, true);
+        }
+        if (share != null && sharedBefore + sharedAfter > 0) {
+            budget.countShare(share, countedIn, sharedBefore, target, sharedAfter);
         }
         countedIn = target;
         heldBytes = bytes;
@@ -76,12 +97,13 @@ public final class MemoryHold implements AutoCloseable {
     }
 
     /**
-     * Reserves the bytes of an empty hold once they fit, in the order of these calls.
+     * Reserves the bytes of an empty hold once they fit, in the order of its bucket's calls.
      *
      * @param onEnd receives whether they were reserved, possibly within this call; never called after the release
      */
     public void await(long bytes, long maxWaitMillis, Timers timers, Consumer<Boolean> onEnd) {
-        boolean mayOvertake = budget == null || bytes <= MemoryBudget.TINY_BYTES || !budget.hasWaiters(poolFor(bytes));
+        boolean mayOvertake =
+                budget == null || bytes <= MemoryBudget.TINY_BYTES || !budget.hasWaiters(poolFor(bytes), share);
         if ((mayOvertake && tryAdd(bytes)) || budget == null) {
             onEnd.accept(true);
         } else {
@@ -93,9 +115,10 @@ public final class MemoryHold implements AutoCloseable {
         return wait != null;
     }
 
-    /** A place in a pool's queue. The budget wakes the first, which then reserves on its own event loop. */
+    /** A place in a pool's queue. The budget wakes each bucket's first, which then reserves on its own event loop. */
     final class Wait {
         final MemoryPool queue;
+        final @Nullable BucketShare bucket = share;
         private final MemoryBudget owner;
         private final long bytes;
         private final long untilMillis;

@@ -2,11 +2,16 @@ package io.gramme.node.base.background;
 
 import io.gramme.node.base.metrics.AdmissionMetrics;
 import io.gramme.node.base.runtime.Clock;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** Forwards one loop's admission metrics, and reports its load to the budget up to four times a second. */
 final class LoadObserver implements AdmissionMetrics {
     private static final long REPORT_NANOS = 250_000_000L;
+
+    /** One bucket must not be able to slow down the maintenance of all others. */
+    private static final Set<ShedReason> NOT_OVERLOAD =
+            Set.of(ShedReason.DRAINING, ShedReason.CROSS_REGION, ShedReason.BUCKET_SHARE, ShedReason.SLOTS);
 
     private final AdmissionMetrics delegate;
     private final Clock clock;
@@ -28,7 +33,7 @@ final class LoadObserver implements AdmissionMetrics {
     @Override
     public void shed(ShedReason reason) {
         delegate.shed(reason);
-        if (reason != ShedReason.DRAINING && reason != ShedReason.CROSS_REGION) {
+        if (!NOT_OVERLOAD.contains(reason)) {
             overloaded = true;
             reportIfDue();
         }

@@ -47,7 +47,7 @@ public interface AdmissionMetrics {
     /** The reason for rejecting a request. */
     enum ShedReason implements Label {
         INFLIGHT("inflight"),
-        /** Too many requests are waiting for disk reads. */
+        /** A request would wait too long for the disk, or behind other requests. */
         QUEUE_DELAY("queue_delay"),
         /** Other reads hold the memory for large values. */
         READ_MEMORY("read_memory"),
@@ -58,7 +58,11 @@ public interface AdmissionMetrics {
         /** A body, a record or a peer's message found no room in the memory budget. */
         MEMORY("memory"),
         /** A slow client or peer held memory that others needed. */
-        SLOW_CLIENT("slow_client");
+        SLOW_CLIENT("slow_client"),
+        /** A bucket has used up its share, although the node has room for others. */
+        BUCKET_SHARE("bucket_share"),
+        /** All slots for lists, finds or feeds are taken. */
+        SLOTS("slots");
 
         private final String text;
 

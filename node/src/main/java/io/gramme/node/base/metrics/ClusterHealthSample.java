@@ -23,7 +23,8 @@ public record ClusterHealthSample(
         @Nullable Backup backup,
         List<KeyFailures> failingKeys,
         Staleness staleness,
-        boolean copiesOverdue) {
+        boolean copiesOverdue,
+        List<BucketUsage> buckets) {
     /** The value before anything is known. */
     public static final ClusterHealthSample NONE = new ClusterHealthSample(0, 0, 0, List.of(), 0, null);
 
@@ -44,7 +45,8 @@ public record ClusterHealthSample(
                 backup,
                 List.of(),
                 Staleness.UNKNOWN,
-                false);
+                false,
+                List.of());
     }
 
     public ClusterHealthSample with(List<KeyFailures> keys) {
@@ -57,7 +59,8 @@ public record ClusterHealthSample(
                 backup,
                 keys,
                 staleness,
-                copiesOverdue);
+                copiesOverdue,
+                buckets);
     }
 
     public ClusterHealthSample with(Staleness measured, boolean overdue) {
@@ -70,7 +73,22 @@ public record ClusterHealthSample(
                 backup,
                 failingKeys,
                 measured,
-                overdue);
+                overdue,
+                buckets);
+    }
+
+    public ClusterHealthSample withUsage(List<BucketUsage> usage) {
+        return new ClusterHealthSample(
+                fullyAvailable,
+                degraded,
+                withoutQuorum,
+                problems,
+                oldestHintSeconds,
+                backup,
+                failingKeys,
+                staleness,
+                copiesOverdue,
+                usage);
     }
 
     /** How often one kind of work has failed for a key on this node. */

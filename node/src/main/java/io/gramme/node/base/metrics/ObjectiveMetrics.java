@@ -1,5 +1,8 @@
 package io.gramme.node.base.metrics;
 
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+
 /** Metrics of the buckets' service level objectives. Thread-safe. */
 public interface ObjectiveMetrics {
     /** Records nothing. */
@@ -13,6 +16,12 @@ public interface ObjectiveMetrics {
      * @param hasOwnObjectives whether the bucket has its own objectives
      */
     BucketMetrics bucket(String name, boolean hasOwnObjectives);
+
+    /** Returns a bucket's display name, which is hexadecimal if the name is not UTF-8. */
+    static String labelOf(byte[] bucket) {
+        String text = new String(bucket, StandardCharsets.UTF_8);
+        return text.indexOf('\uFFFD') < 0 ? text : "0x" + HexFormat.of().formatHex(bucket);
+    }
 
     /** The metrics of one bucket. */
     interface BucketMetrics {

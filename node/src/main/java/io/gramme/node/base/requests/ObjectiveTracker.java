@@ -3,11 +3,9 @@ package io.gramme.node.base.requests;
 import io.gramme.node.base.metrics.ObjectiveMetrics;
 import io.gramme.node.base.metrics.ObjectiveMetrics.Objective;
 import io.gramme.node.base.requests.RecentRequests.Bucket;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -127,9 +125,7 @@ public final class ObjectiveTracker {
     }
 
     private ObjectiveMetrics.BucketMetrics metrics(Bucket bucket, ServiceLevel level) {
-        String text = new String(bucket.name(), StandardCharsets.UTF_8);
-        boolean isText = text.indexOf('\uFFFD') < 0;
-        return metrics.bucket(isText ? text : "0x" + HexFormat.of().formatHex(bucket.name()), level.bucketSpecific());
+        return metrics.bucket(ObjectiveMetrics.labelOf(bucket.name()), level.bucketSpecific());
     }
 
     /** Returns the results by bucket; untracked buckets are combined under {@link #OTHERS}. */

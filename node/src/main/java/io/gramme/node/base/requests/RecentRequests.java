@@ -17,6 +17,7 @@ public final class RecentRequests {
     private final TopList<Bucket> buckets = new TopList<>(MAX_BUCKETS);
     private final RecentComparisons comparisons = new RecentComparisons();
     private final ObjectiveTracker objectives;
+    private final BucketRequests byBucket = new BucketRequests();
     private Bucket lastBucket = new Bucket(EMPTY);
 
     /** @param levels the buckets' objectives */
@@ -76,6 +77,10 @@ public final class RecentRequests {
      */
     public void onCompleted(byte[] bucket, boolean succeeded, long nanos, long nowNanos) {
         objectives.onCompleted(bucket, succeeded, nanos, nowNanos);
+    }
+
+    public BucketRequests byBucket() {
+        return byBucket;
     }
 
     /** Thread-safe. */

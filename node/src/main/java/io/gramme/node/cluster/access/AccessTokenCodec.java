@@ -25,6 +25,8 @@ import java.util.TreeMap;
 final class AccessTokenCodec {
     private static final byte VERSION = 1;
     private static final int MAX_TEXT_LENGTH = 255;
+    /** A bit beside those of the permissions, from feature level 7. */
+    private static final int CHARGES_WORK = 16;
 
     private AccessTokenCodec() {}
 
@@ -46,7 +48,7 @@ final class AccessTokenCodec {
     private static void write(DataOutputStream out, AccessTokenEntry entry) throws IOException {
         AccessTokenSpec spec = entry.spec();
         text(out, spec.name());
-        int mask = 0;
+        int mask = spec.chargesWork() ? CHARGES_WORK : 0;
         for (Permission permission : spec.permissions()) {
             mask |= bit(permission);
         }
@@ -112,7 +114,8 @@ final class AccessTokenCodec {
         for (int remaining = in.readUnsignedByte(); remaining > 0; remaining--) {
             buckets.add(text(in));
         }
-        AccessTokenSpec spec = new AccessTokenSpec(name, permissions, buckets, in.readLong(), in.readLong());
+        AccessTokenSpec spec = new AccessTokenSpec(
+                name, permissions, buckets, in.readLong(), in.readLong(), (mask & CHARGES_WORK) != 0);
         return new AccessTokenEntry(spec, text(in), in.readLong(), in.readLong(), in.readLong());
     }
 

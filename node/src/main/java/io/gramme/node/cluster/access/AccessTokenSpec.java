@@ -14,9 +14,15 @@ import java.util.Set;
  * @param buckets empty for all buckets
  * @param requestsPerSecond requests per second on each node, or 0 for unlimited
  * @param bytesPerSecond request and response body bytes per second on each node, or 0 for unlimited
+ * @param chargesWork whether the limits also count the operations of batches and clears, and the bytes that patches rewrite
  */
 public record AccessTokenSpec(
-        String name, Set<Permission> permissions, List<String> buckets, long requestsPerSecond, long bytesPerSecond) {
+        String name,
+        Set<Permission> permissions,
+        List<String> buckets,
+        long requestsPerSecond,
+        long bytesPerSecond,
+        boolean chargesWork) {
     /** Maximum number of buckets per token, so that all tokens fit into one message. */
     public static final int MAX_BUCKETS = 32;
     /** The regular expression that names match. */
@@ -29,6 +35,16 @@ public record AccessTokenSpec(
         }
         permissions = Collections.unmodifiableSet(EnumSet.copyOf(permissions));
         buckets = List.copyOf(buckets);
+    }
+
+    /** Creates a token that pays only for its messages. */
+    public AccessTokenSpec(
+            String name,
+            Set<Permission> permissions,
+            List<String> buckets,
+            long requestsPerSecond,
+            long bytesPerSecond) {
+        this(name, permissions, buckets, requestsPerSecond, bytesPerSecond, false);
     }
 
     /** The permissions in declaration order. */

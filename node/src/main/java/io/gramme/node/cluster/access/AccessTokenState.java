@@ -72,6 +72,16 @@ public final class AccessTokenState {
         }
     }
 
+    /** Charges work to the rate limits, if the token pays for it. */
+    public void chargeWork(long nowNanos, long requests, long bytes) {
+        if (spec.chargesWork() && requestLimit != null && requests > 0) {
+            requestLimit.charge(nowNanos, requests);
+        }
+        if (spec.chargesWork() && bytes > 0) {
+            charge(nowNanos, bytes);
+        }
+    }
+
     /** The time of the token's last use on this node, or 0 if it has not been used since startup. */
     long lastUsedMillis() {
         return lastUsedMillis.get();

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>In version 2, from level 5, each bucket ends with a mask of the settings that are newer than its first timestamp
  * (2), and their timestamps (8 each). It is written only if there is such a setting, so equal maps have equal bytes.
+ * Likewise, version 3 is written only if a bucket has had a policy, and adds a {@link PolicyEntry} to each.
  */
 final class BucketCodec {
     /** Maximum number of buckets with settings. */
@@ -32,6 +33,7 @@ final class BucketCodec {
 
     private static final byte BUCKET_TIMESTAMP_FORMAT = 1;
     private static final byte SETTING_TIMESTAMP_FORMAT = 2;
+    private static final byte POLICY_FORMAT = 3;
     private static final int KEEP = 1;
     private static final int LWW = 2;
     private static final int MERGE = 3;
@@ -43,10 +45,13 @@ final class BucketCodec {
     private BucketCodec() {}
 
     static byte[] encode(SortedMap<BucketName, BucketEntry> entries) {
-        boolean perSetting =
-                entries.values().stream().anyMatch(entry -> entry.oldestTimestamp() != entry.newestTimestamp());
+        boolean withPolicies =
+                entries.values().stream().anyMatch(entry -> !entry.policy().equals(PolicyEntry.EMPTY));
+        boolean perSetting = withPolicies
+                || entries.values().stream().anyMatch(entry -> entry.oldestTimestamp() != entry.newestTimestamp());
         return bytes(out -> {
-            out.writeByte(perSetting ? SETTING_TIMESTAMP_FORMAT : BUCKET_TIMESTAMP_FORMAT);
+            out.writeByte(
+                    withPolicies ? POLICY_FORMAT : perSetting ? SETTING_TIMESTAMP_FORMAT : BUCKET_TIMESTAMP_FORMAT);
             out.writeInt(entries.size());
             for (Map.Entry<BucketName, BucketEntry> bucket : entries.entrySet()) {
                 byte[] name = bucket.getKey().bytes();
@@ -68,6 +73,9 @@ final class BucketCodec {
                 if (perSetting) {
                     writeNewerTimestamps(out, entry);
                 }
+                if (withPolicies) {
+                    entry.policy().write(out);
+                }
             }
         });
     }
@@ -82,9 +90,7 @@ final class BucketCodec {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
             int version = in.readUnsignedByte();
             int count = in.readInt();
-            if ((version != BUCKET_TIMESTAMP_FORMAT && version != SETTING_TIMESTAMP_FORMAT)
-                    || count < 0
-                    || count > MAX_BUCKETS) {
+            if (version < BUCKET_TIMESTAMP_FORMAT || version > POLICY_FORMAT || count < 0 || count > MAX_BUCKETS) {
                 throw new IllegalArgumentException(
                         "cannot decode " + count + " bucket settings in format version " + version);
             }
@@ -95,7 +101,8 @@ final class BucketCodec {
                 long siblingsTimestamp = in.readLong();
                 Siblings siblings = siblings(in.readUnsignedByte());
                 BucketEntry entry = new BucketEntry(timestamp, read(in), siblingsTimestamp, siblings);
-                entries.put(name, version == SETTING_TIMESTAMP_FORMAT ? readNewerTimestamps(in, entry) : entry);
+                entry = version >= SETTING_TIMESTAMP_FORMAT ? readNewerTimestamps(in, entry) : entry;
+                entries.put(name, version == POLICY_FORMAT ? entry.with(PolicyEntry.read(in)) : entry);
             }
             return entries;
         } catch (IOException e) {

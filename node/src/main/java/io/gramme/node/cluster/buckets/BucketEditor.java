@@ -2,6 +2,7 @@ package io.gramme.node.cluster.buckets;
 
 import io.gramme.node.base.admission.Deadline;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -39,6 +40,9 @@ public interface BucketEditor {
     /** Nothing was changed, because the deadline had passed. */
     record Late() implements EditResult {}
 
+    /** The bucket was dropped, so its settings can no longer change. */
+    record Dropped() implements EditResult {}
+
     /** Returns the buckets that have settings, sorted by name in unsigned byte order. */
     List<Entry> list();
 
@@ -51,19 +55,29 @@ public interface BucketEditor {
     }
 
     /**
-     * Changes a bucket's settings. Refused if it would change {@code siblings} once set, or if too many buckets have
-     * settings.
+     * A change of a bucket's settings.
      *
      * @param explicit settings that supersede earlier changes at other nodes, even if their values here stay the same
-     * @param change maps the current settings to the new ones; runs on the control loop, so that no concurrent change
-     *     is lost
+     * @param change maps the current settings to the new ones, except for the policy; runs on the control loop, so that no concurrent change is lost
+     * @param policy the new values of settings of the policy
      */
-    void change(
+    record Edit(
+            Set<BucketSetting> explicit,
+            UnaryOperator<BucketSettings> change,
+            Map<BucketPolicy.Setting, Long> policy) {}
+
+    /** Changes a bucket's settings. Refused if it would change {@code siblings} once set, or if too many buckets have settings. */
+    void edit(byte[] bucket, Edit edit, Deadline deadline, Consumer<EditResult> onEdited);
+
+    /** Like {@link #edit}, without a change of the policy. */
+    default void change(
             byte[] bucket,
             Set<BucketSetting> explicit,
             UnaryOperator<BucketSettings> change,
             Deadline deadline,
-            Consumer<EditResult> onEdited);
+            Consumer<EditResult> onEdited) {
+        edit(bucket, new Edit(explicit, change, Map.of()), deadline, onEdited);
+    }
 
     /** Changes only the settings whose values differ from this node's. */
     default void change(
@@ -76,6 +90,6 @@ public interface BucketEditor {
         change(bucket, BucketSetting.ALL, before -> settings, deadline, onEdited);
     }
 
-    /** Resets all settings except {@code siblings}. Keys are not affected. */
+    /** Resets all settings except {@code siblings} and the policy. Keys are not affected. */
     void reset(byte[] bucket, Deadline deadline, Consumer<EditResult> onEdited);
 }

@@ -15,14 +15,15 @@ import org.jspecify.annotations.Nullable;
  * immutable once set, so the earliest value wins.
  *
  * @param timestamps for each setting, the hybrid logical clock timestamp of its last change, or 0
- * @param settings the settings without {@code siblings}
+ * @param settings the settings without {@code siblings} and the policy
  * @param siblingsTimestamp hybrid logical clock timestamp of {@code siblings}, or 0 if it was not set
  */
 record BucketEntry(
         Map<BucketSetting, Long> timestamps,
         BucketSettings settings,
         long siblingsTimestamp,
-        @Nullable Siblings siblings) {
+        @Nullable Siblings siblings,
+        PolicyEntry policy) {
     static final BucketEntry EMPTY = new BucketEntry(0, BucketSettings.NONE, 0, null);
 
     BucketEntry {
@@ -35,6 +36,14 @@ record BucketEntry(
             throw new IllegalArgumentException(
                     "invalid bucket entry with timestamps " + timestamps + " and " + siblingsTimestamp);
         }
+    }
+
+    BucketEntry(
+            Map<BucketSetting, Long> timestamps,
+            BucketSettings settings,
+            long siblingsTimestamp,
+            @Nullable Siblings siblings) {
+        this(timestamps, settings, siblingsTimestamp, siblings, PolicyEntry.EMPTY);
     }
 
     /** Creates an entry whose settings share one timestamp, as all entries do below feature level 5. */
@@ -69,7 +78,12 @@ record BucketEntry(
                 timestampsOf(setting -> assigned.contains(setting) ? timestamp : timestamp(setting)),
                 BucketSetting.combine(setting -> assigned.contains(setting) ? requested : settings),
                 setsSiblings ? timestamp : siblingsTimestamp,
-                setsSiblings ? requested.siblings() : siblings);
+                setsSiblings ? requested.siblings() : siblings,
+                policy);
+    }
+
+    BucketEntry with(PolicyEntry newPolicy) {
+        return new BucketEntry(timestamps, settings, siblingsTimestamp, siblings, newPolicy);
     }
 
     /** Commutative, associative and idempotent. If both entries have one timestamp each, so does the result. */
@@ -82,7 +96,8 @@ record BucketEntry(
                 timestampsOf(setting -> Math.max(timestamp(setting), other.timestamp(setting))),
                 BucketSetting.combine(setting -> supersedes(other, setting) ? settings : other.settings),
                 siblingsSource.siblingsTimestamp,
-                siblingsSource.siblings);
+                siblingsSource.siblings,
+                policy.merge(other.policy));
     }
 
     /**
@@ -107,9 +122,9 @@ record BucketEntry(
                 : siblings.compareTo(other.siblings) < 0;
     }
 
-    /** The settings including {@code siblings}. */
+    /** The settings including {@code siblings} and the policy. */
     BucketSettings effective() {
-        return with(settings, siblings);
+        return with(settings, siblings, policy.effective());
     }
 
     /** Whether any setting is set. */
@@ -117,7 +132,7 @@ record BucketEntry(
         return !effective().equals(BucketSettings.NONE);
     }
 
-    static BucketSettings with(BucketSettings settings, @Nullable Siblings siblings) {
+    static BucketSettings with(BucketSettings settings, @Nullable Siblings siblings, BucketPolicy policy) {
         return new BucketSettings(
                 settings.r(),
                 settings.w(),
@@ -132,6 +147,7 @@ record BucketEntry(
                 settings.latencyMillis(),
                 settings.expiryEvents(),
                 settings.readRegions(),
-                settings.writeRegions());
+                settings.writeRegions(),
+                policy);
     }
 }

@@ -16,6 +16,7 @@ import io.gramme.node.cluster.transport.BucketMessage.SettingsPush;
 import io.gramme.node.cluster.transport.BucketMessage.SettingsReply;
 import io.gramme.ring.FeatureLevel;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,7 +25,6 @@ import java.util.SortedMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 public final class BucketRegistry {
     /** The gossip announcement kind for bucket settings. Must never change. */
     private static final int ANNOUNCEMENT_KIND = 0;
+
+    private static final BucketEditor.Edit RESET =
+            new BucketEditor.Edit(BucketSetting.ALL, before -> BucketSettings.NONE, Map.of());
 
     private final IntSupplier replicas;
     private final IntSupplier featureLevel;
@@ -88,15 +91,57 @@ public final class BucketRegistry {
                 stale -> publisher.setWriteBlock(WriteBlock.NO_BUCKET_SETTINGS, stale));
     }
 
-    void change(
-            byte[] bucket,
-            Set<BucketSetting> explicit,
-            UnaryOperator<BucketSettings> change,
-            Deadline deadline,
-            Consumer<EditResult> onEdited) {
+    /** Sets the listener that runs on the control loop after each change. */
+    public void onChange(Runnable listener) {
+        shards.get(0).onUpdate(listener);
+    }
+
+    /** Whether no further bucket can get settings, so that those from other nodes are ignored too. */
+    public boolean isFull() {
+        return map.entries().size() >= BucketCodec.MAX_BUCKETS;
+    }
+
+    void edit(byte[] bucket, BucketEditor.Edit edit, Deadline deadline, Consumer<EditResult> onEdited) {
         BucketName name = new BucketName(bucket);
+        if (!edit.policy().isEmpty() && featureLevel.getAsInt() < FeatureLevel.TENANTS) {
+            onEdited.accept(needsUpgrade(Collections.min(edit.policy().keySet()).text(), FeatureLevel.TENANTS));
+        } else if (!BucketPolicy.drops(edit.policy())) {
+            change(name, edit, deadline, onEdited);
+        } else {
+            // Another node may have reopened or protected the bucket.
+            map.exchange(exchange -> {
+                String problem = checkDrop(entry(name).policy().effective(), exchange);
+                if (exchange.diskFull() || problem != null) {
+                    onEdited.accept(new Refused(
+                            problem == null ? "this node's disk is completely full; use another node" : problem));
+                } else {
+                    change(name, edit, deadline, onEdited);
+                }
+            });
+        }
+    }
+
+    private static @Nullable String checkDrop(BucketPolicy policy, MetadataMap.ReplicationResult exchange) {
+        if (policy.isDropped()) {
+            return null;
+        } else if (policy.isProtected()) {
+            return "the bucket is protected; set protected=false before you drop it";
+        } else if (policy.state() != BucketPolicy.State.CLOSED) {
+            return "only a closed bucket can be dropped; set state=closed, and see that nothing needs it";
+        }
+        return exchange.majorityMerged() || exchange.diskFull()
+                ? null
+                : "a drop needs a majority of the nodes, but " + String.join(", ", exchange.pending())
+                        + " did not respond";
+    }
+
+    private void change(BucketName name, BucketEditor.Edit edit, Deadline deadline, Consumer<EditResult> onEdited) {
         BucketEntry before = entry(name);
-        BucketSettings requested = change.apply(before.effective());
+        if (before.policy().effective().isDropped() && !BucketPolicy.drops(edit.policy())) {
+            onEdited.accept(new BucketEditor.Dropped());
+            return;
+        }
+        BucketSettings requested = edit.change().apply(before.effective());
         String problem = validate(name, before, requested);
         if (problem != null) {
             onEdited.accept(new Refused(problem));
@@ -120,10 +165,12 @@ public final class BucketRegistry {
             return;
         }
         Set<BucketSetting> assigned = BucketSetting.matching(
-                setting -> explicit.contains(setting) || setting.differs(before.settings(), requested));
+                setting -> edit.explicit().contains(setting) || setting.differs(before.settings(), requested));
         Set<BucketSetting> timestamped =
                 featureLevel.getAsInt() < FeatureLevel.SETTING_TIMESTAMPS ? BucketSetting.ALL : assigned;
-        BucketEntry after = before.assign(timestamped, requested, map.nextTimestamp());
+        long timestamp = map.nextTimestamp();
+        BucketEntry after = before.assign(timestamped, requested, timestamp)
+                .with(before.policy().assign(edit.policy(), timestamp));
         SortedMap<BucketName, BucketEntry> edited = map.copy();
         edited.put(name, after);
         map.edit(
@@ -140,7 +187,7 @@ public final class BucketRegistry {
     void reset(byte[] bucket, Deadline deadline, Consumer<EditResult> onEdited) {
         BucketName name = new BucketName(bucket);
         if (map.entries().containsKey(name)) {
-            change(bucket, BucketSetting.ALL, before -> BucketSettings.NONE, deadline, onEdited);
+            change(name, RESET, deadline, onEdited);
         } else {
             // An entry counts towards the limit for good, so it is stored only if an unreachable node may have
             // settings.
@@ -149,7 +196,7 @@ public final class BucketRegistry {
                     onEdited.accept(
                             editResult(name, BucketEntry.EMPTY, BucketEntry.EMPTY, BucketSetting.ALL, replication));
                 } else {
-                    change(bucket, BucketSetting.ALL, before -> BucketSettings.NONE, deadline, onEdited);
+                    change(name, RESET, deadline, onEdited);
                 }
             });
         }
@@ -168,7 +215,7 @@ public final class BucketRegistry {
         if (before.siblings() != null && requested.siblings() != null && requested.siblings() != before.siblings()) {
             return immutableSiblingsMessage(before.siblings());
         }
-        if (!map.entries().containsKey(name) && map.entries().size() >= BucketCodec.MAX_BUCKETS) {
+        if (!map.entries().containsKey(name) && isFull()) {
             return BucketCodec.MAX_BUCKETS + " buckets already have settings, which is the limit";
         }
         if (requested.hasObjective() && featureLevel.getAsInt() < FeatureLevel.OBJECTIVES) {
@@ -210,7 +257,13 @@ public final class BucketRegistry {
         if (after.siblings() != null && current.siblings() != after.siblings()) {
             return new Refused(immutableSiblingsMessage(current.siblings()));
         }
-        return assigned.stream().noneMatch(setting -> setting.differs(current.settings(), after.settings()))
+        boolean hasPolicy = after.policy().changes().entrySet().stream()
+                .filter(change ->
+                        !change.getValue().equals(before.policy().changes().get(change.getKey())))
+                .allMatch(change -> change.getKey().valueIn(current.policy().effective())
+                        == change.getValue().value());
+        return hasPolicy
+                        && assigned.stream().noneMatch(setting -> setting.differs(current.settings(), after.settings()))
                 ? new Saved(!before.hasSettings(), current.effective(), replication.pending())
                 : new Refused("a concurrent change replaced this one;" + " check the settings and retry");
     }

@@ -40,7 +40,9 @@ final class BucketRules implements MetadataMap.Rules<BucketName, BucketEntry> {
 
     @Override
     public long timestampOf(BucketEntry entry) {
-        return Math.max(entry.newestTimestamp(), entry.siblingsTimestamp());
+        return Math.max(
+                Math.max(entry.newestTimestamp(), entry.siblingsTimestamp()),
+                entry.policy().newestTimestamp());
     }
 
     @Override

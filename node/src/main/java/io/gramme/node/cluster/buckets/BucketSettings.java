@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param expiryEvents whether change feeds report expired values promptly, instead of when they are purged
  * @param readRegions the regions that must reach the quorum of a read
  * @param writeRegions the regions that must reach the quorum of a write
+ * @param policy the settings that only the cluster's administrator may change
  */
 public record BucketSettings(
         @Nullable Integer r,
@@ -34,9 +35,44 @@ public record BucketSettings(
         @Nullable Integer latencyMillis,
         @Nullable Boolean expiryEvents,
         @Nullable RegionQuorum readRegions,
-        @Nullable RegionQuorum writeRegions) {
+        @Nullable RegionQuorum writeRegions,
+        BucketPolicy policy) {
     /** All settings at their defaults. */
     public static final BucketSettings NONE = new BucketSettings(null, null, null, null, null, null, null, null, null);
+
+    /** Creates settings without a policy. */
+    public BucketSettings(
+            @Nullable Integer r,
+            @Nullable Integer w,
+            @Nullable Integer pr,
+            @Nullable Integer pw,
+            @Nullable Boolean sloppy,
+            @Nullable Siblings siblings,
+            @Nullable Long ttlMillis,
+            @Nullable Boolean requireContext,
+            @Nullable Integer maxValueBytes,
+            @Nullable Integer availability,
+            @Nullable Integer latencyMillis,
+            @Nullable Boolean expiryEvents,
+            @Nullable RegionQuorum readRegions,
+            @Nullable RegionQuorum writeRegions) {
+        this(
+                r,
+                w,
+                pr,
+                pw,
+                sloppy,
+                siblings,
+                ttlMillis,
+                requireContext,
+                maxValueBytes,
+                availability,
+                latencyMillis,
+                expiryEvents,
+                readRegions,
+                writeRegions,
+                BucketPolicy.NONE);
+    }
 
     /** Creates settings without objectives, expiry events and regions. */
     public BucketSettings(

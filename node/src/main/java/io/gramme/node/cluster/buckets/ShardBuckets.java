@@ -2,16 +2,15 @@ package io.gramme.node.cluster.buckets;
 
 import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.SerialExecutor;
+import io.gramme.ring.plan.Edit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 
 /** A shard's copy of the bucket settings. Forwards edits to the registry. Confined to the shard's event loop. */
 final class ShardBuckets implements BucketViews, BucketEditor {
@@ -19,6 +18,8 @@ final class ShardBuckets implements BucketViews, BucketEditor {
     private final SerialExecutor loop;
     private SortedMap<BucketName, BucketSettings> sorted = Collections.emptySortedMap();
     private Map<BucketName, BucketSettings> byName = Map.of();
+    private List<byte[]> dropped = List.of();
+    private Runnable onUpdate = () -> {};
 
     ShardBuckets(BucketRegistry registry, SerialExecutor loop) {
         this.registry = registry;
@@ -28,12 +29,27 @@ final class ShardBuckets implements BucketViews, BucketEditor {
     void update(SortedMap<BucketName, BucketSettings> newest) {
         sorted = new TreeMap<>(newest);
         byName = new HashMap<>(newest);
+        dropped = newest.entrySet().stream()
+                .filter(entry -> entry.getValue().policy().isDropped())
+                .map(entry -> entry.getKey().bytes())
+                .toList();
+        onUpdate.run();
+    }
+
+    @Override
+    public List<byte[]> dropped() {
+        return dropped;
+    }
+
+    void onUpdate(Runnable listener) {
+        onUpdate = listener;
     }
 
     /** Allocates nothing that outlives the call, and nothing at all while no bucket has settings. */
     @Override
     public BucketSettings settings(byte[] bucket) {
-        return byName.isEmpty()
+        // The feed of the whole cluster has an empty name.
+        return byName.isEmpty() || bucket.length == 0
                 ? BucketSettings.NONE
                 : byName.getOrDefault(new BucketName(bucket), BucketSettings.NONE);
     }
@@ -46,13 +62,8 @@ final class ShardBuckets implements BucketViews, BucketEditor {
     }
 
     @Override
-    public void change(
-            byte[] bucket,
-            Set<BucketSetting> explicit,
-            UnaryOperator<BucketSettings> change,
-            Deadline deadline,
-            Consumer<EditResult> onEdited) {
-        registry.control().execute(() -> registry.change(bucket, explicit, change, deadline, onShardLoop(onEdited)));
+    public void edit(byte[] bucket, Edit edit, Deadline deadline, Consumer<EditResult> onEdited) {
+        registry.control().execute(() -> registry.edit(bucket, edit, deadline, onShardLoop(onEdited)));
     }
 
     @Override

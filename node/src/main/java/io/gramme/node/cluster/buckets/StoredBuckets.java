@@ -1,6 +1,7 @@
 package io.gramme.node.cluster.buckets;
 
 import io.gramme.node.cluster.buckets.BucketSettings.Siblings;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -21,5 +22,12 @@ public final class StoredBuckets {
     /** Returns how the bucket resolves concurrent writes, or {@code null} if it has no such setting. */
     public @Nullable Siblings siblings(byte[] bucket) {
         return entries.getOrDefault(new BucketName(bucket), BucketEntry.EMPTY).siblings();
+    }
+
+    /** The buckets that have settings. */
+    public List<byte[]> names() {
+        return BucketRules.effective(entries).keySet().stream()
+                .map(BucketName::bytes)
+                .toList();
     }
 }

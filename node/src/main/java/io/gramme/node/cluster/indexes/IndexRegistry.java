@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,7 @@ public final class IndexRegistry {
     private final MetadataMap<IndexName, Definition> map;
     private final MetadataReplicator replicator;
     private boolean replicating;
+    private Predicate<byte[]> isDropped = bucket -> false;
     private boolean stopped;
 
     /** @param stored the cell's contents at startup */
@@ -124,6 +126,22 @@ public final class IndexRegistry {
             loops.get(i).execute(() -> shard.update(entries));
         }
         startReplicating();
+        control().execute(() -> dropIndexesOf(isDropped));
+    }
+
+    /** Drops the indexes of the buckets that pass a test, now and whenever such a definition arrives. */
+    public void dropIndexesOf(Predicate<byte[]> droppedBuckets) {
+        isDropped = droppedBuckets;
+        SortedMap<IndexName, Definition> markers = new TreeMap<>();
+        map.entries().forEach((name, entry) -> {
+            if (entry.spec() != null && isDropped.test(name.bucket())) {
+                // All nodes create the same marker.
+                markers.put(name, new Definition(entry.timestamp() + 1, null));
+            }
+        });
+        if (!markers.isEmpty() && replicating && !stopped) {
+            map.edit(rules.merge(map.entries(), markers), Deadline.NONE, replication -> {});
+        }
     }
 
     /**

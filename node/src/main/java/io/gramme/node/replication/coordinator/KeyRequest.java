@@ -15,6 +15,11 @@ public interface KeyRequest<R> {
     /** The label under which the request is counted in metrics. */
     Operation operation();
 
+    /** Whether it is a feed's own read, which neither the state of its bucket nor the bucket's share limits. */
+    default boolean isForFeed() {
+        return operation() == Operation.FEED;
+    }
+
     /** Identifies the request in logs. */
     String requestId();
 

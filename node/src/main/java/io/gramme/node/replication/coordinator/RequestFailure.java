@@ -122,12 +122,13 @@ public record RequestFailure(
         }
     }
 
-    /** The cause of a {@link Reason#CONFLICT} or a {@link Reason#CURSOR_TOO_OLD}. */
+    /** The cause of a {@link Reason#CONFLICT}, a {@link Reason#CURSOR_TOO_OLD} or an overload. */
     public enum Cause {
         COUNTER_CHANGED("counter-changed"),
         OLD_SEQUENCE("old-sequence"),
         CHANGES_LOST("changes-lost"),
-        OTHER_REGION("other-region");
+        OTHER_REGION("other-region"),
+        BUCKET_SHARE("bucket-share");
 
         private final String text;
 
@@ -172,7 +173,10 @@ public record RequestFailure(
         INDEX_OVERFLOW("index-overflow"),
         TOO_LARGE_TO_INDEX("too-large-to-index"),
         REGION_NOT_SERVING("region-not-serving"),
-        ATTEMPT_EXPIRED("attempt-expired");
+        ATTEMPT_EXPIRED("attempt-expired"),
+        QUOTA_EXCEEDED("quota-exceeded"),
+        BUCKET_CLOSED("bucket-closed"),
+        BUCKET_DROPPED("bucket-dropped");
 
         private final String text;
 

@@ -54,6 +54,11 @@ public record StrongRequest(
     }
 
     @Override
+    public boolean isForFeed() {
+        return command.isForFeed();
+    }
+
+    @Override
     public int valueBytes() {
         return command.content().value().length();
     }

@@ -80,7 +80,8 @@ public sealed interface StrongResult
         LOCK_HELD(4, "lock-held"),
         LOCK_LOST(5, "lock-lost"),
         /** A put or add found a lease, or an acquire found an ordinary value. */
-        CONFLICT(6, "conflict");
+        CONFLICT(6, "conflict"),
+        QUOTA_EXCEEDED(7, "quota-exceeded");
 
         private final int code;
         private final String text;

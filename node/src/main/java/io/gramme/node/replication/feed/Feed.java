@@ -8,6 +8,7 @@ import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.transport.FeedMessage.FeedPosition;
 import io.gramme.node.cluster.transport.FeedMessage.NoticeRequest;
 import io.gramme.node.cluster.transport.FeedMessage.Notices;
+import io.gramme.node.replication.coordinator.BucketRefusals;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.ServingCheck;
@@ -359,6 +360,11 @@ public final class Feed {
         if (timer != null) {
             timer.cancel();
             timer = null;
+        }
+        RequestFailure refusal = BucketRefusals.unlessOpen(
+                ports.shard().buckets().policy(selection().bucket()));
+        if (refusal != null) {
+            fail(refusal);
         }
         if (closed) {
             return;

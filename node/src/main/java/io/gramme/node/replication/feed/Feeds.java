@@ -1,7 +1,9 @@
 package io.gramme.node.replication.feed;
 
+import io.gramme.node.base.admission.BucketShare;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.replication.coordinator.BucketRefusals;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
@@ -43,11 +45,9 @@ public final class Feeds {
         }
         Ring ring = ports.shard().views().current().ring();
         RequestFailure refusal = refusal(ring, request);
-        if (refusal == null && !ports.limits().tryOpen()) {
-            refusal = retryable(
-                    Reason.OVERLOADED,
-                    "this node already serves " + ports.limits().limit()
-                            + " feeds; use another node, or raise limits.feeds");
+        if (refusal == null) {
+            refusal = ports.limits()
+                    .open(request.selection(), shareOf(feed), ports.shard().gate());
         }
         if (refusal != null) {
             feed.fail(refusal);
@@ -76,7 +76,9 @@ public final class Feeds {
                     + partitions + " partitions; use at most that many";
             return RequestFailure.of(Reason.INVALID_PARAMETER, Outcome.NONE, detail);
         }
-        return request.start() instanceof FeedCursor cursor ? cursorRefusal(ring, cursor) : null;
+        RequestFailure closed = BucketRefusals.unlessOpen(
+                ports.shard().buckets().policy(request.selection().bucket()));
+        return closed == null && request.start() instanceof FeedCursor cursor ? cursorRefusal(ring, cursor) : closed;
     }
 
     private @Nullable RequestFailure cursorRefusal(Ring ring, FeedCursor cursor) {
@@ -140,8 +142,12 @@ public final class Feeds {
 
     private void onClosed(Feed feed) {
         if (open.remove(feed)) {
-            ports.limits().onClosed();
+            ports.limits().onClosed(feed.selection(), shareOf(feed));
             ports.metrics().closed();
         }
+    }
+
+    private BucketShare shareOf(Feed feed) {
+        return ports.shard().buckets().share(feed.selection().bucket());
     }
 }

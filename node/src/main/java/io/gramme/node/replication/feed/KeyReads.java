@@ -128,7 +128,7 @@ final class KeyReads {
     }
 
     private void addClaim(Key key, long bytes, Claim claim) {
-        if (isAccountedFor(claim, states.get(key))) {
+        if (isDropped(key) || isAccountedFor(claim, states.get(key))) {
             claim.batch.completeOne();
             return;
         }
@@ -144,6 +144,12 @@ final class KeyReads {
 
     private boolean isAccountedFor(Claim claim, @Nullable LastReadSummary state) {
         return state != null && (claim.notice == null || state.accountsFor(claim.notice, ports.wallMillis()));
+    }
+
+    /** The backup skips the keys of dropped buckets, whose replicas never agree again. */
+    private boolean isDropped(Key key) {
+        return feed.selection().isCluster()
+                && ports.shard().buckets().policy(key.bucket()).isDropped();
     }
 
     boolean isIdle() {
@@ -175,7 +181,10 @@ final class KeyReads {
         execute(entry, result -> {
             readsInFlight--;
             readBytes -= bytes;
-            if (result instanceof StateRead.Read read) {
+            if (isDropped(entry.key)) {
+                pendingReads.remove(entry.key);
+                entry.claims.forEach(claim -> claim.batch.completeOne());
+            } else if (result instanceof StateRead.Read read) {
                 ports.background().onProgress(Task.FEED);
                 onRead(entry, earlierClaims, read);
             } else {

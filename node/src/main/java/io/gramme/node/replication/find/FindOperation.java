@@ -98,7 +98,7 @@ final class FindOperation implements RequestTimer.Timed, TermRound.Listener {
         this.index = request.match().index();
         this.onResult = onResult;
         this.page = new RowPage(request);
-        this.memory = shard.ports.memory().holdResults(request.requestId());
+        this.memory = shard.holdResults(request.requestId(), index.bucket());
         this.salt = shard.ports.randomness().nextInt(Integer.MAX_VALUE) * 2;
         this.softDeadlineNanos = shard.nowNanos() + request.budgetMillis() * 500_000L;
         this.deadlineNanos = shard.nowNanos() + request.budgetMillis() * 1_000_000L;

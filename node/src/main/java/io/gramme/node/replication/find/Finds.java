@@ -1,8 +1,11 @@
 package io.gramme.node.replication.find;
 
+import io.gramme.node.base.admission.BucketShare;
+import io.gramme.node.base.admission.FairSlots;
 import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.replication.coordinator.BucketRefusals;
 import io.gramme.node.replication.coordinator.Coordinator;
 import io.gramme.node.replication.coordinator.FindResult;
 import io.gramme.node.replication.coordinator.Outcome;
@@ -16,9 +19,9 @@ import io.gramme.node.store.terms.IndexSpec;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Ring;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -35,8 +38,10 @@ public final class Finds {
     private final Shard shard;
     private final TermScanner scanner;
     private final Coordinator coordinator;
-    private final Deque<FindOperation> waiting = new ArrayDeque<>();
-    private int unfinished;
+
+    private final FairSlots admitted = new FairSlots(MAX_RUNNING + MAX_WAITING);
+    private final FairSlots running = new FairSlots(MAX_RUNNING);
+    private final Map<FindOperation, BucketShare> waiting = new LinkedHashMap<>();
     private boolean starting;
 
     /**
@@ -60,19 +65,21 @@ public final class Finds {
             shard.ports.metrics().finished(Operation.FIND, Admission.kindOf(result), shard.nowNanos() - startNanos);
             onResult.accept(result);
         };
+        BucketShare share = shard.ports.buckets().share(request.match().index().bucket());
         RequestFailure refusal = refusal(request);
-        if (refusal != null) {
-            onEnd.accept(refusal);
+        if (refusal != null || !admitted.tryAcquire(share)) {
+            onEnd.accept(refusal != null ? refusal : BucketRefusals.noSlot(admitted, "finds", shard.ports.gate()));
             return;
         }
         FindOperation operation = new FindOperation(shard, scanner, coordinator, request, result -> {
-            unfinished--;
-            waiting.removeIf(FindOperation::isFinished);
+            admitted.release(share);
+            if (!waiting.keySet().removeIf(FindOperation::isFinished)) {
+                running.release(share);
+            }
             onEnd.accept(result);
             startWaiting();
         });
-        unfinished++;
-        waiting.add(operation);
+        waiting.put(operation, share);
         shard.timer.add(operation);
         startWaiting();
     }
@@ -81,11 +88,23 @@ public final class Finds {
     private void startWaiting() {
         if (!starting) {
             starting = true;
-            while (!waiting.isEmpty() && unfinished - waiting.size() < MAX_RUNNING) {
-                waiting.remove().startRound();
+            for (FindOperation next = takeNext(); next != null; next = takeNext()) {
+                next.startRound();
             }
             starting = false;
         }
+    }
+
+    /** Gives a slot to the oldest find whose bucket has not used up its share. */
+    private @Nullable FindOperation takeNext() {
+        for (Map.Entry<FindOperation, BucketShare> entry : waiting.entrySet()) {
+            if (running.tryAcquire(entry.getValue())) {
+                FindOperation next = entry.getKey();
+                waiting.remove(next);
+                return next;
+            }
+        }
+        return null;
     }
 
     private @Nullable RequestFailure refusal(FindRequest request) {
@@ -101,7 +120,9 @@ public final class Finds {
         } else if (shard.ports.gate().isDraining()) {
             return retryable(Reason.DRAINING, "this node is drained or stopping", shard);
         }
-        return waiting.size() >= MAX_WAITING ? overloaded(shard) : ServingCheck.refusal(view, ring);
+        RequestFailure closed = BucketRefusals.unlessOpen(
+                shard.ports.buckets().policy(request.match().index().bucket()));
+        return closed != null ? closed : ServingCheck.refusal(view, ring);
     }
 
     static RequestFailure overloaded(Shard shard) {

@@ -4,6 +4,7 @@ import io.gramme.node.base.metrics.HandoffMetrics;
 import io.gramme.node.base.metrics.HandoffMetrics.DropReason;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Timers;
+import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.shard.HintStore;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.MalformedRecordException;
@@ -382,11 +383,15 @@ public final class Hints implements HintStore {
         }
     }
 
-    /** Removes a hint that was quarantined. Returns {@code false} if the disk currently has no space. */
-    public boolean removeQuarantined(int partition, Key key) {
+    /** Removes a hint that must not be delivered. Returns {@code false} if the disk currently has no space. */
+    public boolean discard(int partition, Key key) {
         StoredHint stored = current(key);
         ensureCounted(partition);
-        return stored == null || remove(key, partition, stored);
+        boolean isGone = stored == null || remove(key, partition, stored);
+        if (isGone && stored != null) {
+            ports.metrics().dropped(DropReason.COVERED, 1, stored.bytes());
+        }
+        return isGone;
     }
 
     private boolean remove(Key key, int partition, StoredHint before) {

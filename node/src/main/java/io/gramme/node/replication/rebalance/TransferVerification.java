@@ -270,8 +270,9 @@ final class TransferVerification {
 
     private boolean isStored(PageEntry item) {
         Storage storage = store.records().storage();
-        return storage.header(KeySpace.LIVE, item.key()) instanceof HeaderFound found
-                && found.header().versionHash() == item.versionHash();
+        return store.records().isDropped(item.key())
+                || (storage.header(KeySpace.LIVE, item.key()) instanceof HeaderFound found
+                        && found.header().versionHash() == item.versionHash());
     }
 
     private void recheckAfterDelay() {

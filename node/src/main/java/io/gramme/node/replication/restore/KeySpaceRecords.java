@@ -59,7 +59,7 @@ record KeySpaceRecords(RecordStore records, KeySpace space) implements PurgedRec
 
         @Override
         public boolean remove(int partition, Key key) {
-            return hints.removeQuarantined(partition, key);
+            return hints.discard(partition, key);
         }
     }
 }

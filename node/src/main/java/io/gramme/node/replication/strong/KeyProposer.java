@@ -234,6 +234,9 @@ final class KeyProposer {
         ProposalBatch batch = attempt(() -> {
             ProposalBatch applied =
                     new ProposalBatch(baseRecord, ballot, dependencies.versionClock(), nowMillis, remainingMillis);
+            if (dependencies.shard().quotas.isFull(key.bucket())) {
+                applied.onBucketFull();
+            }
             batched.forEach(entry -> entry.result = apply(applied, entry, baseRecord, nowMillis));
             return applied;
         });

@@ -7,6 +7,7 @@ import io.gramme.node.replication.coordinator.Preconditions;
 import io.gramme.node.replication.coordinator.StrongCommand;
 import io.gramme.node.replication.coordinator.StrongResult;
 import io.gramme.node.replication.coordinator.StrongResult.Refusal;
+import io.gramme.node.replication.coordinator.shard.Quotas;
 import io.gramme.node.store.causality.Actor;
 import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.Dot;
@@ -46,6 +47,7 @@ final class ProposalBatch {
     private long fence;
     private boolean changed;
     private boolean addsData;
+    private boolean isBucketFull;
     /** The time until the lease ends, if the value is one. */
     private long leaseMillis;
 
@@ -73,6 +75,11 @@ final class ProposalBatch {
         Receipts baseReceipts = StrongState.of(record).receipts();
         return proposal.since() >= baseReceipts.horizon()
                 && Receipts.find(baseReceipts.list(), proposal.fingerprint()) == null;
+    }
+
+    /** Makes the batch refuse the changes that would enlarge the key. */
+    void onBucketFull() {
+        isBucketFull = true;
     }
 
     /** Whether the record after this batch has a receipt for the change. */
@@ -103,6 +110,9 @@ final class ProposalBatch {
                     Math.max(timestamp, HybridClock.of(nowMillis)), Outcome.UNKNOWN);
         }
         Refusal refusal = checkRefusal(command);
+        if (refusal == null && isBucketFull && enlarges(command)) {
+            refusal = Refusal.QUOTA_EXCEEDED;
+        }
         if (refusal != null && !proposal.repeat()) {
             return refused(refusal);
         }
@@ -151,6 +161,15 @@ final class ProposalBatch {
             }
         }
         return highest;
+    }
+
+    private boolean enlarges(StrongCommand command) {
+        Sibling value = value();
+        return switch (command.kind()) {
+            case PUT -> value == null || Quotas.sizeOf(command.content()) > Quotas.sizeOf(value.content());
+            case ADD, ACQUIRE -> value == null;
+            default -> false;
+        };
     }
 
     private @Nullable Refusal checkRefusal(StrongCommand command) {

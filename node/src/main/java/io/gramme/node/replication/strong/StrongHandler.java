@@ -1,6 +1,7 @@
 package io.gramme.node.replication.strong;
 
 import io.gramme.node.base.admission.AdmissionGate;
+import io.gramme.node.base.admission.BucketShare;
 import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.metrics.AdmissionMetrics;
 import io.gramme.node.base.requests.RequestTimeline;
@@ -134,11 +135,12 @@ final class StrongHandler {
             return;
         }
         AdmissionGate gate = shard.ports.gate();
+        BucketShare share = forwarded.proposal().command().isForFeed()
+                ? null
+                : shard.ports.buckets().share(propose.key().bucket());
         if (route == null || !proposer.mayPropose(route) || gate.isDraining()) {
             responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
-        } else if (!gate.tryAdmit(
-                AdmissionMetrics.RequestOrigin.CLIENT,
-                forwarded.proposal().command().isForFeed())) {
+        } else if (!gate.tryAdmitClient(share)) {
             responder.reply(new ForwardReply(ProposalCodec.encode(new Undecided(Cause.OVERLOADED, false))));
         } else {
             int hops = propose.relayed() ? 2 : 1;
@@ -150,6 +152,7 @@ final class StrongHandler {
             Job job = new Job(
                     propose.key(), responder.deadlineNanos(), deadline, hops, false, mayBeCopy, new RequestTimeline());
             new StrongOperation(dependencies, proposer, job, proposal, outcome -> {
+                        gate.release(share);
                         gate.leave(AdmissionMetrics.RequestOrigin.CLIENT);
                         responder.reply(new ForwardReply(ProposalCodec.encode(outcome)));
                     })

@@ -113,7 +113,7 @@ final class StrongOperation implements RequestTimer.Timed {
     /** Counts a client's read in the node's memory for reads. Call before the start. */
     StrongOperation chargedTo(String requestId) {
         if (proposal.command().isGet() && !proposal.command().isForFeed()) {
-            memory = dependencies.shard().ports.memory().holdResults(requestId);
+            memory = dependencies.shard().holdResults(requestId, job.key.bucket());
         }
         return this;
     }

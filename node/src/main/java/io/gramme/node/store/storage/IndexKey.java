@@ -168,6 +168,11 @@ public final class IndexKey {
         return indexKey[PREFIX_BYTES] != 0;
     }
 
+    /** The offset of the bucket's name in the index key of a record. Its length precedes it; see {@link Key}. */
+    static int bucketOffset(byte[] indexKey) {
+        return PREFIX_BYTES + (isPlain(indexKey) ? 1 : 3);
+    }
+
     /** The code of the key's space. */
     public static int spaceCode(byte[] indexKey) {
         return indexKey[0] & 0xff;

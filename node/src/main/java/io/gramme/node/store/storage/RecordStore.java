@@ -60,6 +60,7 @@ public final class RecordStore {
     private BiConsumer<Key, Entry> onRecordWithTtl = (key, entry) -> {};
     private BiConsumer<Key, Entry> beforeStore = (key, entry) -> {};
     private Predicate<Key> liveKeyFilter = key -> false;
+    private Predicate<Key> droppedKeys = key -> false;
     private BiPredicate<Key, ReplicaUse> trustCheck = (key, use) -> false;
     private Consumer<Key> onPurgedCopy = key -> {};
     private Consumer<Key> onHintOrTransfer = key -> {};
@@ -112,6 +113,15 @@ public final class RecordStore {
      */
     public void setLiveKeyFilter(Predicate<Key> filter) {
         liveKeyFilter = filter;
+    }
+
+    /** Sets the test for the keys of dropped buckets, whose incoming records count as {@link Purged}. */
+    public void setDroppedKeys(Predicate<Key> test) {
+        droppedKeys = test;
+    }
+
+    public boolean isDropped(Key key) {
+        return droppedKeys.test(key);
     }
 
     /** Sets the source of {@link #allows}, which refuses every use until then. */
@@ -349,6 +359,7 @@ public final class RecordStore {
             return new NotReadable("this node does not hold the partition now");
         }
         if (isUnchecked(key)
+                && !isDropped(key)
                 && lookup(KeySpace.LIVE, key) instanceof Present present
                 && mustAwaitRestoreCheck(key, present.stored().record(), incoming)) {
             return new NotReadable("the restored record has not been checked yet");
@@ -376,8 +387,11 @@ public final class RecordStore {
     }
 
     private MergeResult merge(WriteKind kind, ChangeCause cause, Key key, KeyRecord incoming, OnDurable onDurable) {
-        return storage.guard()
-                .attempt(Work.MERGE, key, () -> join(kind, cause, key, incoming, onDurable), NotReadable.FAILED);
+        return isDropped(key)
+                ? Purged.PURGED
+                : storage.guard()
+                        .attempt(
+                                Work.MERGE, key, () -> join(kind, cause, key, incoming, onDurable), NotReadable.FAILED);
     }
 
     @SuppressWarnings("ReferenceEquality") // receive returns the same instance if nothing changed

@@ -18,6 +18,7 @@ import io.gramme.node.base.runtime.vertx.EventLoop;
 import io.gramme.node.base.tls.Credentials;
 import io.gramme.node.base.tls.TestAuthority;
 import io.gramme.node.base.tls.TestAuthority.Issued;
+import io.gramme.node.cluster.buckets.BucketSettings;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
@@ -93,7 +94,8 @@ class HttpTlsIT {
                                 new RequestGate.Ports(
                                         new PauseDetector(clock, (delayMillis, task) -> () -> {}),
                                         loop,
-                                        MemoryBudget.unlimited(clock)),
+                                        MemoryBudget.unlimited(clock),
+                                        bucket -> BucketSettings.NONE),
                                 new HttpSettings("c", 60_000, LARGE_BYTES, "v", List.of()))
                         .admit(exchange, RequestGate.Kind.DATA, admitted -> {});
                 exchange.readBody(

@@ -6,54 +6,64 @@ import org.junit.jupiter.api.Test;
 
 class CongestionTest {
     private static final long MILLI = 1_000_000;
+    private static final BucketShare BUSY = BucketShare.of(new byte[] {1}, 0);
     private final Congestion congestion = new Congestion();
 
     /** Lets requests succeed with 100 in flight, each after the given time. */
     private void measure(long latencyMillis) {
-        congestion.onStarted(99);
+        congestion.onStarted(BUSY, 99);
         for (int i = 0; i < 2_000; i++) {
-            congestion.onEnded(1, congestion.onStarted(1), latencyMillis * MILLI, true);
+            congestion.onEnded(BUSY, 1, congestion.onStarted(BUSY, 1), latencyMillis * MILLI, true);
         }
     }
 
     @Test
     void refusesNothingWhileRequestsKeepTheirDeadlines() {
         measure(1_900);
-        assertThat(congestion.refuses(1, () -> 2_000, 0)).isFalse();
+        assertThat(congestion.refuses(BUSY, 1, () -> 2_000, 0)).isFalse();
     }
 
     @Test
     void refusesByTheRequestsOwnTimeAndSizeAfterALateRequest() {
         measure(400);
         congestion.onLate(2_000 * MILLI, 0);
-        assertThat(congestion.refuses(1, () -> 2_000, 0)).isFalse();
-        assertThat(congestion.refuses(1, () -> 1_000, 0)).isTrue();
-        assertThat(congestion.refuses(Congestion.workOf(1 << 20), () -> 2_000, 0))
+        assertThat(congestion.refuses(BUSY, 1, () -> 2_000, 0)).isFalse();
+        assertThat(congestion.refuses(BUSY, 1, () -> 1_000, 0)).isTrue();
+        assertThat(congestion.refuses(BUSY, Congestion.workOf(1 << 20), () -> 2_000, 0))
                 .isTrue();
-        assertThat(congestion.refuses(1, () -> 1_000, 30_000 * MILLI)).isFalse();
+        assertThat(congestion.refuses(BUSY, 1, () -> 1_000, 30_000 * MILLI)).isFalse();
     }
 
     @Test
     void admitsAFewRequestsHoweverSlowTheyAre() {
         measure(1_900);
         congestion.onLate(2_000 * MILLI, 0);
-        congestion.onEnded(68, 99, 0, false);
-        assertThat(congestion.refuses(1, () -> 1, 0)).isFalse();
-        congestion.onStarted(1);
-        assertThat(congestion.refuses(1, () -> 1, 0)).isTrue();
+        congestion.onEnded(BUSY, 68, 99, 0, false);
+        assertThat(congestion.refuses(BUSY, 1, () -> 1, 0)).isFalse();
+        congestion.onStarted(BUSY, 1);
+        assertThat(congestion.refuses(BUSY, 1, () -> 1, 0)).isTrue();
     }
 
     @Test
     void theShortStartTimeOfAHedgedWriteIsNoSignOfOverload() {
         measure(400);
         congestion.onLate(20 * MILLI, 0);
-        assertThat(congestion.refuses(1, () -> 10, 0)).isFalse();
+        assertThat(congestion.refuses(BUSY, 1, () -> 10, 0)).isFalse();
     }
 
     @Test
     void aFastShardAdmitsAHedgedWrite() {
         measure(20);
         congestion.onLate(2_000 * MILLI, 0);
-        assertThat(congestion.refuses(1, () -> 10, 0)).isFalse();
+        assertThat(congestion.refuses(BUSY, 1, () -> 10, 0)).isFalse();
+    }
+
+    @Test
+    void admitsAQuietBucketWhileItRefusesTheBusyOne() {
+        measure(1_900);
+        congestion.onLate(2_000 * MILLI, 0);
+        assertThat(congestion.refuses(BUSY, 1, () -> 2_000, 0)).isTrue();
+        assertThat(congestion.refuses(BucketShare.of(new byte[] {2}, 0), 1, () -> 2_000, 0))
+                .isFalse();
     }
 }

@@ -29,7 +29,7 @@ class HintCountTest {
         assertThat(node.pendingHints).isBetween(1L, 599L);
         assertThat(node.hints.isCountComplete()).isFalse();
         keys.subList(600, 700).forEach(key -> node.storeHint(key, HandoffNode.record(1, "v"), owner));
-        keys.subList(0, 50).forEach(key -> node.hints.removeQuarantined(partition, key));
+        keys.subList(0, 50).forEach(key -> node.hints.discard(partition, key));
         node.loop.runFor(Duration.ofMillis(100));
 
         assertThat(node.hints.isCountComplete()).isTrue();

@@ -243,6 +243,11 @@ public final class AdminApi {
         for (Alarm alarm : services.backup().get().alarms()) {
             add.accept(new HealthReason("", alarm.reason(), alarm.text(), alarm.remedy()), alarm.sinceMillis());
         }
+        for (Alarm alarm : services.health().get().warnings()) {
+            add.accept(
+                    new HealthReason(self, alarm.reason(), self + ' ' + alarm.text(), alarm.remedy()),
+                    alarm.sinceMillis());
+        }
     }
 
     private void version(HttpExchange exchange) {

@@ -1,6 +1,7 @@
 package io.gramme.node.api.http.admin;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,9 +42,11 @@ final class BucketLabelRedactor {
                 .collect(Collectors.joining("\n"));
     }
 
-    /** Sums counters. For objectives, takes the median, which is the setting of most buckets. */
+    /** Sums counters and sizes, and takes the fullest quota. For objectives, takes the median, which is the setting of most buckets. */
     private static String aggregate(String series, List<String> values) {
-        if (series.contains("_total{")) {
+        if (series.startsWith("gramme_bucket_quota")) {
+            return Collections.max(values, Comparator.comparingDouble(Double::parseDouble));
+        } else if (series.contains("_total{") || series.startsWith("gramme_bucket_")) {
             return String.valueOf(values.stream().mapToLong(Long::parseLong).sum());
         }
         return values.stream()

@@ -1,6 +1,7 @@
 package io.gramme.node.api.http.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.common.text.Units;
 import io.gramme.node.api.http.exchange.Durations;
 import io.gramme.node.base.config.AccessTokenLimits;
 import io.gramme.node.base.config.GrammeConfig.Permission;
@@ -23,7 +24,7 @@ import java.util.concurrent.TimeUnit;
  */
 record CreateTokenRequest(AccessTokenSpec spec, long lifetimeMillis) {
     private static final Set<String> FIELDS =
-            new TreeSet<>(List.of("name", "allow", "buckets", "expires", "requests", "bytes"));
+            new TreeSet<>(List.of("name", "allow", "buckets", "expires", "requests", "bytes", "chargeWork"));
     private static final long MAX_LIFETIME_MILLIS = TimeUnit.DAYS.toMillis(20 * 366);
 
     /** Parses a request body. Throws {@link IllegalArgumentException} with a message for the client. */
@@ -44,7 +45,11 @@ record CreateTokenRequest(AccessTokenSpec spec, long lifetimeMillis) {
                 parsePermissions(json.path("allow")),
                 parseBuckets(json.path("buckets")),
                 parseLimit(json, "requests", AccessTokenLimits.REQUESTS),
-                parseLimit(json, "bytes", AccessTokenLimits.BYTES));
+                parseLimit(json, "bytes", AccessTokenLimits.BYTES),
+                parseFlag(json.path("chargeWork")));
+        if (spec.chargesWork() && spec.requestsPerSecond() == 0 && spec.bytesPerSecond() == 0) {
+            throw new IllegalArgumentException("chargeWork needs a limit to charge; add requests or bytes");
+        }
         if (spec.permissions().contains(Permission.BACKUP) && !spec.buckets().isEmpty()) {
             throw new IllegalArgumentException("backup applies to the whole cluster; create the token without buckets");
         }
@@ -116,5 +121,13 @@ record CreateTokenRequest(AccessTokenSpec spec, long lifetimeMillis) {
                     "expires must be a duration with a unit, such as 12h or 90d, up to 20 years, not " + text);
         }
         return millis;
+    }
+
+    private static boolean parseFlag(JsonNode field) {
+        try {
+            return !field.isMissingNode() && !field.isNull() && Units.parseBoolean(field.asText());
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("chargeWork must be true or false, not " + field, e);
+        }
     }
 }

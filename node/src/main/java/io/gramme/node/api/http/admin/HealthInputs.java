@@ -1,5 +1,6 @@
 package io.gramme.node.api.http.admin;
 
+import io.gramme.node.cluster.backup.BackupStatus;
 import io.gramme.node.replication.coordinator.CoordinatorSettings;
 import java.util.List;
 
@@ -9,5 +10,14 @@ import java.util.List;
  * @param quorums this node's default quorums
  * @param unjoinedWithKeys the names of live nodes that hold keys but are not ring members
  * @param lag the replication lag between the regions
+ * @param warnings this node's problems that leave the cluster healthy
  */
-public record HealthInputs(CoordinatorSettings quorums, List<String> unjoinedWithKeys, ReplicationLag lag) {}
+public record HealthInputs(
+        CoordinatorSettings quorums,
+        List<String> unjoinedWithKeys,
+        ReplicationLag lag,
+        List<BackupStatus.Alarm> warnings) {
+    public HealthInputs(CoordinatorSettings quorums, List<String> unjoinedWithKeys, ReplicationLag lag) {
+        this(quorums, unjoinedWithKeys, lag, List.of());
+    }
+}

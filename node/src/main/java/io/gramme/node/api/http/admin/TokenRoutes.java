@@ -22,6 +22,8 @@ import io.gramme.node.cluster.access.AccessTokenHash;
 import io.gramme.node.cluster.access.AccessTokenSpec;
 import io.gramme.node.cluster.access.AccessTokenTable.AccessTokenStatus;
 import io.gramme.node.cluster.membership.ClusterViews;
+import io.gramme.ring.FeatureLevel;
+import io.gramme.ring.Ring;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.Base64;
@@ -149,6 +151,9 @@ public final class TokenRoutes implements AdminRoutes {
         if (spec.bytesPerSecond() > 0) {
             json.put("bytes", Units.formatSize(spec.bytesPerSecond()) + "/s");
         }
+        if (spec.chargesWork()) {
+            json.put("chargeWork", true);
+        }
         if (expiresMillis > 0) {
             json.put("expires", formatTime(expiresMillis));
         }
@@ -157,6 +162,15 @@ public final class TokenRoutes implements AdminRoutes {
     private void create(HttpExchange exchange, CreateTokenRequest request) {
         // An older release would drop the permission, or reject the whole list of tokens.
         if (request.spec().permissions().contains(Permission.BACKUP) && !BackupRoutes.isSupported(exchange, views)) {
+            return;
+        }
+        Ring ring = views.current().ring();
+        if (request.spec().chargesWork() && (ring == null || !ring.level().allows(FeatureLevel.TENANTS))) {
+            exchange.problem(Problem.of(
+                    409,
+                    "older-members",
+                    "chargeWork needs feature level " + FeatureLevel.TENANTS
+                            + "; upgrade all nodes, then run gramme cluster upgrade"));
             return;
         }
         String token = generateToken();

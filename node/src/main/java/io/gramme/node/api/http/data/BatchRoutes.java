@@ -119,6 +119,7 @@ public final class BatchRoutes {
                         .allMatch(operation -> operation.path("op").asText().equals("get"))) {
             exchange.problem(Problem.late(exchange.deadline()));
         } else if (exchange.reserveOrRefuse((long) OPERATION_BYTES * operations.size() - body.length)) {
+            exchange.caller().chargeWork(operations.size() - 1L, 0);
             new Batch(exchange, operations, budgetMillis, responseType).start();
         }
     }
@@ -270,6 +271,10 @@ public final class BatchRoutes {
                 int index, BatchOperation operation, KeyRequest<R> request, Function<R, ObjectNode> toDocument) {
             services.coordinator().execute(request, exchange.withErrorResponse(result -> {
                 Problem refusal = memory.keep(result);
+                Problem problem = refusal != null ? refusal : StrongFailure.problemOf(request, result);
+                services.recentRequests()
+                        .byBucket()
+                        .count(request.key().bucket(), problem != null && problem.isRefusal());
                 complete(
                         index,
                         request.key(),
@@ -356,6 +361,7 @@ public final class BatchRoutes {
                 return json;
             }
             WriteResult.Written written = (WriteResult.Written) result;
+            exchange.caller().chargeWork(0, written.rewrittenBytes());
             ObjectNode json = baseDocument(operation);
             json.put("status", 204);
             json.put("context", services.responses().contexts().encode(key, written.context()));

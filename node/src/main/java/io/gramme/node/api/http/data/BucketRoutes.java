@@ -11,10 +11,15 @@ import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.base.config.GrammeConfig.Permission;
 import io.gramme.node.cluster.buckets.BucketEditor;
 import io.gramme.node.cluster.buckets.BucketEditor.EditResult;
+import io.gramme.node.cluster.buckets.BucketPolicy;
 import io.gramme.node.cluster.buckets.BucketSetting;
 import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.node.replication.coordinator.BucketRefusals;
+import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Ring;
 import io.vertx.core.http.HttpHeaders;
+import java.util.Collections;
+import java.util.Map;
 
 /** {@code /v1/buckets}: reads and changes bucket settings. A bucket does not need settings to exist. */
 public final class BucketRoutes {
@@ -99,21 +104,48 @@ public final class BucketRoutes {
                         + ring.shape().replicas() + ", not " + json.path("n") + "; gramme plan region set changes it"));
                 return;
             }
-            int replicas = ring.regions().maxReplicas();
-            BucketSettingsJson document = BucketSettingsJson.apply(BucketSettings.NONE, json, replicas);
-            if (document.problem() != null) {
-                exchange.problem(Problem.invalidParameter(document.problem()));
-                return;
-            }
-            editor.change(
-                    bucket,
-                    BucketSetting.matching(setting -> !patch || json.has(setting.text())),
-                    before -> patch
-                            ? BucketSettingsJson.apply(before, json, replicas).settings()
-                            : document.settings(),
-                    exchange.deadline(),
-                    exchange.withErrorResponse(result -> respondChanged(exchange, bucket, result)));
+            edit(exchange, bucket, patch, (ObjectNode) json, ring);
         });
+    }
+
+    private void edit(HttpExchange exchange, byte[] bucket, boolean patch, ObjectNode json, Ring ring) {
+        Map<BucketPolicy.Setting, Long> policy;
+        try {
+            policy = BucketPolicyJson.extract(json);
+        } catch (IllegalArgumentException e) {
+            exchange.problem(Problem.invalidParameter(String.valueOf(e.getMessage())));
+            return;
+        }
+        int replicas = ring.regions().maxReplicas();
+        BucketSettingsJson document = BucketSettingsJson.apply(BucketSettings.NONE, json, replicas);
+        if (document.problem() != null) {
+            exchange.problem(Problem.invalidParameter(document.problem()));
+            return;
+        }
+        boolean mayChangePolicy = exchange.grant().allows(Permission.ADMIN, null);
+        if (!patch || !mayChangePolicy || !ring.level().allows(FeatureLevel.TENANTS)) {
+            // Programs send back the document that they have read.
+            BucketPolicy current = services.buckets().policy(bucket);
+            policy.entrySet().removeIf(entry -> entry.getKey().valueIn(current) == entry.getValue());
+        }
+        if (!policy.isEmpty() && !mayChangePolicy) {
+            exchange.problem(Problem.of(
+                    403,
+                    "forbidden",
+                    "only a token that administers the whole cluster may change "
+                            + Collections.min(policy.keySet()).text()));
+            return;
+        }
+        BucketEditor.Edit edit = new BucketEditor.Edit(
+                BucketSetting.matching(setting -> !patch || json.has(setting.text())),
+                before ->
+                        patch ? BucketSettingsJson.apply(before, json, replicas).settings() : document.settings(),
+                policy);
+        editor.edit(
+                bucket,
+                edit,
+                exchange.deadline(),
+                exchange.withErrorResponse(result -> respondChanged(exchange, bucket, result)));
     }
 
     private void respondChanged(HttpExchange exchange, byte[] bucket, EditResult result) {
@@ -140,6 +172,8 @@ public final class BucketRoutes {
     private static Problem problem(HttpExchange exchange, EditResult result) {
         if (result instanceof BucketEditor.Late) {
             return Problem.late(exchange.deadline());
+        } else if (result instanceof BucketEditor.Dropped) {
+            return Problem.of(BucketRefusals.dropped());
         } else if (result instanceof BucketEditor.NeedsUpgrade needsUpgrade) {
             return Problem.of(409, "older-members", needsUpgrade.reason());
         }

@@ -97,7 +97,8 @@ public record BucketSettingsJson(
                 default ->
                     throw new IllegalArgumentException("unknown setting " + name
                             + "; known: r, w, pr, pw, sloppy, siblings, ttl, requireContext, maxValueBytes,"
-                            + " availability, latency, expiryEvents, readRegions, writeRegions");
+                            + " availability, latency, expiryEvents, readRegions, writeRegions, quota, share,"
+                            + " state, protected");
             }
         }
 
@@ -237,5 +238,6 @@ public record BucketSettingsJson(
         json.put("readRegions", readRegions == null ? null : readRegions.text());
         RegionQuorum writeRegions = settings.writeRegions();
         json.put("writeRegions", writeRegions == null ? null : writeRegions.text());
+        BucketPolicyJson.write(json, settings.policy());
     }
 }

@@ -158,6 +158,7 @@ final class KvWrites {
     private void respondWritten(
             HttpExchange exchange, WriteRequest request, WriteResult.Written written, boolean keyGenerated) {
         Key key = request.key();
+        exchange.caller().chargeWork(0, written.rewrittenBytes());
         services.responses().putQuorumHeaders(exchange, written.achievedQuorum(), true);
         if (keyGenerated) {
             exchange.setHeader(

@@ -3,10 +3,13 @@ package io.gramme.node.api.http.data;
 import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.Problem;
+import io.gramme.node.replication.coordinator.BucketRefusals;
+import io.gramme.node.replication.coordinator.KeyRequest;
 import io.gramme.node.replication.coordinator.Leases;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.StrongCommand;
+import io.gramme.node.replication.coordinator.StrongRequest;
 import io.gramme.node.replication.coordinator.StrongResult;
 import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.Sibling;
@@ -31,7 +34,7 @@ record StrongFailure(
             Sibling current = refused.current();
             int status = switch (refused.reason()) {
                 case PRECONDITION_FAILED, FENCED -> 412;
-                case NOT_A_NUMBER, LOCK_HELD, LOCK_LOST, CONFLICT -> 409;
+                case NOT_A_NUMBER, LOCK_HELD, LOCK_LOST, CONFLICT, QUOTA_EXCEEDED -> 409;
             };
             Problem problem = Problem.of(status, refused.reason().text(), detail(command, refused, mayRead))
                     .withOutcome(Outcome.NONE);
@@ -60,6 +63,14 @@ record StrongFailure(
         return new StrongFailure(Problem.of((RequestFailure) result), null, null);
     }
 
+    /** Returns the problem of any request that has failed, or that a strong key has refused; otherwise {@code null}. */
+    static @Nullable Problem problemOf(KeyRequest<?> request, Object result) {
+        if (request instanceof StrongRequest strong && result instanceof StrongResult.Refused refused) {
+            return of(strong.command(), refused, false).problem;
+        }
+        return result instanceof RequestFailure failure ? Problem.of(failure) : null;
+    }
+
     private static String detail(StrongCommand command, StrongResult.Refused refused, boolean mayRead) {
         Sibling current = refused.current();
         Sibling lease = mayRead ? current : null;
@@ -76,6 +87,7 @@ record StrongFailure(
             case NOT_A_NUMBER ->
                 "cannot add " + command.amountOrToken()
                         + ": the key's value is not a decimal 64-bit integer, or the sum would overflow";
+            case QUOTA_EXCEEDED -> BucketRefusals.QUOTA_DETAIL;
             case LOCK_HELD -> "the lock is held" + holderSuffix(lease) + "; retry later, or watch it with its ETag";
             case LOCK_LOST ->
                 "the token " + command.amountOrToken()

@@ -88,16 +88,23 @@ public final class SweepRoutes {
         Integer w = query.number("w", 1, DataServices.MAX_QUORUM);
         RegionQuorum regions = query.regions();
         ListRequest request = request(exchange, path, query, Detail.VALUES);
-        if (request != null
-                && AccessControl.permits(
+        if (request == null
+                || !AccessControl.permits(
                         exchange, Permission.WRITE, request.selection().bucket())) {
+            return;
+        }
+        if (path instanceof KvPath.OfBucket bucket
+                && services.buckets().policy(bucket.bucket()).isProtected()) {
+            exchange.problem(Problem.of(
+                    403,
+                    "bucket-protected",
+                    "the bucket is protected against clear; the cluster's administrator can set protected=false"));
+        } else {
             WriteRequest.Options options = new WriteRequest.Options(w, null, Preconditions.NONE, false, regions);
-            Sweep.clear(
-                    ports,
-                    request,
-                    options,
-                    exchange.deadline(),
-                    responder(exchange, request, SweepRoutes::clearDocument));
+            Sweep.clear(ports, request, options, exchange.deadline(), responder(exchange, request, step -> {
+                exchange.caller().chargeWork(step.keys() + step.items() + step.unconfirmed(), 0);
+                return clearDocument(step);
+            }));
         }
     }
 
@@ -166,6 +173,7 @@ public final class SweepRoutes {
                 return;
             }
             Step step = (Step) result;
+            exchange.caller().chargeWork((step.keys() + step.items()) / PageParameters.MAX_LIMIT, 0);
             ListPosition next = step.next();
             ObjectNode json = toDocument.apply(step).put("complete", next == null);
             if (next != null) {

@@ -3,6 +3,8 @@ package io.gramme.node.api.http.data;
 import io.gramme.common.time.Backoff;
 import io.gramme.node.api.http.exchange.AccessControl;
 import io.gramme.node.api.http.exchange.HttpExchange;
+import io.gramme.node.base.admission.BucketShare;
+import io.gramme.node.base.admission.FairSlots;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.replication.coordinator.KeyWait;
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * watch polls at intervals that grow to one second.
  */
 public final class Watches {
-    /** The maximum number of concurrent watches per event loop. Further requests are served as plain reads. */
+    /** The maximum number of concurrent watches per event loop. Requests beyond their bucket's share of them are served as plain reads. */
     static final int MAX_WATCHES = 1_024;
     /** The longest wait; shorter than the idle timeout of connections. */
     public static final int MAX_WAIT_SECONDS = 60;
@@ -41,7 +43,7 @@ public final class Watches {
     private static final int LATE_WAKE_MILLIS = 50;
 
     private final DataServices services;
-    private int activeWatches;
+    private final FairSlots slots = new FairSlots(MAX_WATCHES);
     private long nextWakeNanos;
 
     Watches(DataServices services) {
@@ -78,12 +80,16 @@ public final class Watches {
     @Nullable
     Watch register(HttpExchange exchange, Key key) {
         int seconds = waitSeconds(exchange);
-        return seconds == 0 || activeWatches >= MAX_WATCHES ? null : new Watch(exchange, key, seconds);
+        return seconds == 0 || !hasRoom(key) ? null : new Watch(exchange, key, seconds);
     }
 
     /** Registers a request for the queue of a lock. At the limit, its wait is over at once. */
     Watch registerWaiter(HttpExchange exchange, Key key) {
-        return new Watch(exchange, key, activeWatches >= MAX_WATCHES ? 0 : parseWaitSeconds(exchange.header("Prefer")));
+        return new Watch(exchange, key, hasRoom(key) ? parseWaitSeconds(exchange.header("Prefer")) : 0);
+    }
+
+    private boolean hasRoom(Key key) {
+        return slots.hasRoom(services.buckets().share(key.bucket()));
     }
 
     /** One waiting request. It alternates between a step, such as a read, and a sleep. */
@@ -91,6 +97,7 @@ public final class Watches {
         private final HttpExchange exchange;
         private final int seconds;
         private final long deadlineMillis;
+        private final BucketShare share;
         private final @Nullable KeyWait wait;
         private Runnable step = () -> {};
         private @Nullable ClusterView viewAtStep;
@@ -108,8 +115,9 @@ public final class Watches {
             this.seconds = seconds;
             this.deadlineMillis = services.clock().monotonicMillis() + seconds * 1_000L;
             this.wait = services.coordinator().openWait(key, this::onWake);
+            this.share = services.buckets().share(key.bucket());
             if (seconds > 0) {
-                activeWatches++;
+                slots.add(share, 1);
                 exchange.setHeader(PREFERENCE_APPLIED, "wait=" + seconds);
             }
             exchange.onDisconnect(this::close);
@@ -218,7 +226,7 @@ public final class Watches {
             }
             closed = true;
             exchange.suggestSince(0);
-            activeWatches -= seconds > 0 ? 1 : 0;
+            slots.add(share, seconds > 0 ? -1 : 0);
             if (timer != null) {
                 timer.cancel();
                 timer = null;

@@ -90,6 +90,11 @@ public final class AccessControl {
         }
 
         @Override
+        public void chargeWork(long requests, long bytes) {
+            token.chargeWork(clock.monotonicNanos(), requests, bytes);
+        }
+
+        @Override
         public long byteDelayNanos() {
             return token.byteDelayNanos(clock.monotonicNanos());
         }
@@ -197,6 +202,11 @@ public final class AccessControl {
     /** Checks a permission. Returns {@code false} after responding with 403. */
     public static boolean permits(HttpExchange exchange, Permission permission, byte @Nullable [] bucket) {
         if (exchange.grant().allows(permission, bucket)) {
+            if (bucket != null
+                    && !exchange.path().startsWith("/v1/buckets/")
+                    && !exchange.path().startsWith("/v1/indexes/")) {
+                exchange.timing().countFor(bucket);
+            }
             return true;
         }
         exchange.problem(forbidden(permission, bucket));

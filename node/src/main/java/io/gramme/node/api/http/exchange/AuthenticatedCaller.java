@@ -32,6 +32,9 @@ public interface AuthenticatedCaller {
     /** Charges received or sent body bytes to the rate limit. */
     default void charge(long bytes) {}
 
+    /** Charges the work of a request beyond its message, if the token pays for that. Later requests wait for it. */
+    default void chargeWork(long requests, long bytes) {}
+
     /** Returns the time until the byte rate limit allows more, or 0 if it does now. */
     default long byteDelayNanos() {
         return 0;

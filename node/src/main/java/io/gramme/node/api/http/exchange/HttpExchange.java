@@ -368,7 +368,7 @@ public final class HttpExchange {
         ExchangeObserver current = observer;
         observer = NO_OBSERVER;
         current.onResponse(status, problem);
-        timing.recordObjectives(status);
+        timing.recordForBucket(status, problem);
         if (responded || call.isFinished()) {
             timing.endSpan(this, status, problem);
             return;

@@ -6,6 +6,7 @@ import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.FailedNode;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,8 @@ public record Problem(
 
     private static final String VERSIONS_LOST = "versions-lost";
     private static final int MAX_DETAIL_LENGTH = 1_000;
+    private static final Set<String> REFUSALS =
+            Set.of("overloaded", "quota-exceeded", "bucket-closed", "bucket-dropped");
 
     public static Problem of(int status, String type, String detail) {
         return new Problem(status, type, null, detail, null, null, null);
@@ -142,11 +145,18 @@ public record Problem(
                     COUNTER_OVERFLOW,
                     TOO_LATE,
                     INDEX_OVERFLOW,
+                    QUOTA_EXCEEDED,
                     DOCUMENT_TOO_LARGE -> 409;
+            case BUCKET_CLOSED -> 403;
             case INVALID_CONTEXT, INVALID_PARAMETER, INVALID_PATCH -> 400;
-            case CURSOR_TOO_OLD -> 410;
+            case CURSOR_TOO_OLD, BUCKET_DROPPED -> 410;
             case VALUE_TOO_LARGE, TOO_LARGE_TO_INDEX -> 413;
         };
+    }
+
+    /** Whether the request was refused for its bucket's policy or for load, and not for a fault or its content. */
+    public boolean isRefusal() {
+        return REFUSALS.contains(type);
     }
 
     /** Whether the request can be retried unchanged. */

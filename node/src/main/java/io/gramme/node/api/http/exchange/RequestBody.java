@@ -1,5 +1,6 @@
 package io.gramme.node.api.http.exchange;
 
+import io.gramme.node.base.admission.MemoryBudget;
 import io.gramme.node.base.admission.MemoryHold;
 import io.gramme.node.base.metrics.MemoryPool;
 import io.gramme.node.replication.coordinator.RequestFailure;
@@ -73,6 +74,9 @@ final class RequestBody implements Call.BodyReader {
         RequestGate.Ports ports = ticket.ports();
         memory.release();
         memory = ports.memory().hold(MemoryPool.UPLOADS, exchange.requestId());
+        if (RequestGate.BODY_COPIES * bytes > MemoryBudget.TINY_BYTES) {
+            memory.within(ports.shareOf(exchange.path(), exchange.callerName()));
+        }
         reservedBytes = bytes;
         if (call.isBodyReserved()) {
             memory.add(RequestGate.BODY_COPIES * bytes);

@@ -1,11 +1,14 @@
 package io.gramme.node.api.http.exchange;
 
+import io.gramme.node.base.admission.BucketShare;
 import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.admission.MemoryBudget;
 import io.gramme.node.base.admission.PauseDetector;
 import io.gramme.node.base.metrics.AdmissionMetrics;
 import io.gramme.node.base.runtime.Timers;
+import io.gramme.node.cluster.buckets.BucketViews;
 import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.ring.Key;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -29,7 +32,20 @@ public final class RequestGate {
     private final HttpSettings settings;
 
     /** The event loop's dependencies. */
-    public record Ports(PauseDetector pauses, Timers timers, MemoryBudget memory) {}
+    public record Ports(PauseDetector pauses, Timers timers, MemoryBudget memory, BucketViews buckets) {
+        /** The share in which a request's body counts: that of the bucket in its path, or else its caller's. */
+        public BucketShare shareOf(String target, String caller) {
+            int from = target.indexOf('/', "/v1/".length()) + 1;
+            int to = from;
+            while (to < target.length() && target.charAt(to) != '/' && target.charAt(to) != '?') {
+                to++;
+            }
+            byte[] bucket = from == 0 || to - from > 3 * Key.MAX_BUCKET_BYTES ? null : KvPath.decode(target, from, to);
+            return bucket == null || bucket.length > Key.MAX_BUCKET_BYTES
+                    ? BucketShare.ofCaller(caller)
+                    : buckets.share(bucket);
+        }
+    }
 
     /** The kinds of request whose deadlines differ. */
     public enum Kind {

@@ -27,6 +27,7 @@ public final class TimedRequest {
     private @Nullable Key key;
     private long bytes;
     private boolean objectivesRecorded;
+    private byte[] uncountedBucket = NO_BUCKET;
 
     TimedRequest(Clock clock, long arrivedNanos) {
         this.clock = clock;
@@ -79,6 +80,11 @@ public final class TimedRequest {
         return next;
     }
 
+    /** Names the bucket in whose usage the request counts. */
+    void countFor(byte[] requestBucket) {
+        uncountedBucket = requestBucket;
+    }
+
     /** Counts received or sent body bytes. */
     void countBytes(int count) {
         bytes += count;
@@ -113,9 +119,13 @@ public final class TimedRequest {
                 error);
     }
 
-    /** Counts the request towards its bucket's objectives, even if the client has gone. */
-    void recordObjectives(int status) {
+    /** Counts the request towards its bucket's usage and objectives, even if the client has gone. */
+    void recordForBucket(int status, @Nullable Problem problem) {
         RecentRequests requests = recentRequests;
+        if (requests != null && uncountedBucket.length > 0) {
+            requests.byBucket().count(uncountedBucket, problem != null && problem.isRefusal());
+            uncountedBucket = NO_BUCKET;
+        }
         RequestTimeline requestPhases = phases;
         if (requests != null && requestPhases != null && !objectivesRecorded) {
             objectivesRecorded = true;

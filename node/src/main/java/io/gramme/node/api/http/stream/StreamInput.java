@@ -24,6 +24,7 @@ final class StreamInput {
 
     private final FrameReader reader = new FrameReader(Streams.LIMITS.bytes());
     private final RequestGate.Ports ports;
+    private final String caller;
     private final Runnable onWaitChanged;
     private final ObjIntConsumer<Problem> onRefused;
     private @Nullable MemoryHold memory;
@@ -31,8 +32,9 @@ final class StreamInput {
     private final SocketBacklog backlog;
 
     /** @param onRefused receives the problem and the id of a skipped frame */
-    StreamInput(RequestGate.Ports ports, Runnable onWaitChanged, ObjIntConsumer<Problem> onRefused) {
+    StreamInput(RequestGate.Ports ports, String caller, Runnable onWaitChanged, ObjIntConsumer<Problem> onRefused) {
         this.ports = ports;
+        this.caller = caller;
         this.onWaitChanged = onWaitChanged;
         this.onRefused = onRefused;
         this.backlog = new SocketBacklog(nowNanos());
@@ -56,7 +58,8 @@ final class StreamInput {
     }
 
     private void reserve(int bytes) {
-        MemoryHold hold = ports.memory().hold(MemoryPool.UPLOADS);
+        MemoryHold hold =
+                ports.memory().hold(MemoryPool.UPLOADS).within(ports.shareOf(reader.incompleteTarget(), caller));
         memory = hold;
         // An old backlog waits no further, so that the stream catches up.
         hold.await(

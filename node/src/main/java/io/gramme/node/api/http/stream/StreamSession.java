@@ -72,7 +72,7 @@ public final class StreamSession {
         this.port = port;
         this.lastInputTick = streams.ticks();
         this.entry = streams.api().gate().ports();
-        this.in = new StreamInput(entry, this::updateReading, this::refuse);
+        this.in = new StreamInput(entry, String.valueOf(client.authorization()), this::updateReading, this::refuse);
         this.output = entry.memory().hold(MemoryPool.READS);
     }
 

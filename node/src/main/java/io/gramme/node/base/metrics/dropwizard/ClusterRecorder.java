@@ -10,6 +10,7 @@ import java.util.Set;
 /** Publishes cluster health. A problem has a series only while it lasts, so a healthy cluster has none. */
 final class ClusterRecorder {
     private final Instruments instruments;
+    private final UsageRecorder usage;
     private final Instruments.SettableGauge fullyAvailable;
     private final Instruments.SettableGauge degraded;
     private final Instruments.SettableGauge withoutQuorum;
@@ -19,6 +20,7 @@ final class ClusterRecorder {
 
     ClusterRecorder(Instruments instruments) {
         this.instruments = instruments;
+        this.usage = new UsageRecorder(instruments);
         this.fullyAvailable = instruments.settableGauge(Families.PARTITIONS, "whole");
         this.degraded = instruments.settableGauge(Families.PARTITIONS, "degraded");
         this.withoutQuorum = instruments.settableGauge(Families.PARTITIONS, "without_quorum");
@@ -26,6 +28,7 @@ final class ClusterRecorder {
     }
 
     synchronized void publish(ClusterHealthSample sample) {
+        usage.publish(sample.buckets());
         fullyAvailable.set(sample.fullyAvailable());
         degraded.set(sample.degraded());
         withoutQuorum.set(sample.withoutQuorum());

@@ -26,6 +26,16 @@ final class Families {
 
     static final Family COORDINATOR_SECONDS =
             Family.secondsHistogram("gramme_coordinator_seconds", "Time to coordinate a request.", "op", "result");
+    static final Family BUCKET_KEYS = Family.gauge("gramme_bucket_keys", "Keys with a value on this node.", "bucket");
+    static final Family BUCKET_BYTES = Family.gauge("gramme_bucket_bytes", "Their uncompressed size.", "bucket");
+    static final Family BUCKET_TOMBSTONE_BYTES =
+            Family.gauge("gramme_bucket_tombstone_bytes", "Size of the deleted keys that await their purge.", "bucket");
+    static final Family BUCKET_QUOTA_USED = Family.gauge(
+            "gramme_bucket_quota_used_ratio", "Used part of this node's allowance; 0 without a quota.", "bucket");
+    static final Family BUCKET_REQUESTS =
+            Family.counter("gramme_bucket_requests_total", "Requests and operations of batches.", "bucket");
+    static final Family BUCKET_REFUSALS = Family.counter(
+            "gramme_bucket_refusals_total", "Those refused for load, the quota or the bucket's state.", "bucket");
     static final Family OBJECTIVE_REQUESTS = Family.counter(
             "gramme_objective_requests_total",
             "Requests that count towards a bucket's objective; for latency, only served single-key requests.",
@@ -323,6 +333,12 @@ final class Families {
             OBJECTIVE_MISSED,
             OBJECTIVE_RATIO,
             OBJECTIVE_SECONDS,
+            BUCKET_KEYS,
+            BUCKET_BYTES,
+            BUCKET_TOMBSTONE_BYTES,
+            BUCKET_QUOTA_USED,
+            BUCKET_REQUESTS,
+            BUCKET_REFUSALS,
             QUORUM_FAILURES,
             SIBLINGS,
             READ_REPAIRS,

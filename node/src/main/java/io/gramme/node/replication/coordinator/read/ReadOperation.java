@@ -134,7 +134,7 @@ public final class ReadOperation implements RequestTimer.Timed {
     /** Counts the records in the node's memory for reads, and fails the read if that is full. Call before the start. */
     public ReadOperation chargedTo(@Nullable String clientRequestId) {
         requestId = clientRequestId;
-        memory = clientRequestId == null ? null : shard.ports.memory().holdResults(clientRequestId);
+        memory = clientRequestId == null ? null : shard.holdResults(clientRequestId, key.bucket());
         return this;
     }
 

@@ -1,9 +1,12 @@
 package io.gramme.node.replication.coordinator.service;
 
+import io.gramme.node.base.admission.AdmissionGate;
+import io.gramme.node.base.admission.BucketShare;
 import io.gramme.node.base.admission.Congestion;
 import io.gramme.node.base.metrics.AdmissionMetrics.RequestOrigin;
-import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
 import io.gramme.node.base.metrics.CoordinatorMetrics.Result;
+import io.gramme.node.cluster.buckets.BucketPolicy;
+import io.gramme.node.replication.coordinator.BucketRefusals;
 import io.gramme.node.replication.coordinator.KeyRequest;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.ReadResult;
@@ -17,6 +20,7 @@ import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.ring.Epoch;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Admits a shard's client requests and records their results in metrics. Confined to the shard's event loop. */
@@ -30,33 +34,44 @@ public final class Admission {
         this.shard = shard;
     }
 
-    /** Admits a request. Returns the callback for its result, or {@code null} if it is rejected. */
-    <R> @Nullable Consumer<R> admit(KeyRequest<R> request, Consumer<R> onResult) {
+    /** Admits a request, and returns the callback for its result; or passes on its refusal, and returns {@code null}. */
+    <R> @Nullable Consumer<R> admit(KeyRequest<R> request, Consumer<R> onResult, Consumer<RequestFailure> onRefused) {
+        AdmissionGate gate = shard.ports.gate();
+        BucketPolicy policy = shard.ports.buckets().policy(request.key().bucket());
+        BucketShare share = BucketShare.of(request.key().bucket(), policy.share());
         long startNanos = shard.nowNanos();
         int work = Congestion.workOf(request.valueBytes());
-        if (congestion.refuses(
-                work, () -> Math.min(request.budgetMillis(), request.deadline().remainingMillis()), startNanos)) {
-            shard.ports.gate().onQueueTooLong();
+        RequestFailure refusal = request.isForFeed() ? null : BucketRefusals.unlessOpen(policy);
+        LongSupplier remainingMillis =
+                () -> Math.min(request.budgetMillis(), request.deadline().remainingMillis());
+        if (refusal == null && !request.isForFeed() && congestion.refuses(share, work, remainingMillis, startNanos)) {
+            gate.onQueueTooLong();
+            refusal = failure(
+                    Reason.OVERLOADED, "this node could not finish the request in time", gate.retryAfterMillis());
+        } else if (refusal == null && !gate.tryAdmitClient(request.isForFeed() ? null : share)) {
+            refusal = gate.hasClientSlot() ? BucketRefusals.overShare("requests") : rejectionFailure();
+        }
+        if (refusal != null) {
+            onRefused.accept(refusal);
             return null;
         }
-        if (!shard.ports.gate().tryAdmit(RequestOrigin.CLIENT, request.operation() == Operation.FEED)) {
-            return null;
-        }
-        int workAtStart = congestion.onStarted(work);
+        long workAtStart = congestion.onStarted(share, work);
         request.timeline().started(startNanos);
         Consumer<R> onDone = result -> {
             long nowNanos = shard.nowNanos();
             request.timeline().decided(nowNanos);
-            congestion.onEnded(work, workAtStart, nowNanos - startNanos, !(result instanceof RequestFailure));
-            if (kindOf(result) == Result.TIMED_OUT || request.deadline().hasPassed())
+            congestion.onEnded(share, work, workAtStart, nowNanos - startNanos, !(result instanceof RequestFailure));
+            if (kindOf(result) == Result.TIMED_OUT || request.deadline().hasPassed()) {
                 congestion.onLate(nowNanos - startNanos, nowNanos);
+            }
+            gate.release(request.isForFeed() ? null : share);
             if (request.timeline().crossesRegions()) {
-                shard.ports.gate().leave(RequestOrigin.CROSS_REGION);
-            } else if (request.operation() == Operation.FEED) {
+                gate.leave(RequestOrigin.CROSS_REGION);
+            } else if (request.isForFeed()) {
                 // A backup's copy slows down for clients, so its own reads must not count as theirs.
-                shard.ports.gate().leave(RequestOrigin.CLIENT);
+                gate.leave(RequestOrigin.CLIENT);
             } else {
-                shard.ports.gate().leaveAfter(nowNanos - startNanos);
+                gate.leaveAfter(nowNanos - startNanos);
             }
             shard.ports.metrics().finished(request.operation(), kindOf(result), nowNanos - startNanos);
             onResult.accept(result);

@@ -108,7 +108,8 @@ public final class Coordinators implements Coordinator {
     @Override
     public void list(ListRequest request, Consumer<ListResult> onResult) {
         ShardCoordinator home = shards.get(homeShard);
-        MemoryHold memory = home.shard().ports.memory().holdResults(request.requestId());
+        MemoryHold memory = home.shard()
+                .holdResults(request.requestId(), request.selection().bucket());
         home.list(request.withMemory(memory), new OtherShardAccess(), result -> {
             onResult.accept(result);
             memory.release();

@@ -1,11 +1,14 @@
 package io.gramme.node.replication.coordinator.service;
 
+import io.gramme.node.base.admission.BucketShare;
+import io.gramme.node.base.admission.FairSlots;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.base.traces.OpenSpan;
 import io.gramme.node.cluster.transport.AdminMessage.Scan;
 import io.gramme.node.cluster.transport.ForwardMessage.Forward;
 import io.gramme.node.cluster.transport.TraceMessage.Traced;
 import io.gramme.node.cluster.transport.Transport.Responder;
+import io.gramme.node.replication.coordinator.BucketRefusals;
 import io.gramme.node.replication.coordinator.CoordinatorSettings;
 import io.gramme.node.replication.coordinator.Explanation;
 import io.gramme.node.replication.coordinator.KeyReplicaState;
@@ -58,7 +61,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ShardCoordinator {
     /** Maximum concurrent listings per shard, because each one sends many requests. */
-    private static final int MAX_LISTINGS = 8;
+    private static final int MAX_LISTINGS = 16;
 
     private final Shard shard;
     private final Admission admission;
@@ -71,8 +74,8 @@ public final class ShardCoordinator {
     private final Gateway gateway;
     private final Relays relays;
     private final ShardWatches watches;
+    private final FairSlots listings = new FairSlots(MAX_LISTINGS);
     private @Nullable BiConsumer<ListRequest, Consumer<ListResult>> strongListHandler;
-    private int activeListings;
 
     /** Registers with the transport. Peers receive "not ready" until {@link #open} is called. */
     public ShardCoordinator(CoordinatorPorts ports, CoordinatorSettings settings) {
@@ -139,7 +142,10 @@ public final class ShardCoordinator {
     /** Lists one page, using this node's other shards for their partitions. */
     void list(ListRequest request, OtherShards otherShards, Consumer<ListResult> onResult) {
         Ring ring = shard.ports.views().current().ring();
-        RequestFailure refusal = ring == null ? null : ServingCheck.refusal(ring);
+        byte[] bucket = request.selection().bucket();
+        BucketShare share = shard.ports.buckets().share(bucket);
+        RequestFailure closed = BucketRefusals.unlessOpen(shard.ports.buckets().policy(bucket));
+        RequestFailure refusal = ring == null || closed != null ? closed : ServingCheck.refusal(ring);
         if (ring == null) {
             onResult.accept(Admission.startingFailure());
         } else if (refusal != null) {
@@ -153,12 +159,13 @@ public final class ShardCoordinator {
             otherShards.coordinator().execute(new RangeRequest(collection, request), onResult);
         } else if (strongListHandler != null && needsHomeRegion(ring, request)) {
             strongListHandler.accept(request, onResult);
-        } else if (activeListings >= MAX_LISTINGS || shard.ports.gate().isDraining()) {
+        } else if (shard.ports.gate().isDraining()) {
             onResult.accept(admission.rejectionFailure());
+        } else if (!listings.tryAcquire(share)) {
+            onResult.accept(BucketRefusals.noSlot(listings, "lists", shard.ports.gate()));
         } else {
-            activeListings++;
             BucketListing.start(shard, otherShards, ring, request, result -> {
-                activeListings--;
+                listings.release(share);
                 onResult.accept(result);
             });
         }
@@ -192,10 +199,11 @@ public final class ShardCoordinator {
     }
 
     <R> void execute(KeyRequest<R> request, Consumer<R> onResult) {
-        Consumer<R> onDone = admission.admit(request, onResult);
+        Consumer<R> onDone = admission.admit(request, onResult, refusal -> onResult.accept(request.failed(refusal)));
         if (onDone == null) {
-            onResult.accept(request.failed(admission.rejectionFailure()));
-        } else if (!shard.prefetcher().mustWait(request.key(), Part.RECORD)) {
+            return;
+        }
+        if (!shard.prefetcher().mustWait(request.key(), Part.RECORD)) {
             start(request, onDone);
         } else if (shard.prefetcher().isFull()) {
             // A request that times out leaves the gate, but stays in the prefetcher until its read ends.

@@ -152,7 +152,7 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
             responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
             return;
         }
-        Consumer<WriteResult> onDone = admission.admit(request, result -> {
+        Consumer<WriteResult> onResult = result -> {
             responder.reply(new ForwardReply(ForwardReplyCodec.encode(result)));
             boolean failed = result instanceof RequestFailure && Admission.kindOf(result) != Result.CONFLICT;
             String failure = failed ? ((RequestFailure) result).detail() : null;
@@ -162,10 +162,16 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
                     request.key().bucket(),
                     failure);
             recordIfSlow(request, route, responder.from());
+        };
+        Consumer<WriteResult> onDone = admission.admit(request, onResult, refusal -> {
+            if (refusal.isOverload() || refusal.reason() == Reason.DRAINING) {
+                responder.refuse(new NotServed(
+                        Refusal.Reason.OVERLOADED, shard.ports.gate().retryAfterMillis()));
+            } else {
+                responder.reply(new ForwardReply(ForwardReplyCodec.encode(refusal)));
+            }
         });
         if (onDone == null) {
-            responder.refuse(
-                    new NotServed(Refusal.Reason.OVERLOADED, shard.ports.gate().retryAfterMillis()));
             return;
         }
         RequestFailure servingRefusal = ServingCheck.refusal(route.ring());

@@ -12,6 +12,7 @@ import io.gramme.node.base.traces.Tracer;
 import io.gramme.node.cluster.buckets.BucketViews;
 import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.cluster.transport.Transport;
+import io.gramme.node.store.storage.StoredUsage;
 import io.gramme.ring.NodeId;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
@@ -40,7 +41,8 @@ public record CoordinatorPorts(
         ToLongFunction<NodeId> agreedMillisAt,
         RecentRequests recentRequests,
         Tracer tracer,
-        KeyGuard guard) {
+        KeyGuard guard,
+        StoredUsage usage) {
     /** Creates ports without tracing, a guard or a limit on memory. */
     public CoordinatorPorts(
             Clock clock,
@@ -67,6 +69,7 @@ public record CoordinatorPorts(
                 peer -> clock.wallMillis(),
                 recentRequests,
                 Tracer.OFF,
-                KeyGuard.NONE);
+                KeyGuard.NONE,
+                new StoredUsage());
     }
 }

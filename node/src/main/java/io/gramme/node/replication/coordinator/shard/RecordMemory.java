@@ -69,7 +69,10 @@ public final class RecordMemory {
             step.run(0, onResult);
             return;
         }
-        MemoryHold hold = shard.ports.memory().hold(MemoryPool.RECORDS);
+        MemoryHold hold = shard.ports
+                .memory()
+                .hold(MemoryPool.RECORDS)
+                .within(shard.ports.buckets().share(request.key().bucket()));
         Consumer<R> onDone = shard.inFlight.track(
                 request.key(),
                 request.budgetMillis(),

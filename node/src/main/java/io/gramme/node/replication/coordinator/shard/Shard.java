@@ -1,6 +1,7 @@
 package io.gramme.node.replication.coordinator.shard;
 
 import io.gramme.node.base.admission.Deadline;
+import io.gramme.node.base.admission.MemoryHold;
 import io.gramme.node.base.admission.PauseDetector;
 import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.requests.RequestTimeline;
@@ -58,6 +59,7 @@ public final class Shard {
     public final RequestTimer timer;
     public final InFlightRequests inFlight;
     public final PauseDetector pauses;
+    public final Quotas quotas;
     public final RecordMemory recordMemory = new RecordMemory(this);
     public final HybridClock hybridClock = new HybridClock(0);
 
@@ -75,6 +77,7 @@ public final class Shard {
     public Shard(CoordinatorPorts ports, CoordinatorSettings settings) {
         this.ports = ports;
         this.settings = settings;
+        this.quotas = new Quotas(ports.buckets(), ports.views(), ports.usage());
         this.timer = new RequestTimer(ports.clock(), ports.timers(), ports.guard());
         this.inFlight = new InFlightRequests(ports.timers(), ports.guard());
         this.pauses = new PauseDetector(ports.clock(), ports.timers());
@@ -116,6 +119,11 @@ public final class Shard {
     /** Sets the source of each bucket's secondary indexes, whose limits writes must respect. Call before serving. */
     public void setIndexes(Function<byte[], Map<String, IndexSpec>> source) {
         indexes = source;
+    }
+
+    /** Opens a hold for the results of a read from a bucket. */
+    public MemoryHold holdResults(String requestId, byte[] bucket) {
+        return ports.memory().holdResults(requestId).within(ports.buckets().share(bucket));
     }
 
     /** Returns the secondary indexes of a key's bucket, by name. */

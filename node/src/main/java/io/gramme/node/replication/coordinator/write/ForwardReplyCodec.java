@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The wire format of a forwarded write's result. The first byte is the format version. Version 2 adds the regions that
  * were reached or failed, so it occurs only in a cluster of several. From feature level 5, a failure
- * may end with its cause.
+ * may end with its cause, and from level 7 a success with the bytes that it rewrote.
  */
 public final class ForwardReplyCodec {
     private static final int VERSION = 1;
@@ -52,6 +52,9 @@ public final class ForwardReplyCodec {
                 sink.varint(regions.total());
                 sink.varint(regions.reached().size());
                 regions.reached().forEach(sink::text);
+            }
+            if (written.rewrittenBytes() > 0) {
+                sink.varint(written.rewrittenBytes());
             }
         } else if (result instanceof RequestFailure failure) {
             sink.fixed8(failure.concernsOtherRegions() ? VERSION_WITH_REGIONS : VERSION);
@@ -136,6 +139,9 @@ public final class ForwardReplyCodec {
                 kind == FAILED ? readFailure(withRegions, source) : readWritten(kind == WRITTEN_WITH_BODY, source);
         if (withRegions && result instanceof WriteResult.Written written) {
             result = written.withRegions(readRegions(source));
+        }
+        if (source.remaining() > 0 && result instanceof WriteResult.Written written) {
+            result = written.withRewrittenBytes(source.varint(Integer.MAX_VALUE));
         }
         source.requireEnd();
         return result;

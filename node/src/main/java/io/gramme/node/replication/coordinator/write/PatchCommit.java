@@ -2,6 +2,7 @@ package io.gramme.node.replication.coordinator.write;
 
 import io.gramme.node.base.metrics.DocumentMetrics;
 import io.gramme.node.base.runtime.Invariants;
+import io.gramme.node.replication.coordinator.BucketRefusals;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
@@ -12,6 +13,7 @@ import io.gramme.node.replication.coordinator.quorum.Route;
 import io.gramme.node.replication.coordinator.read.QuorumRead;
 import io.gramme.node.replication.coordinator.shard.Failures;
 import io.gramme.node.replication.coordinator.shard.LocalCopy;
+import io.gramme.node.replication.coordinator.shard.Quotas;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
 import io.gramme.node.store.causality.ActorMarker;
@@ -26,6 +28,7 @@ import io.gramme.node.store.document.DocumentEditor;
 import io.gramme.node.store.document.DocumentRenderer;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.FeatureLevel;
+import io.gramme.ring.Key;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -233,7 +236,7 @@ final class PatchCommit {
     }
 
     /**
-     * An edit cannot be undone, so if the result exceeds an index's limits, the patches are applied to the base again.
+     * An edit cannot be undone, so if the result exceeds a limit, the patches are applied to the base again.
      *
      * @param checkFrom the limits are checked after each patch from this position on, to refuse only the culprits
      */
@@ -255,9 +258,10 @@ final class PatchCommit {
         List<PendingPatch> included = new ArrayList<>(patches.size());
         for (int i = 0; i < patches.size(); i++) {
             PendingPatch patch = patches.get(i);
-            KeyRecord before = i >= checkFrom && IndexLimits.applyTo(patch.request()) ? editor.buildRecord() : null;
+            KeyRecord before = i >= checkFrom ? editor.buildRecord() : null;
             if (!patch.hasResponded() && edit(editor, patch, wallMillis)) {
-                RequestFailure excess = before == null ? null : checkIndexLimits(before, editor);
+                RequestFailure excess =
+                        before == null ? null : checkLimits(before, editor, IndexLimits.applyTo(patch.request()));
                 if (excess != null) {
                     patch.respond(excess);
                     apply(base, marker, i + 1);
@@ -270,7 +274,7 @@ final class PatchCommit {
             end();
             return;
         }
-        if (checkFrom == CHECK_RESULT_ONLY && checkIndexLimits(base.record(), editor) != null) {
+        if (checkFrom == CHECK_RESULT_ONLY && checkLimits(base.record(), editor, true) != null) {
             apply(base, marker, 0);
             return;
         }
@@ -280,9 +284,21 @@ final class PatchCommit {
         replicate(editor, marker, included, new Replication.Round(route, copy, core));
     }
 
-    private @Nullable RequestFailure checkIndexLimits(KeyRecord before, DocumentEditor editor) {
-        var indexes = shard.indexesOf(leadPatch.write.key());
-        return indexes.isEmpty() ? null : IndexLimits.checkDocument(indexes, before, editor.buildRecord(), route);
+    private @Nullable RequestFailure checkLimits(KeyRecord before, DocumentEditor editor, boolean withIndexes) {
+        Key key = leadPatch.write.key();
+        if (shard.quotas.isFull(key.bucket()) && renderedBytes(editor.buildRecord()) > renderedBytes(before)) {
+            return Failures.refused(Reason.QUOTA_EXCEEDED, BucketRefusals.QUOTA_DETAIL, 0, route);
+        }
+        var indexes = shard.indexesOf(key);
+        return indexes.isEmpty() || !withIndexes
+                ? null
+                : IndexLimits.checkDocument(indexes, before, editor.buildRecord(), route);
+    }
+
+    private long renderedBytes(KeyRecord record) {
+        return DocumentRenderer.view(record, shard.ports.clock().wallMillis()).siblings().stream()
+                .mapToLong(sibling -> Quotas.sizeOf(sibling.content()))
+                .sum();
     }
 
     /** Returns whether the record now contains the patch. Otherwise its client has a response. */
@@ -351,7 +367,8 @@ final class PatchCommit {
             return;
         }
         Dot dot = Invariants.checkNotNull(included.get(0).dot, "the record contains the patch");
-        ClientWrite sharedWrite = sharedWriteFor(included);
+        boolean reportsBytes = editor.hasChanged() && route.ring().level().allows(FeatureLevel.TENANTS);
+        ClientWrite sharedWrite = sharedWriteFor(included, reportsBytes ? sizeBound / included.size() : 0);
         if (!editor.hasChanged()) {
             transitionTo(State.OVER);
             Replication.replicateDuplicate(
@@ -382,7 +399,7 @@ final class PatchCommit {
     }
 
     /** Returns the write that stands for all patches in the record, and passes its result to each. */
-    private ClientWrite sharedWriteFor(List<PendingPatch> included) {
+    private ClientWrite sharedWriteFor(List<PendingPatch> included, long rewrittenBytesEach) {
         WriteRequest request = leadPatch.request();
         WriteRequest withBody = new WriteRequest(
                 request.key(),
@@ -395,10 +412,12 @@ final class PatchCommit {
                 request.timeline(),
                 request.deadline());
         return leadPatch.write.forSharedCommit(
-                withBody, result -> included.forEach(patch -> patch.respond(resultOf(patch, result))), onEnd);
+                withBody,
+                result -> included.forEach(patch -> patch.respond(resultOf(patch, result, rewrittenBytesEach))),
+                onEnd);
     }
 
-    private static WriteResult resultOf(PendingPatch patch, WriteResult sharedResult) {
+    private static WriteResult resultOf(PendingPatch patch, WriteResult sharedResult, long rewrittenBytes) {
         if (!(sharedResult instanceof WriteResult.Written written)) {
             return sharedResult;
         }
@@ -407,7 +426,8 @@ final class PatchCommit {
                 written.context(),
                 written.etag(),
                 patch.request().options().returnBody() ? written.view() : null,
-                written.achievedQuorum());
+                written.achievedQuorum(),
+                rewrittenBytes);
     }
 
     private DocumentMetrics metrics() {

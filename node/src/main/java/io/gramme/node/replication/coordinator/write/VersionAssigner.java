@@ -2,6 +2,7 @@ package io.gramme.node.replication.coordinator.write;
 
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.node.replication.coordinator.BucketRefusals;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
@@ -9,6 +10,7 @@ import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.quorum.Route;
 import io.gramme.node.replication.coordinator.shard.Failures;
 import io.gramme.node.replication.coordinator.shard.LocalCopy;
+import io.gramme.node.replication.coordinator.shard.Quotas;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
 import io.gramme.node.store.causality.CausalContext;
@@ -20,11 +22,14 @@ import io.gramme.node.store.causality.LocalWriteResult;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.RequestId;
 import io.gramme.node.store.causality.RequestTag;
+import io.gramme.node.store.causality.Sibling;
+import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.causality.StoredRecord;
 import io.gramme.node.store.causality.Write;
 import io.gramme.node.store.causality.WriteApplier;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Reservation;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,6 +108,9 @@ final class VersionAssigner {
         if (refusal == null) {
             refusal = IndexLimits.checkPut(shard.indexesOf(request.key()), request, local, write, route);
         }
+        if (refusal == null && shard.quotas.isFull(request.key().bucket()) && enlarges(local, write)) {
+            refusal = refused(Reason.QUOTA_EXCEEDED, BucketRefusals.QUOTA_DETAIL, 0);
+        }
         if (refusal != null) {
             boolean forgotten = WriteConditions.mayHaveForgottenId(local, clientContext, wallMillis);
             return new Refused(WriteConditions.allowForCopy(request, refusal, forgotten));
@@ -127,6 +135,19 @@ final class VersionAssigner {
                         store,
                         route))
                 : issue(reservation, base, write, wallMillis);
+    }
+
+    /** Whether the write adds a value, or replaces one with a larger one. Resolving siblings does not count. */
+    private static boolean enlarges(KeyRecord record, Write write) {
+        List<Sibling> replaced = record.siblings().stream()
+                .filter(sibling -> !sibling.content().tombstone())
+                .filter(sibling -> write.mode() == SiblingsMode.LWW || sibling.isCoveredBy(write.context()))
+                .toList();
+        return !write.content().tombstone()
+                && replaced.size() < 2
+                && (replaced.isEmpty()
+                        || Quotas.sizeOf(write.content())
+                                > Quotas.sizeOf(replaced.get(0).content()));
     }
 
     private AssignResult issue(Reservation reservation, StoredRecord base, Write write, long wallMillis) {

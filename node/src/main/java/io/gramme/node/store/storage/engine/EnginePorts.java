@@ -5,6 +5,7 @@ import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.store.storage.RunStore;
+import io.gramme.node.store.storage.StoredUsage;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -24,6 +25,7 @@ import java.util.function.Function;
  * @param meter receives metrics
  * @param readers the threads that read uncached data for the event loops, and train dictionaries
  * @param compression reads and writes packed segments
+ * @param usage receives the buckets' sizes and the disk's free space
  */
 public record EnginePorts(
         Files files,
@@ -37,7 +39,8 @@ public record EnginePorts(
         FatalHandler fatal,
         EngineMeter meter,
         Executor readers,
-        Compression compression) {
+        Compression compression,
+        StoredUsage usage) {
     public EnginePorts {
         shardLoops = List.copyOf(shardLoops);
     }
@@ -65,7 +68,8 @@ public record EnginePorts(
                 fatal,
                 EngineMeter.NONE,
                 Runnable::run,
-                Compression.NONE);
+                Compression.NONE,
+                new StoredUsage());
     }
 
     EnginePorts with(Compression newCompression) {
@@ -81,6 +85,7 @@ public record EnginePorts(
                 fatal,
                 meter,
                 readers,
-                newCompression);
+                newCompression,
+                usage);
     }
 }

@@ -2,6 +2,7 @@ package io.gramme.node.store.storage.engine;
 
 import io.gramme.node.base.runtime.DurableCell;
 import io.gramme.node.base.runtime.Files;
+import io.gramme.node.store.storage.BucketCounts;
 import io.gramme.node.store.storage.IndexCursor;
 import io.gramme.node.store.storage.IndexDamage;
 import io.gramme.node.store.storage.IndexEntry;
@@ -10,6 +11,7 @@ import io.gramme.node.store.storage.IndexKey;
 import io.gramme.node.store.storage.IndexLookup;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.MerkleTrees;
+import io.gramme.node.store.storage.StoredUsage;
 import io.gramme.node.store.tree.PartitionTree;
 import io.gramme.node.store.tree.TreeArena;
 import io.gramme.node.store.tree.TreeKey;
@@ -20,11 +22,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Merkle trees of one group's partitions, which are updated with its index and saved with each flush. Saved trees
- * are used only if their log position matches the manifest's; otherwise they are recomputed from the index. Confined to
+ * The Merkle trees of one group's partitions and its {@link BucketCounts}, which are updated with its index and saved with each flush. They are used only if their log position matches the manifest's; otherwise they are recomputed from the index. Confined to
  * the group's event loop.
  */
 final class GroupTrees {
@@ -35,6 +37,8 @@ final class GroupTrees {
     private final Partitions partitions;
     private final TreeArena arena;
     private final TreeKey key;
+    private final StoredUsage usage;
+    private final BucketCounts buckets;
 
     /** The unfinished checks, by partition and leaf. Commits keep their sums current. */
     private final Map<List<Integer>, LeafCheck> checks = new HashMap<>();
@@ -57,7 +61,12 @@ final class GroupTrees {
         }
     }
 
-    GroupTrees(Partitions partitions, TreeKey key) {
+    GroupTrees(Partitions partitions, TreeKey key, StoredUsage usage, int group) {
+        this.usage = usage;
+        this.buckets = usage.newCounts(group);
+        for (int partition = group; partition < partitions.count(); partition += IndexGroups.COUNT) {
+            usage.setOccupied(partition, false);
+        }
         this.partitions = partitions;
         this.key = key;
         this.arena = new TreeArena(partitions.fanout(), Math.max(1, partitions.count() / IndexGroups.COUNT + 1), key);
@@ -95,6 +104,10 @@ final class GroupTrees {
             }
         } else if (!entry.removed()) {
             tree.add(leaf, hash, newHash);
+        }
+        buckets.onReplaced(indexKey, old, entry);
+        if (tree.keyCount() <= 1) {
+            usage.setOccupied(IndexKey.partition(indexKey), tree.keyCount() > 0);
         }
     }
 
@@ -152,18 +165,19 @@ final class GroupTrees {
         }
     }
 
-    /** Encodes all trees and the log position that they reflect, for {@link #save}. */
+    /** Encodes the log position, the trees and the counts, for {@link #save}. */
     byte[] encode(long position) {
         int treeBytes = PartitionTree.bytes(partitions.fanout());
         var storedPartitions = arena.partitions();
+        byte[] counts = buckets.encode();
         ByteBuffer bytes = ByteBuffer.allocate(
-                Long.BYTES + 2 * Integer.BYTES + storedPartitions.size() * (Integer.BYTES + treeBytes));
+                counts.length + Long.BYTES + 2 * Integer.BYTES + storedPartitions.size() * (Integer.BYTES + treeBytes));
         bytes.putLong(position).putInt(partitions.fanout()).putInt(storedPartitions.size());
         for (int partition : storedPartitions) {
             bytes.putInt(partition);
             arena.tree(partition).save(bytes);
         }
-        return bytes.array();
+        return bytes.put(counts).array();
     }
 
     /** Makes encoded trees durable; on the background executor. */
@@ -183,36 +197,52 @@ final class GroupTrees {
      */
     @Nullable
     IndexDamage open(Files files, GroupState state, IndexGroup index) throws IOException {
-        return state.position() != 0 && load(files, state) ? null : recompute(index);
+        ByteBuffer savedCounts = state.position() == 0 ? null : load(files, state);
+        // Releases before 0.7.0 saved only the trees.
+        boolean lacksCounts = savedCounts != null && !savedCounts.hasRemaining();
+        IndexDamage damage = null;
+        if (savedCounts == null) {
+            damage = scan(index, (indexKey, entry) -> onReplaced(indexKey, IndexLookup.Missing.MISSING, entry));
+        } else if (!lacksCounts) {
+            buckets.load(savedCounts);
+        }
+        if (damage == null && (lacksCounts || buckets.isOverflowing())) {
+            buckets.reset(usage.preferred());
+            damage = scan(index, (indexKey, entry) -> buckets.onReplaced(indexKey, IndexLookup.Missing.MISSING, entry));
+        }
+        return damage;
     }
 
-    private boolean load(Files files, GroupState state) throws IOException {
+    /** Loads the trees, and returns the rest of their file; or {@code null} if that is missing or outdated. */
+    private @Nullable ByteBuffer load(Files files, GroupState state) throws IOException {
         Optional<byte[]> saved;
         try {
             saved = cell(files, state.group()).read();
         } catch (DurableCell.DamagedCell e) {
-            return false;
+            return null;
         }
         if (saved.isEmpty()) {
-            return false;
+            return null;
         }
         ByteBuffer bytes = ByteBuffer.wrap(saved.get());
         if (bytes.getLong() != state.position() || bytes.getInt() != partitions.fanout()) {
-            return false;
+            return null;
         }
         for (int remaining = bytes.getInt(); remaining > 0; remaining--) {
-            arena.tree(bytes.getInt()).load(bytes);
+            int partition = bytes.getInt();
+            arena.tree(partition).load(bytes);
+            usage.setOccupied(partition, arena.tree(partition).keyCount() > 0);
         }
-        return true;
+        return bytes;
     }
 
-    private @Nullable IndexDamage recompute(IndexGroup index) {
+    private @Nullable IndexDamage scan(IndexGroup index, BiConsumer<byte[], IndexEntry> visitor) {
         byte[] from = IndexKey.partitionBound(KeySpace.LIVE, 0);
         byte[] to = IndexKey.partitionBound(KeySpace.LIVE, partitions.count());
         try (IndexCursor cursor = index.scan(from, to)) {
             IndexCursor.Step step = cursor.next();
             while (step == IndexCursor.Step.ENTRY) {
-                onReplaced(cursor.key(), IndexLookup.Missing.MISSING, cursor.entry());
+                visitor.accept(cursor.key(), cursor.entry());
                 step = cursor.next();
             }
             return step == IndexCursor.Step.DAMAGED ? cursor.damage() : null;

@@ -121,7 +121,7 @@ final class Recovery {
                 ports.runStores().apply(IndexGroups.directory(state.group())), settings.mergePolicy(), state.runs());
         List<IndexDamage> damages = index.unreadableRuns();
         if (damages.isEmpty()) {
-            GroupTrees trees = newTrees();
+            GroupTrees trees = newTrees(state.group());
             IndexDamage damage = trees.open(ports.files(), state, index);
             if (damage == null) {
                 return new GroupStore(state, index, trees, settings.partitions());
@@ -143,12 +143,12 @@ final class Recovery {
         return new GroupStore(
                 new GroupState(group, empty.runs(), empty.position(), state.sequence(), empty.liveBytes()),
                 index,
-                newTrees(),
+                newTrees(group),
                 settings.partitions());
     }
 
-    private GroupTrees newTrees() {
-        return new GroupTrees(settings.partitions(), settings.treeKey());
+    private GroupTrees newTrees(int group) {
+        return new GroupTrees(settings.partitions(), settings.treeKey(), ports.usage(), group);
     }
 
     private long replay(List<Integer> segments, boolean clean) throws IOException {

@@ -2,6 +2,7 @@ package io.gramme.node.store.storage.engine;
 
 import io.gramme.node.base.metrics.StorageMetrics;
 import io.gramme.node.base.metrics.StorageMetrics.Kind;
+import io.gramme.node.base.runtime.Files;
 import io.gramme.node.store.storage.TermIndex;
 import io.gramme.node.store.storage.log.LogPosition;
 import java.io.IOException;
@@ -107,7 +108,10 @@ final class StorageSizeCollector {
         metrics.nameIndexPending(unfilledPartitions);
         metrics.indexesBuilding(unbuiltIndexes.size());
         try {
-            metrics.diskUsage(Kind.FREE, context.ports().files().space().freeBytes());
+            Files.Space space = context.ports().files().space();
+            metrics.diskUsage(Kind.FREE, space.freeBytes());
+            long roomBytes = space.freeBytes() - context.settings().log().disk().ordinaryFreeBytes(space.totalBytes());
+            context.ports().usage().disk().onMeasured(roomBytes, context.nowNanos() / 1_000_000);
         } catch (IOException e) {
             context.stopNode("the free disk space could not be determined", e);
         }

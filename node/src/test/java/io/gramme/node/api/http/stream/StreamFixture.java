@@ -85,7 +85,10 @@ final class StreamFixture implements Coordinator {
                 settings,
                 clock,
                 timers,
-                new RequestGate(new RequestGate.Ports(new PauseDetector(clock, timers), timers, memory), settings),
+                new RequestGate(
+                        new RequestGate.Ports(
+                                new PauseDetector(clock, timers), timers, memory, bucket -> BucketSettings.NONE),
+                        settings),
                 new SeededRandomness(1),
                 new RecentRequests(ServiceLevels.DEFAULT, ObjectiveMetrics.NONE),
                 Tracer.OFF);

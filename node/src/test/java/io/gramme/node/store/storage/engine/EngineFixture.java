@@ -13,6 +13,7 @@ import io.gramme.node.store.storage.NameCursor;
 import io.gramme.node.store.storage.NameRange;
 import io.gramme.node.store.storage.ShardNameIndex;
 import io.gramme.node.store.storage.Storage;
+import io.gramme.node.store.storage.StoredUsage;
 import io.gramme.node.store.storage.log.LogDamage;
 import io.gramme.node.store.storage.log.LogSettings;
 import io.gramme.node.store.storage.log.SyncMode;
@@ -114,7 +115,8 @@ final class EngineFixture {
                         read.run();
                     }
                 },
-                services.compression());
+                services.compression(),
+                new StoredUsage());
         try {
             this.engine = Engine.open(settings, ports);
         } catch (IOException e) {

@@ -8,6 +8,7 @@ import io.gramme.node.base.runtime.sim.DiskLatency;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Storage;
+import io.gramme.node.store.storage.StoredUsage;
 import io.gramme.node.store.storage.mapdb.MapDbRuns;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -35,7 +36,8 @@ class GroupCommitTest {
                 (message, cause) -> events.add(message),
                 EngineMeter.NONE,
                 Runnable::run,
-                Compression.NONE);
+                Compression.NONE,
+                new StoredUsage());
         return Engine.open(EngineFixture.settings(1), ports).storage(0);
     }
 

@@ -1,0 +1,106 @@
+package io.gramme.node.app;
+
+import io.gramme.node.api.http.admin.UsageRoutes;
+import io.gramme.node.base.metrics.BucketUsage;
+import io.gramme.node.base.requests.BucketRequests;
+import io.gramme.node.cluster.backup.BackupStatus;
+import io.gramme.node.cluster.buckets.BucketPolicy;
+import io.gramme.node.replication.coordinator.shard.Quotas;
+import io.gramme.node.store.storage.BucketCounts;
+import io.gramme.node.store.storage.BucketSize;
+import io.gramme.node.store.storage.DiskTrend;
+import io.gramme.node.store.storage.StoredUsage;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Collects what each bucket uses of a node. Confined to the control loop. */
+final class NodeUsage implements UsageRoutes.Source {
+    private final NodeShard.Shared node;
+    private final List<NodeShard> shards;
+    private final StoredUsage stored;
+    private final Map<String, Long> warnedSinceMillis = new HashMap<>();
+
+    NodeUsage(NodeShard.Shared node, List<NodeShard> shards) {
+        this.node = node;
+        this.shards = shards;
+        this.stored = node.hooks().usage();
+    }
+
+    @Override
+    public List<BucketUsage> buckets() {
+        Map<ByteBuffer, BucketSize> sizes = stored.all();
+        Map<ByteBuffer, BucketRequests.Totals> requests = new HashMap<>();
+        shards.forEach(shard -> shard.recentRequests().byBucket().addTo(requests));
+        Set<ByteBuffer> names = new HashSet<>(sizes.keySet());
+        names.addAll(requests.keySet());
+        node.buckets().editor(0).list().forEach(entry -> names.add(ByteBuffer.wrap(entry.bucket())));
+        double heldFraction = shards.get(0).coordinator().shard().quotas.heldFraction();
+        List<BucketUsage> usage = new ArrayList<>();
+        for (ByteBuffer name : names) {
+            byte[] bucket = new byte[name.remaining()];
+            name.get(0, bucket);
+            BucketSize size = sizes.getOrDefault(name, BucketSize.EMPTY);
+            BucketRequests.Totals totals = requests.getOrDefault(name, BucketRequests.Totals.NONE);
+            double allowanceBytes = policy(bucket).quotaBytes() * heldFraction;
+            usage.add(new BucketUsage(
+                    bucket,
+                    size.keys(),
+                    size.bytes(),
+                    size.tombstones(),
+                    size.tombstoneBytes(),
+                    totals.requests(),
+                    totals.refusals(),
+                    (long) Math.ceil(allowanceBytes),
+                    Quotas.usedRatio(size, allowanceBytes)));
+        }
+        usage.sort(Comparator.comparing(BucketUsage::name, Arrays::compareUnsigned));
+        return usage;
+    }
+
+    @Override
+    public BucketPolicy policy(byte[] bucket) {
+        return node.buckets().views(0).policy(bucket);
+    }
+
+    @Override
+    public DiskTrend.@Nullable Forecast disk() {
+        return stored.disk().forecast();
+    }
+
+    /** The limits on the number of buckets that this node has reached. */
+    List<BackupStatus.Alarm> warnings() {
+        List<BackupStatus.Alarm> warnings = new ArrayList<>();
+        if (stored.isOverflowing()) {
+            warnings.add(
+                    warning(
+                            "too-many-buckets",
+                            "stores more than " + BucketCounts.MAX_NAMES
+                                    + " buckets, so it counts further ones together, and does not enforce their quotas",
+                            "clear or drop buckets that gramme bucket usage lists; a restart of the node counts all buckets with settings"));
+        }
+        if (node.buckets().isFull()) {
+            warnings.add(warning(
+                    "settings-full",
+                    "has settings for the largest number of buckets, so it ignores those of further buckets, even their drop",
+                    "use buckets that gramme bucket list shows; an entry is never freed"));
+        }
+        warnedSinceMillis
+                .keySet()
+                .retainAll(warnings.stream().map(BackupStatus.Alarm::reason).toList());
+        return warnings;
+    }
+
+    private BackupStatus.Alarm warning(String reason, String text, String remedy) {
+        long sinceMillis = warnedSinceMillis.computeIfAbsent(
+                reason, unused -> node.ports().clock().wallMillis());
+        return new BackupStatus.Alarm(reason, sinceMillis, text, remedy);
+    }
+}

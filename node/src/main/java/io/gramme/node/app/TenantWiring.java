@@ -1,0 +1,34 @@
+package io.gramme.node.app;
+
+import io.gramme.node.base.background.Background;
+import io.gramme.node.cluster.buckets.BucketViews;
+import io.gramme.node.replication.expiry.DropScan;
+import io.gramme.node.store.storage.engine.IndexGroups;
+import java.util.Objects;
+
+/** Creates the service that removes a shard's dropped buckets. */
+final class TenantWiring {
+    private TenantWiring() {}
+
+    static ShardService dropScan(NodeShard.Shared node, int shardIndex, NodeShard shard, Background budget) {
+        BucketViews buckets = node.buckets().views(shardIndex);
+        DropScan scan = new DropScan(
+                new DropScan.Ports(
+                        shard.guardedLoop().timers(),
+                        budget,
+                        buckets::dropped,
+                        (partition, bucket) -> node.hooks().usage().mayHave(IndexGroups.ofPartition(partition), bucket),
+                        (partition, key) ->
+                                Objects.requireNonNull(shard.hints()).discard(partition, key)),
+                shard.ownPartitions());
+        return new ShardService(
+                store -> {
+                    store.records()
+                            .setDroppedKeys(key -> !buckets.dropped().isEmpty()
+                                    && buckets.policy(key.bucket()).isDropped());
+                    scan.open(store.records(), store.reclaimAllSpace());
+                },
+                (before, after) -> {},
+                scan::stop);
+    }
+}

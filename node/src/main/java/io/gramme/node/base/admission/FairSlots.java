@@ -1,0 +1,54 @@
+package io.gramme.node.base.admission;
+
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+
+/** A pool that the buckets divide by their {@linkplain BucketShare shares}. Not thread-safe. */
+public final class FairSlots {
+    private final long limit;
+    private final Map<ByteBuffer, Long> heldByBucket = new HashMap<>();
+    private long used;
+
+    public FairSlots(long limit) {
+        this.limit = limit;
+    }
+
+    public boolean hasRoom(BucketShare share) {
+        return share.allows(held(share), limit - used);
+    }
+
+    /** Takes a slot, which the caller must release. */
+    public boolean tryAcquire(BucketShare share) {
+        boolean hasRoom = hasRoom(share);
+        if (hasRoom) {
+            add(share, 1);
+        }
+        return hasRoom;
+    }
+
+    public void release(BucketShare share) {
+        add(share, -1);
+    }
+
+    /** Counts slots regardless of the limit, or frees them if their number is negative. */
+    public void add(BucketShare share, long slots) {
+        if (slots != 0) {
+            heldByBucket.merge(share.name(), slots, (held, added) -> held + added == 0 ? null : held + added);
+            used += slots;
+        }
+    }
+
+    long held(BucketShare share) {
+        return heldByBucket.getOrDefault(share.name(), 0L);
+    }
+
+    public long used() {
+        return used;
+    }
+
+    /** Whether no bucket finds a slot. */
+    public boolean isFull() {
+        return used >= limit;
+    }
+}

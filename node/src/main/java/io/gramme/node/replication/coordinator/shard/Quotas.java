@@ -1,0 +1,85 @@
+package io.gramme.node.replication.coordinator.shard;
+
+import io.gramme.node.cluster.buckets.BucketViews;
+import io.gramme.node.cluster.membership.ClusterViews;
+import io.gramme.node.store.causality.Content;
+import io.gramme.node.store.storage.BucketSize;
+import io.gramme.node.store.storage.StoredUsage;
+import io.gramme.ring.Ring;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a bucket is full on this node (decision 81). The node's <em>allowance</em> is the part of the quota
+ * that corresponds to the partitions that it owns, receives or has yet to retire. Confined to one event loop.
+ */
+public final class Quotas {
+    private final BucketViews buckets;
+    private final ClusterViews views;
+    private final StoredUsage usage;
+
+    private @Nullable Ring countedRing;
+    private int assignedPartitions;
+
+    public Quotas(BucketViews buckets, ClusterViews views, StoredUsage usage) {
+        this.buckets = buckets;
+        this.views = views;
+        this.usage = usage;
+    }
+
+    /** Whether changes must not enlarge the bucket's keys. */
+    @SuppressWarnings("ReferenceEquality") // rings are shared snapshots
+    public boolean isFull(byte[] bucket) {
+        long quotaBytes = buckets.policy(bucket).quotaBytes();
+        Ring ring = quotaBytes == 0 ? null : views.current().ring();
+        if (ring == null) {
+            return false;
+        } else if (ring != countedRing) {
+            countedRing = ring;
+            assignedPartitions = countPartitions(ring, false);
+        }
+        BucketSize size = usage.of(bucket);
+        // Counting the partitions that are yet to retire matters only near the limit.
+        double lowerBound = (double) quotaBytes
+                * assignedPartitions
+                / ring.shape().partitions().count();
+        return chargedBytes(size) >= lowerBound && usedRatio(size, quotaBytes * heldFraction()) >= 1;
+    }
+
+    /** The part of every quota that is this node's allowance. */
+    public double heldFraction() {
+        Ring ring = views.current().ring();
+        return ring == null
+                ? 0
+                : (double) countPartitions(ring, true)
+                        / ring.shape().partitions().count();
+    }
+
+    private int countPartitions(Ring ring, boolean withRetiring) {
+        int self = views.current().selfIndex();
+        int count = 0;
+        for (int partition = 0; partition < ring.shape().partitions().count(); partition++) {
+            count += ring.isOwnerOrTarget(partition, self) || (withRetiring && usage.isOccupied(partition)) ? 1 : 0;
+        }
+        return count;
+    }
+
+    /** The used part of an allowance, which is full at 1. A node without partitions knows nothing, and returns 0. */
+    public static double usedRatio(BucketSize size, double allowanceBytes) {
+        return allowanceBytes == 0 ? 0 : chargedBytes(size) / allowanceBytes;
+    }
+
+    /** Deletes must make room at once, but their tombstones may not grow without bound. */
+    private static double chargedBytes(BucketSize size) {
+        return Math.max(size.bytes(), (size.bytes() + size.tombstoneBytes()) / 2.0);
+    }
+
+    /** The size by which two values of a key are compared. */
+    public static long sizeOf(Content content) {
+        long bytes = (long) content.value().length() + content.contentType().length();
+        for (Map.Entry<String, String> entry : content.metadata().entrySet()) {
+            bytes += entry.getKey().length() + entry.getValue().length();
+        }
+        return bytes;
+    }
+}

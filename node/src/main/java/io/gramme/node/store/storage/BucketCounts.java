@@ -1,0 +1,129 @@
+package io.gramme.node.store.storage;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@linkplain BucketSize sizes} of the buckets in one index group, which change with its index. One thread writes
+ * them, and any may read.
+ *
+ * <p>Names beyond the limit count together under {@link #OTHERS}. While that has records, no name is added, because it
+ * may have some of them; so each name is counted either exactly or not at all.
+ */
+public final class BucketCounts {
+    public static final int MAX_NAMES = 10_000;
+    /** No bucket has an empty name. */
+    public static final ByteBuffer OTHERS = ByteBuffer.allocate(0);
+
+    private final Map<ByteBuffer, Cell> cells = new ConcurrentHashMap<>();
+    private final Cell others = new Cell(new byte[0]);
+    private Cell last = others;
+
+    private static final class Cell {
+        final byte[] name;
+        volatile BucketSize size = BucketSize.EMPTY;
+
+        Cell(byte[] name) {
+            this.name = name;
+        }
+    }
+
+    /** Updates the counts when an entry replaces the previous one of a live key. */
+    public void onReplaced(byte[] indexKey, IndexLookup old, IndexEntry entry) {
+        IndexEntry before = old instanceof IndexLookup.Hit hit ? hit.entry() : null;
+        Cell cell = cellOf(indexKey);
+        BucketSize size = plus(plus(cell.size, before, -1), entry.removed() ? null : entry, 1);
+        cell.size = size;
+        if (size.records() == 0 && !isOverflowing()) {
+            cells.remove(ByteBuffer.wrap(cell.name));
+            last = others;
+        }
+    }
+
+    private static BucketSize plus(BucketSize size, @Nullable IndexEntry entry, int sign) {
+        if (entry == null) {
+            return size;
+        }
+        long bytes = (long) sign * entry.length();
+        boolean isTombstone = (entry.header().flags() & Header.TOMBSTONE) != 0;
+        return size.plus(isTombstone ? new BucketSize(0, 0, sign, bytes) : new BucketSize(sign, bytes, 0, 0));
+    }
+
+    private Cell cellOf(byte[] indexKey) {
+        int from = IndexKey.bucketOffset(indexKey);
+        int length = indexKey[from - 1] & 0xff;
+        if (!Arrays.equals(last.name, 0, last.name.length, indexKey, from, from + length)) {
+            Cell known = cells.get(ByteBuffer.wrap(indexKey, from, length));
+            last = known != null ? known : add(Arrays.copyOfRange(indexKey, from, from + length));
+        }
+        return last;
+    }
+
+    private Cell add(byte[] name) {
+        return isOverflowing() || cells.size() >= MAX_NAMES
+                ? others
+                : cells.computeIfAbsent(ByteBuffer.wrap(name), unused -> new Cell(name));
+    }
+
+    /** Whether some buckets count only as {@link #OTHERS}. */
+    public boolean isOverflowing() {
+        return others.size.records() != 0;
+    }
+
+    /** Forgets everything before a recount, in which the given buckets will be counted exactly. */
+    public void reset(List<byte[]> preferred) {
+        cells.clear();
+        others.size = BucketSize.EMPTY;
+        last = others;
+        preferred.forEach(this::add);
+    }
+
+    BucketSize of(ByteBuffer bucket) {
+        Cell cell = cells.get(bucket);
+        return cell == null ? BucketSize.EMPTY : cell.size;
+    }
+
+    boolean mayHave(ByteBuffer bucket) {
+        return cells.containsKey(bucket) ? of(bucket).records() != 0 : isOverflowing();
+    }
+
+    void addTo(Map<ByteBuffer, BucketSize> sizes) {
+        cells.forEach((name, cell) -> sizes.merge(name, cell.size, BucketSize::plus));
+        sizes.merge(OTHERS, others.size, BucketSize::plus);
+    }
+
+    /** Returns the number of buckets (4 bytes), and for each its name (1-byte length) and its counts (8 bytes each). */
+    public byte[] encode() {
+        List<Cell> all = new ArrayList<>(cells.values());
+        all.add(others);
+        ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES
+                + all.stream()
+                        .mapToInt(cell -> 1 + cell.name.length + 4 * Long.BYTES)
+                        .sum());
+        bytes.putInt(all.size());
+        for (Cell cell : all) {
+            BucketSize size = cell.size;
+            bytes.put((byte) cell.name.length).put(cell.name);
+            bytes.putLong(size.keys())
+                    .putLong(size.bytes())
+                    .putLong(size.tombstones())
+                    .putLong(size.tombstoneBytes());
+        }
+        return bytes.array();
+    }
+
+    /** Reads the result of {@link #encode} into empty counts. */
+    public void load(ByteBuffer bytes) {
+        for (int remaining = bytes.getInt(); remaining > 0; remaining--) {
+            byte[] name = new byte[bytes.get() & 0xff];
+            bytes.get(name);
+            (name.length == 0 ? others : add(name)).size =
+                    new BucketSize(bytes.getLong(), bytes.getLong(), bytes.getLong(), bytes.getLong());
+        }
+    }
+}
