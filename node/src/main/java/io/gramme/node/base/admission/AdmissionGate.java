@@ -20,6 +20,9 @@ public final class AdmissionGate {
     /** Slots beyond the clients' limit that only feeds may use, so that clients cannot stop a backup. */
     private static final int FEED_RESERVE = 16;
 
+    /** One batch, range query or find has up to this many requests in flight, which must fit any share. */
+    private static final int MIN_SHARE = 16;
+
     private static final int MIN_RETRY_MILLIS = 50;
     private static final int MAX_RETRY_MILLIS = 2_000;
 
@@ -58,9 +61,11 @@ public final class AdmissionGate {
      * @param share {@code null} for a feed's read, which the limits on feeds bound, and which may use the reserved slots
      */
     public boolean tryAdmitClient(@Nullable BucketShare share) {
+        long held = share == null ? 0 : byBucket.held(share);
         if (share != null
+                && held >= MIN_SHARE
                 && hasClientSlot()
-                && !share.allows(byBucket.held(share), (long) clientLimit - clientRequests)) {
+                && !share.allows(held, (long) clientLimit - clientRequests)) {
             metrics.shed(ShedReason.BUCKET_SHARE);
             return false;
         }

@@ -9,6 +9,7 @@ import io.gramme.node.base.runtime.sim.SimClock;
 import io.gramme.node.base.runtime.sim.SimExecutor;
 import io.gramme.node.base.runtime.sim.SimLoop;
 import io.gramme.node.base.runtime.sim.SimTimers;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -138,5 +139,34 @@ class MemoryBudgetTest {
         await("waiter", LIMIT);
         run(1);
         assertThat(events).containsExactly("slow evicted", "waiter admitted");
+    }
+
+    private MemoryHold upload(String bucket, long bytes) {
+        MemoryHold hold =
+                memory.hold(MemoryPool.UPLOADS).within(BucketShare.of(bucket.getBytes(StandardCharsets.UTF_8), 0));
+        hold.await(bytes, 2_000, timers, reserved -> events.add(bucket + (reserved ? " admitted" : " refused")));
+        return hold;
+    }
+
+    @Test
+    void aBucketThatFloodsAPoolAndItsQueueLeavesRoomForAnother() {
+        List<MemoryHold> holds = new ArrayList<>();
+        for (int i = 0; i < 400; i++) {
+            holds.add(upload("noisy", LIMIT / 100));
+        }
+        assertThat(memory.usedBytes(MemoryPool.UPLOADS)).isBetween(LIMIT * 79 / 100, LIMIT * 82 / 100);
+        assertThat(events).contains("noisy refused");
+        events.clear();
+
+        holds.add(upload("quiet", LIMIT / 2));
+        MemoryHold second = upload("quiet", LIMIT / 100);
+        assertThat(events).containsExactly("quiet admitted");
+        holds.remove(holds.size() - 1).release();
+        run(1);
+        assertThat(events).containsExactly("quiet admitted", "quiet admitted");
+
+        second.release();
+        holds.forEach(MemoryHold::release);
+        assertThat(memory.totalBytes()).isZero();
     }
 }

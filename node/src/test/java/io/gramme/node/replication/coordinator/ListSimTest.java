@@ -231,7 +231,8 @@ class ListSimTest {
             cluster.node(0).coordinator.list(request("", 0, 10, false), results::add);
         }
         assertThat(results)
-                .hasSize(12)
+                .as("one bucket gets 13 of the 16 slots")
+                .hasSize(7)
                 .allSatisfy(
                         result -> assertThat(CoordinationSimTest.failure(result).reason())
                                 .isEqualTo(RequestFailure.Reason.OVERLOADED));

@@ -39,7 +39,7 @@ public final class UsageRoutes implements AdminRoutes {
     }
 
     private void usage(HttpExchange exchange) {
-        Query query = new Query(exchange.query(), Set.of("bucket"));
+        Query query = new Query(exchange.query(), Set.of("bucket"), Set.of("bucket"));
         byte[] selected = query.has("bucket") ? query.bytes("bucket") : null;
         if (query.problem() != null) {
             exchange.problem(query.problem());

@@ -37,6 +37,7 @@ class BucketSettingsJsonTest {
         BucketSettingsJson.write(written, parsed);
         assertThat(written.path("availability").asText()).isEqualTo("99.95%");
         assertThat(written.path("latency").asText()).isEqualTo("50ms");
+        assertThat(BucketPolicyJson.extract(written).values()).containsOnly(0L);
         assertThat(BucketSettingsJson.apply(BucketSettings.NONE, written, 3).settings())
                 .isEqualTo(parsed);
         assertThat(parsed.hasObjective()).isTrue();
