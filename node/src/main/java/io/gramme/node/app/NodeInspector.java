@@ -8,6 +8,8 @@ import io.gramme.node.cluster.buckets.BucketSetting;
 import io.gramme.node.cluster.transport.Shards;
 import io.gramme.node.replication.coordinator.shard.HintStore;
 import io.gramme.node.replication.handoff.Hints;
+import io.gramme.node.store.storage.BucketSize;
+import io.gramme.node.store.storage.Header;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.ReplicaUse;
@@ -17,8 +19,14 @@ import io.gramme.node.store.storage.log.ShardLog;
 import io.gramme.node.store.tree.MerkleSums;
 import io.gramme.node.store.tree.PartitionTree;
 import io.gramme.ring.Key;
+import io.gramme.ring.Ring;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,6 +95,57 @@ public final class NodeInspector {
             }
         }
         return bytes;
+    }
+
+    /** Returns the keys of one key space, in the order of their partitions; or {@code null} if some are unreadable. */
+    public @Nullable List<Key> keys(KeySpace space) {
+        List<Key> keys = new ArrayList<>();
+        return scan(space, cursor -> keys.add(cursor.key())) ? keys : null;
+    }
+
+    /** Returns the sizes of the buckets as the node counts them, which includes only committed changes. */
+    public Map<String, BucketSize> countedSizes() {
+        Map<String, BucketSize> sizes = new TreeMap<>();
+        node.shards.usage().stored().all().forEach((name, size) -> sizes.put(text(name), size));
+        return sizes;
+    }
+
+    /** Returns the sizes of the buckets according to a scan, or {@code null} if some keys are unreadable. */
+    public @Nullable Map<String, BucketSize> scannedSizes() {
+        Map<String, BucketSize> sizes = new TreeMap<>();
+        Consumer<Storage.Cursor> count = cursor -> {
+            long bytes = ShardLog.putFrameBytes(cursor.key(), cursor.payloadBytes());
+            boolean isTombstone = (cursor.header().flags() & Header.TOMBSTONE) != 0;
+            sizes.merge(
+                    text(ByteBuffer.wrap(cursor.key().bucket())),
+                    isTombstone ? new BucketSize(0, 0, 1, bytes) : new BucketSize(1, bytes, 0, 0),
+                    BucketSize::plus);
+        };
+        return scan(KeySpace.LIVE, count) ? sizes : null;
+    }
+
+    private static String text(ByteBuffer name) {
+        return StandardCharsets.ISO_8859_1.decode(name.duplicate()).toString();
+    }
+
+    /** Returns {@code false} if the store is not open, or the scan met damage. */
+    private boolean scan(KeySpace space, Consumer<Storage.Cursor> visitor) {
+        Engine engine = node.engine();
+        Ring ring = node.views(0).current().ring();
+        if (engine == null || ring == null || engine.storage(0).isClosed()) {
+            return false;
+        }
+        for (int partition = 0; partition < ring.shape().partitions().count(); partition++) {
+            try (Storage.Cursor cursor = engine.storage(shards.of(partition)).scan(space, partition, null)) {
+                while (cursor.next()) {
+                    visitor.accept(cursor);
+                }
+                if (cursor.readFailure() != null) {
+                    return false;
+                }
+            }
+        }
+        return true;
     }
 
     /** The budget of the node's background work. */

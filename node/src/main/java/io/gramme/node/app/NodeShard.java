@@ -337,7 +337,7 @@ final class NodeShard {
                 new ShardService(
                         store -> handoff.open(store.records(), shardPartitions), handoff::onView, handoff::stop),
                 new ShardService(store -> openPurge(store, rebalancer), NO_VIEW_LISTENER, purge::stop),
-                TenantWiring.dropScan(node, shardIndex, this, budget()),
+                TenantWiring.dropScan(node, shardIndex, this, budget(), partitions),
                 ExpiryWiring.emptying(expiry, partitions, shardPartitions),
                 ExpiryWiring.events(expiry, node.buckets().editor(shardIndex), shardPartitions),
                 IndexWiring.nameBackfill(views, budget(), loop),

@@ -34,6 +34,10 @@ final class NodeUsage implements UsageRoutes.Source {
         this.stored = node.hooks().usage();
     }
 
+    StoredUsage stored() {
+        return stored;
+    }
+
     @Override
     public List<BucketUsage> buckets() {
         Map<ByteBuffer, BucketSize> sizes = stored.all();

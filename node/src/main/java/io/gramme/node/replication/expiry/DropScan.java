@@ -10,10 +10,13 @@ import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Prefetcher;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.ring.Key;
+import io.gramme.ring.Partitions;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -24,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * works on a full disk. Nothing is saved. Confined to the shard's event loop.
  *
  * <p>A pass runs after each start, after each drop, and whenever a dropped bucket has live records, such as a write
- * that was in flight. It scans only the partitions that may have such keys.
+ * that was in flight. It scans only the partitions that may have such keys. The other key spaces have no counts, so a
+ * later write to one of them schedules a scan of its partition.
  */
 public final class DropScan {
     private static final long CHECK_MILLIS = 1_000;
@@ -41,6 +45,7 @@ public final class DropScan {
     private final Ports ports;
     private final int[] partitions;
     private final Deque<Range> ranges = new ArrayDeque<>();
+    private final Set<Range> writtenRanges = new LinkedHashSet<>();
 
     private @Nullable RecordStore records;
     private Runnable reclaim = () -> {};
@@ -60,6 +65,7 @@ public final class DropScan {
     public record Ports(
             Timers timers,
             Background background,
+            Partitions partitions,
             Supplier<List<byte[]>> dropped,
             BiPredicate<Integer, byte[]> mayHaveLiveKeys,
             BiPredicate<Integer, Key> discardHint) {}
@@ -81,6 +87,11 @@ public final class DropScan {
         boolean first = records == null;
         records = openedRecords;
         reclaim = reclaimSpace;
+        openedRecords.storage().onWrite((space, key) -> {
+            if (space != KeySpace.LIVE && openedRecords.isDropped(key)) {
+                writtenRanges.add(new Range(space, ports.partitions().of(key), null));
+            }
+        });
         if (first) {
             schedule(CHECK_MILLIS, this::check);
         }
@@ -106,6 +117,8 @@ public final class DropScan {
         List<byte[]> dropped = ports.dropped().get();
         boolean hasNewDrop = dropped.size() != scannedDrops;
         waitedMillis += CHECK_MILLIS;
+        ranges.addAll(writtenRanges);
+        writtenRanges.clear();
         if (hasNewDrop || (!dropped.isEmpty() && waitedMillis >= pauseMillis)) {
             scannedDrops = dropped.size();
             waitedMillis = 0;
@@ -124,7 +137,7 @@ public final class DropScan {
         boolean hasLiveKeys =
                 dropped.stream().anyMatch(bucket -> ports.mayHaveLiveKeys().test(partition, bucket));
         for (KeySpace space : KeySpace.values()) {
-            if ((hasLiveKeys || (hasNewDrop && space != KeySpace.LIVE))
+            if ((space == KeySpace.LIVE ? hasLiveKeys : hasNewDrop)
                     && !records().storage().isEmpty(space, partition)) {
                 ranges.add(new Range(space, partition, null));
             }

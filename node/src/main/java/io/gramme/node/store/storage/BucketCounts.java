@@ -75,7 +75,7 @@ public final class BucketCounts {
         return others.size.records() != 0;
     }
 
-    /** Forgets everything before a recount, in which the given buckets will be counted exactly. */
+    /** Forgets everything. From now on, the given buckets are counted exactly. */
     public void reset(List<byte[]> preferred) {
         cells.clear();
         others.size = BucketSize.EMPTY;
@@ -100,6 +100,7 @@ public final class BucketCounts {
     /** Returns the number of buckets (4 bytes), and for each its name (1-byte length) and its counts (8 bytes each). */
     public byte[] encode() {
         List<Cell> all = new ArrayList<>(cells.values());
+        all.removeIf(cell -> cell.size.records() == 0);
         all.add(others);
         ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES
                 + all.stream()
@@ -122,8 +123,9 @@ public final class BucketCounts {
         for (int remaining = bytes.getInt(); remaining > 0; remaining--) {
             byte[] name = new byte[bytes.get() & 0xff];
             bytes.get(name);
-            (name.length == 0 ? others : add(name)).size =
-                    new BucketSize(bytes.getLong(), bytes.getLong(), bytes.getLong(), bytes.getLong());
+            Cell cell = name.length == 0 ? others : add(name);
+            cell.size =
+                    cell.size.plus(new BucketSize(bytes.getLong(), bytes.getLong(), bytes.getLong(), bytes.getLong()));
         }
     }
 }

@@ -2,6 +2,7 @@ package io.gramme.node.store.storage;
 
 import io.gramme.node.base.isolation.KeyGuard;
 import io.gramme.ring.Key;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,9 @@ public interface Storage {
 
     /** Sets the guard, which also contains the store's callbacks. Call it before use. */
     default void setGuard(KeyGuard guard) {}
+
+    /** Sets the listener for the writes to all key spaces, called when they are applied. */
+    default void onWrite(BiConsumer<KeySpace, Key> listener) {}
 
     /** The live keys in name order. */
     default ShardNameIndex names() {

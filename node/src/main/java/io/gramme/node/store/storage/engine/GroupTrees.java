@@ -64,6 +64,7 @@ final class GroupTrees {
     GroupTrees(Partitions partitions, TreeKey key, StoredUsage usage, int group) {
         this.usage = usage;
         this.buckets = usage.newCounts(group);
+        buckets.reset(usage.preferred());
         for (int partition = group; partition < partitions.count(); partition += IndexGroups.COUNT) {
             usage.setOccupied(partition, false);
         }
@@ -198,19 +199,18 @@ final class GroupTrees {
     @Nullable
     IndexDamage open(Files files, GroupState state, IndexGroup index) throws IOException {
         ByteBuffer savedCounts = state.position() == 0 ? null : load(files, state);
-        // Releases before 0.7.0 saved only the trees.
-        boolean lacksCounts = savedCounts != null && !savedCounts.hasRemaining();
-        IndexDamage damage = null;
         if (savedCounts == null) {
-            damage = scan(index, (indexKey, entry) -> onReplaced(indexKey, IndexLookup.Missing.MISSING, entry));
-        } else if (!lacksCounts) {
+            return scan(index, (indexKey, entry) -> onReplaced(indexKey, IndexLookup.Missing.MISSING, entry));
+        }
+        // Releases before 0.7.0 saved only the trees.
+        if (savedCounts.hasRemaining()) {
             buckets.load(savedCounts);
+            if (!buckets.isOverflowing()) {
+                return null;
+            }
         }
-        if (damage == null && (lacksCounts || buckets.isOverflowing())) {
-            buckets.reset(usage.preferred());
-            damage = scan(index, (indexKey, entry) -> buckets.onReplaced(indexKey, IndexLookup.Missing.MISSING, entry));
-        }
-        return damage;
+        buckets.reset(usage.preferred());
+        return scan(index, (indexKey, entry) -> buckets.onReplaced(indexKey, IndexLookup.Missing.MISSING, entry));
     }
 
     /** Loads the trees, and returns the rest of their file; or {@code null} if that is missing or outdated. */

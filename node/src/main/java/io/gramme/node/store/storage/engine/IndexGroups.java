@@ -25,7 +25,7 @@ public final class IndexGroups {
     }
 
     /** The directory of a group's sorted runs. */
-    static String directory(int group) {
+    public static String directory(int group) {
         return DIRECTORIES.get(group);
     }
 }

@@ -6,7 +6,6 @@ import io.gramme.node.base.metrics.StorageMetrics;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.base.runtime.SerialExecutor;
-import io.gramme.node.store.storage.Header;
 import io.gramme.node.store.storage.IndexCursor;
 import io.gramme.node.store.storage.IndexDamage;
 import io.gramme.node.store.storage.IndexEntry;
@@ -25,6 +24,7 @@ import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** One shard's {@link Storage}: its index groups over the shared log. Confined to the shard's event loop. */
@@ -47,6 +47,7 @@ final class ShardStorage implements Storage, MerkleTrees {
     private ShardNameIndex names = ShardNameIndex.NONE;
     private @Nullable GroupedTermIndexes terms;
     private KeyGuard guard = KeyGuard.NONE;
+    private BiConsumer<KeySpace, Key> onWrite = (space, key) -> {};
     private boolean closed;
 
     /** Notified of unreadable index pages. */
@@ -189,6 +190,11 @@ final class ShardStorage implements Storage, MerkleTrees {
             guard.onFailure((work, key) -> log.releaseUnusedLater());
             prefetcher.setGuard(guard);
         }
+    }
+
+    @Override
+    public void onWrite(BiConsumer<KeySpace, Key> listener) {
+        onWrite = listener;
     }
 
     @Override
@@ -405,16 +411,13 @@ final class ShardStorage implements Storage, MerkleTrees {
     public void write(Reservation reservation, KeySpace space, Key key, Entry entry, OnDurable onDurable) {
         int payloadBytes = entry.payload().length;
         int reservedBytes = consume(reservation, payloadBytes);
-        Header header = entry.header();
-        Invariants.check((header.flags() & ~Byte.MAX_VALUE) == 0, "header flags %s", header.flags());
-        GroupStore group = group(key);
+        int flags = entry.header().flags();
+        Invariants.check((flags & ~Byte.MAX_VALUE) == 0, "header flags %s", flags);
         int frameBytes = ShardLog.putFrameBytes(key, payloadBytes);
         byte[] indexKey = IndexKey.of(partitions, space, key);
-        append(
-                new PendingWrite(group, indexKey, entry, frameBytes, guarded(key, onDurable)),
-                space,
-                key,
-                reservedBytes);
+        PendingWrite write = new PendingWrite(group(key), indexKey, entry, frameBytes, guarded(key, onDurable));
+        append(write, space, key, reservedBytes);
+        onWrite.accept(space, key);
     }
 
     private OnDurable guarded(Key key, OnDurable onDurable) {

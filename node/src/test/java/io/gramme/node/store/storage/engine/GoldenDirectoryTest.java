@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.api.http.DocumentNode;
 import io.gramme.node.api.http.SimHttpCluster;
+import io.gramme.node.app.NodeInspector;
 import io.gramme.node.app.RegionFixture;
 import io.gramme.node.base.isolation.KeyGuard;
 import io.gramme.node.base.runtime.Files;
@@ -268,6 +269,16 @@ class GoldenDirectoryTest {
         for (int key = 0; key < PACKED_KEYS; key++) {
             assertThat(cluster.data(0).get("/v1/kv/b/k" + key).text())
                     .isEqualTo(CompressibleText.TENFOLD.of(key, 1_000));
+        }
+    }
+
+    /** Their saved trees are followed by no counts. */
+    @Test
+    void countsTheBucketsOfOlderDirectoriesExactly() throws IOException {
+        for (String directory : List.of(PACKED, DOCUMENTS, STRONG_KEYS)) {
+            NodeInspector node = new NodeInspector(startNodeOn(directory).node(0));
+
+            assertThat(node.countedSizes()).as(directory).isNotEmpty().isEqualTo(node.scannedSizes());
         }
     }
 

@@ -1,0 +1,186 @@
+package io.gramme.node.api.http;
+
+import static io.gramme.node.api.http.TenantFixture.VALUE_BYTES;
+import static io.gramme.node.api.http.TenantFixture.assertAccepted;
+import static io.gramme.node.api.http.TenantFixture.assertOverQuota;
+import static io.gramme.node.api.http.TenantFixture.forEachKind;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.api.http.TenantFixture.Kind;
+import io.gramme.ring.Key;
+import io.gramme.ring.Partitions;
+import io.gramme.ring.plan.Edit;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Quotas on whole nodes, for every kind of key. */
+@Tag("full")
+class BucketQuotaTest {
+    private static final int QUOTA_BYTES = 10_000;
+
+    private static TenantFixture withQuotas(String layout) {
+        TenantFixture tenants = new TenantFixture(layout, Map.of());
+        forEachKind(kind -> tenants.set(0, kind.bucket(), "{'quota':" + QUOTA_BYTES + "}"));
+        return tenants;
+    }
+
+    @Test
+    void aFullBucketIsRefusedWhileOthersWriteAndADeleteMakesRoom() {
+        TenantFixture tenants = withQuotas("eu:3");
+        forEachKind(kind -> {
+            int refused = tenants.fill(0, kind, 0);
+
+            assertThat(tenants.usage(1, kind.bucket()).path("bytes").asInt())
+                    .isBetween(QUOTA_BYTES, QUOTA_BYTES + 4 * VALUE_BYTES);
+            assertOverQuota(tenants.write(1, kind, refused, 1));
+            assertOverQuota(tenants.overwrite(2, kind, 0, VALUE_BYTES + 1));
+            tenants.client(0).expect(404, "GET " + kind.path(refused));
+            tenants.client(0).expect(204, "PUT /v1/kv/other/" + kind + " v");
+            IntStream.range(0, 4).forEach(key -> tenants.delete(key % 3, kind, key));
+            assertAccepted(tenants.write(0, kind, refused, VALUE_BYTES));
+        });
+    }
+
+    @Test
+    void theRetryOfAnAppliedWriteSucceedsInAFullBucket() {
+        TenantFixture tenants = withQuotas("eu:3");
+        forEachKind(kind -> {
+            Response earlier = tenants.write(0, kind, 0, 1);
+            String[] id = {"Idempotency-Key", "once"};
+            boolean isStrong = kind == Kind.STRONG;
+            String[] retry = isStrong ? SimHttpClient.retryAttempt("once", earlier) : id;
+            assertAccepted(tenants.write(
+                    0, kind, 1, VALUE_BYTES, isStrong ? SimHttpClient.firstAttempt("once", earlier) : id));
+            // The retry would now enlarge the key.
+            assertAccepted(tenants.overwrite(0, kind, 1, 1));
+            tenants.fill(0, kind, 2);
+
+            IntStream.range(0, 3).forEach(node -> assertAccepted(tenants.write(node, kind, 1, VALUE_BYTES, retry)));
+            assertOverQuota(tenants.write(0, kind, 1, VALUE_BYTES));
+        });
+    }
+
+    @Test
+    void bothSidesOfACutFillTheQuotaAndHealingDeliversEverything() {
+        TenantFixture tenants = withQuotas("eu:3,us:3");
+        List<Kind> kinds = List.of(Kind.PLAIN, Kind.ITEMS, Kind.DOCUMENTS);
+        tenants.regions.cut("us");
+        tenants.cluster.run(Duration.ofSeconds(10));
+        Map<Kind, Integer> keys = new HashMap<>();
+        kinds.forEach(kind -> keys.put(kind, tenants.fill(3, kind, tenants.fill(0, kind, 0))));
+
+        tenants.regions.heal();
+
+        for (Kind kind : kinds) {
+            for (int node : new int[] {0, 1, 2, 3, 4, 5}) {
+                tenants.cluster.await(
+                        "the node has the keys of both sides",
+                        () -> tenants.usage(node, kind.bucket()),
+                        usage -> usage.path("keys").asInt() == keys.get(kind));
+            }
+            assertThat(tenants.usage(0, kind.bucket()).path("used").asDouble()).isGreaterThanOrEqualTo(2);
+            assertOverQuota(tenants.write(0, kind, keys.get(kind), 1));
+            assertAccepted(tenants.overwrite(3, kind, 0, VALUE_BYTES));
+            tenants.delete(0, kind, keys.get(kind) - 1);
+        }
+    }
+
+    @Test
+    void anEvenBucketAtNineTenthsOfItsQuotaIsNotRefusedDuringAJoinOrALeave() {
+        TenantFixture tenants = new TenantFixture("eu:3", Map.of("repair.throttle", "64KiB/s"));
+        Partitions partitions = tenants.regions.ring(0).shape().partitions();
+        Set<Integer> filled = new HashSet<>();
+        for (int key = 0; filled.size() < partitions.count(); key++) {
+            if (filled.add(partitions.of(Key.of("plain", "k" + key)))) {
+                assertAccepted(tenants.write(0, Kind.PLAIN, key, 20_000));
+            }
+        }
+        tenants.set(
+                0,
+                "plain",
+                "{'quota':" + tenants.usage(0, "plain").path("bytes").asInt() * 10 / 9 + "}");
+        tenants.set(0, "items", "{'quota':" + QUOTA_BYTES + "}");
+        int items = tenants.fill(0, Kind.ITEMS, 0);
+        int added = tenants.regions.startNode("eu");
+        int key = 1_000;
+
+        for (Edit edit : List.of(
+                new Edit.Join(tenants.regions.joiningNode(added)), new Edit.Leave(tenants.regions.ringIndex(1)))) {
+            tenants.regions.commit(0, edit);
+            for (int round = 0; round < 20; round++) {
+                assertAccepted(tenants.write(round % 2 == 0 ? 0 : 2, Kind.PLAIN, key++, 1));
+                tenants.cluster.run(Duration.ofMillis(250));
+            }
+            tenants.regions.awaitBalanced();
+        }
+
+        assertThat(tenants.usage(added, "plain").path("keys").asInt()).isEqualTo(partitions.count() + 40);
+        assertThat(tenants.usage(added, "items").path("keys").asInt())
+                .as("of the full bucket")
+                .isEqualTo(items);
+    }
+
+    @Test
+    void aQuotaBelowTheUsageDeletesNothingAndRefusesOnlyGrowth() {
+        TenantFixture tenants = new TenantFixture("eu:3", Map.of());
+        forEachKind(kind -> {
+            tenants.writeKeys(0, kind, 0, 4);
+            tenants.writeKeys(1, kind, 0, 1);
+
+            tenants.set(0, kind.bucket(), "{'quota':1}");
+
+            tenants.cluster.run(Duration.ofSeconds(5));
+            assertThat(tenants.usage(2, kind.bucket()).path("keys").asInt()).isEqualTo(4);
+            assertOverQuota(tenants.write(0, kind, 4, 1));
+            boolean hasSiblings = kind == Kind.PLAIN || kind == Kind.ITEMS;
+            tenants.client(0).expect(hasSiblings ? 300 : 200, "GET " + kind.path(0));
+            assertAccepted(tenants.overwrite(0, kind, 0, hasSiblings ? 3 * VALUE_BYTES : VALUE_BYTES));
+            assertAccepted(tenants.overwrite(1, kind, 1, 1));
+            tenants.delete(2, kind, 2);
+            tenants.client(0).expect(200, "GET " + kind.path(3));
+        });
+    }
+
+    @Test
+    void aFullBucketRenewsAndReleasesLocksButGrantsNoNewOne() {
+        TenantFixture tenants = new TenantFixture("eu:3", Map.of());
+        SimHttpClient client = tenants.client(0);
+        String token = client.expect(201, "POST /v1/locks/jobs/held")
+                .json()
+                .path("token")
+                .asText();
+
+        tenants.set(0, "jobs", "{'quota':1}");
+
+        assertOverQuota(client.send("POST /v1/locks/jobs/new"));
+        client.expect(200, "PUT /v1/locks/jobs/held?token=" + token);
+        client.expect(204, "DELETE /v1/locks/jobs/held?token=" + token);
+    }
+
+    @Test
+    void expiredValuesCountUntilTheyAreEmptiedOrPurged() {
+        TenantFixture tenants = new TenantFixture("eu:3", Map.of("repair.purgeAfter", "1m"));
+        List<Kind> kinds = List.of(Kind.PLAIN, Kind.ITEMS, Kind.DOCUMENTS);
+        kinds.forEach(kind -> tenants.set(0, kind.bucket(), "{'quota':" + QUOTA_BYTES + ",'ttl':'2s'}"));
+        kinds.forEach(kind -> tenants.fill(0, kind, 0));
+
+        tenants.cluster.run(Duration.ofSeconds(2));
+
+        for (Kind kind : kinds) {
+            tenants.client(0).expect(404, "GET " + kind.path(0));
+            assertOverQuota(tenants.write(0, kind, 100, 1));
+        }
+        tenants.cluster.run(Duration.ofMinutes(3));
+        for (Kind kind : kinds) {
+            assertThat(tenants.usage(0, kind.bucket()).path("bytes").asInt()).isZero();
+            tenants.writeKeys(0, kind, 100, 110);
+        }
+    }
+}
