@@ -1,6 +1,7 @@
 package io.gramme.node.base.config;
 
 import io.gramme.common.text.Suggestions;
+import io.gramme.common.text.Units;
 import io.gramme.node.base.config.GrammeConfig.Permission;
 import io.gramme.node.base.config.GrammeConfig.Token;
 import java.util.ArrayList;
@@ -10,12 +11,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.nodes.Node;
 
 /** Parses the list of access tokens. Each has a name, a hash, permissions, and optionally buckets and limits. */
 final class AccessTokenSettings {
     private static final int MAX_TOKENS = 1_000;
-    private static final List<String> FIELDS = List.of("name", "hash", "allow", "buckets", "requests", "bytes");
+    private static final List<String> FIELDS = List.of("name", "hash", "allow", "buckets", "requests", "bytes", "chargeWork");
 
     private final YamlFile file;
     private final List<ConfigError> errors;
@@ -74,11 +76,28 @@ final class AccessTokenSettings {
                 permissions(key, fields, node),
                 buckets(key, fields),
                 limit(key, "requests", fields, AccessTokenLimits.REQUESTS),
-                limit(key, "bytes", fields, AccessTokenLimits.BYTES));
+                limit(key, "bytes", fields, AccessTokenLimits.BYTES),
+                flag(key + ".chargeWork", fields.get("chargeWork")));
+        if (token.chargesWork() && !fields.containsKey("requests") && !fields.containsKey("bytes")) {
+            addError(key + ".chargeWork", "true", node, "combined with a limit to charge: requests or bytes");
+        }
         if (token.permissions().contains(Permission.BACKUP) && !token.buckets().isEmpty()) {
             addError(key + ".buckets", "", node, "left out, because backup applies to the whole cluster");
         }
         return token;
+    }
+
+    private boolean flag(String key, @Nullable Node node) {
+        String text = node == null ? null : file.text(key, node);
+        if (node == null || text == null) {
+            return false;
+        }
+        try {
+            return Units.parseBoolean(text);
+        } catch (IllegalArgumentException e) {
+            addError(key, text, node, "true or false");
+            return false;
+        }
     }
 
     /** The limit, or 0 if none is set. */

@@ -41,6 +41,7 @@ public final class ConfigReference {
             | `buckets` | list of names | Buckets that the token may access; all if omitted. |
             | `requests` | a rate, such as `100/s` | Maximum requests per second on this node; unlimited if omitted. |
             | `bytes` | a rate, such as `10MiB/s` | Maximum body bytes per second on this node, both ways; unlimited if omitted. |
+            | `chargeWork` | `true` or `false` | Whether these limits also count the work of batches, clears, counts and patches. |
             """;
 
     private ConfigReference() {}

@@ -253,6 +253,7 @@ public record GrammeConfig(
      * @param buckets the permitted buckets; empty for all
      * @param requestsPerSecond the maximum requests per second on each node, or 0 for no limit
      * @param bytes the maximum bytes per second on each node, or 0 for no limit
+     * @param chargesWork whether the limits also count the work of batches, clears, counts and patches
      */
     public record Token(
             String name,
@@ -260,10 +261,11 @@ public record GrammeConfig(
             List<Permission> permissions,
             List<String> buckets,
             long requestsPerSecond,
-            long bytes) {
+            long bytes,
+            boolean chargesWork) {
         /** Creates a token without rate limits. */
         public Token(String name, String sha256, List<Permission> permissions, List<String> buckets) {
-            this(name, sha256, permissions, buckets, 0, 0);
+            this(name, sha256, permissions, buckets, 0, 0, false);
         }
     }
 

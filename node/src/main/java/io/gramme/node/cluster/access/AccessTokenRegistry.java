@@ -107,7 +107,8 @@ public final class AccessTokenRegistry implements AccessTokenEditor {
                     EnumSet.copyOf(token.permissions()),
                     token.buckets(),
                     token.requestsPerSecond(),
-                    token.bytes());
+                    token.bytes(),
+                    token.chargesWork());
             AccessTokenHash hash = AccessTokenHash.ofHex(token.sha256());
             AccessTokenState existing = previous.get(hash);
             configured.put(

@@ -122,6 +122,16 @@ class ConfigLoaderTest {
     }
 
     @Test
+    void chargesATokenForWorkOnlyTogetherWithALimit() {
+        String text = "auth: {tokens: [{name: app, hash: \"" + HASH + "\", allow: [read], chargeWork: %s}]}";
+        assertThat(loadValid(text.formatted("true, requests: 100/s"), Map.of(), Map.of()).config().auth().tokens())
+                .allMatch(GrammeConfig.Token::chargesWork);
+        assertThat(problems(text.formatted("true"), Map.of()))
+                .containsExactly("must be combined with a limit to charge: requests or bytes");
+        assertThat(problems(text.formatted("often"), Map.of())).containsExactly("must be true or false");
+    }
+
+    @Test
     void acceptsSettingsWithoutEffectAndWarnsOnce() {
         Loaded loaded = loadValid(
                 "storage: {groupWindow: 2ms}", Map.of("GRAMME_NODE_WARM_UP", "5m"), Map.of("node.warmUp", "0s"));
