@@ -24,6 +24,10 @@ public final class StoredBuckets {
         return entries.getOrDefault(new BucketName(bucket), BucketEntry.EMPTY).siblings();
     }
 
+    public boolean isDropped(byte[] bucket) {
+        return entries.getOrDefault(new BucketName(bucket), BucketEntry.EMPTY).policy().effective().isDropped();
+    }
+
     /** The buckets that have settings. */
     public List<byte[]> names() {
         return BucketRules.effective(entries).keySet().stream()

@@ -192,7 +192,8 @@ public final class SnapshotMerger implements AutoCloseable {
             Key key = cursors.element().records.key();
             KeyRecord merged = mergeCopies(key, cursors, horizon);
             LiveView view = merged == null ? null : liveView(merged, buckets.siblings(key.bucket()), nowMillis);
-            if (view != null && !view.isNotFound()) {
+            // A part has the keys of a dropped bucket that its node had not removed yet.
+            if (view != null && !view.isNotFound() && !buckets.isDropped(key.bucket())) {
                 sink.onKey(key, view);
                 keyCount++;
             }

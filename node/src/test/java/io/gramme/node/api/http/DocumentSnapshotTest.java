@@ -167,6 +167,19 @@ class DocumentSnapshotTest {
         return List.of(first, cluster.nodes().snapshotPart(1), cluster.nodes().snapshotPart(2));
     }
 
+    @Test
+    void anExportOmitsABucketThatAnyPartKnowsAsDropped() throws IOException {
+        a.createMergeBucket();
+        a.patch("post?w=3", INCREMENT);
+        NodeDirectory beforeDrop = cluster.nodes().snapshotPart(0);
+        for (String state : List.of("closed", "dropped")) {
+            cluster.data(1).send("PATCH", "/v1/buckets/posts", "{\"state\":\"" + state + "\"}");
+        }
+
+        assertThat(export(List.of(beforeDrop))).hasSize(1);
+        assertThat(export(List.of(beforeDrop, cluster.nodes().snapshotPart(1)))).isEmpty();
+    }
+
     private void restore(SimFiles backup) {
         cluster.nodes().kill(0);
         cluster.nodes().replaceDisk(0, backup);
