@@ -40,6 +40,8 @@ import io.gramme.cli.setup.CertCommand;
 import io.gramme.cli.setup.InitCommand;
 import io.gramme.cli.setup.JoinCommand;
 import io.gramme.cli.setup.ProfileCommand;
+import io.gramme.cli.tenants.DropCommand;
+import io.gramme.cli.tenants.UsageCommand;
 import io.gramme.cli.verify.VerifyCommand;
 import java.util.List;
 import java.util.Set;
@@ -101,7 +103,11 @@ final class Commands {
             case "tail" -> new CommandLine(new TailCommand(cli));
             case "resolve" -> new CommandLine(new ResolveCommand(cli));
             case "lock" -> new LockCommand(cli).commandLine();
-            case "bucket" -> new BucketCommand(cli).commandLine();
+            case "bucket" ->
+                new BucketCommand(cli)
+                        .commandLine()
+                        .addSubcommand(new UsageCommand(cli))
+                        .addSubcommand(new DropCommand(cli));
             case "token" -> new TokenCommand(cli).commandLine();
             case "audit" -> new CommandLine(new AuditCommand(cli));
             case "hints" -> new HintsCommand(cli).commandLine();

@@ -24,6 +24,7 @@ final class Manual {
             new String[] {"6", "timeout or unknown outcome: a write may or may not have been applied"},
             new String[] {"7", "missing or invalid access token, or permission denied"},
             new String[] {"8", "tail: the cursor is too old; start again with --from start"},
+            new String[] {"9", "the bucket is full, closed, dropped or protected"},
             new String[] {"10", "the cluster is unhealthy, or did not reach the awaited state"},
             new String[] {"11", "verify: a guarantee was violated"},
             new String[] {"12", "verify: the result is inconclusive"},

@@ -29,6 +29,7 @@ class ArchitectureTest {
                     ".setup",
                     ".cluster",
                     ".backup",
+                    ".tenants",
                     ".diagnostics",
                     "")
             .map(suffix -> "io.gramme.cli" + suffix)

@@ -17,8 +17,8 @@ final class OutputMasking {
     /** Masks human-readable output, and collapses the spaces between columns to one. */
     static String text(String text) {
         return text.replaceAll("127\\.0\\.0\\.1:7([0-9])7([0-2])", "ADDRESS_$1_$2")
-                // These sentences depend on the timing of earlier reads and of anti-entropy.
-                .replaceAll("(?m)^(stale reads|replicas agree): .*", "$1: @")
+                // These sentences depend on the timing of earlier reads, on anti-entropy and on the disk.
+                .replaceAll("(?m)^(stale reads|replicas agree|disks): .*", "$1: @")
                 .replaceAll("\\b(?=[A-Za-z_-]*[0-9])[A-Za-z0-9_-]{16,}", "@")
                 .replaceAll("\\bA(?!DDRESS)[A-Za-z0-9_-]{5,}", "@")
                 .replaceAll("(?<![A-Za-z0-9_])[0-9]+(\\.[0-9]+)*([TZ:-][0-9:.Z]+)*", "0")

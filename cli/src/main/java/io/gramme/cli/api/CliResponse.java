@@ -172,7 +172,7 @@ public record CliResponse(URI baseUri, int status, Map<String, String> headers, 
             kind = NO_MAJORITY;
         }
         return new CommandFailure(
-                ExitCodes.ofStatus(status),
+                ExitCodes.ofProblem(status, type),
                 typePrefix + message + " (" + status + ")",
                 remedy(kind, code.isEmpty() ? codeOfLegacyNode(kind, message.toString()) : code));
     }
@@ -222,6 +222,8 @@ public record CliResponse(URI baseUri, int status, Map<String, String> headers, 
                 "pass -e https://HOST:PORT, or save it: gramme profile set NAME endpoints=https://HOST:PORT";
             case "region-not-serving" ->
                 "pass a node of another region with -e URL; gramme cluster regions shows their states";
+            case "quota-exceeded" -> "gramme bucket usage; after deletes or a higher quota, run the same command again";
+            case "bucket-dropped" -> "to recover its keys: gramme backup restore BUCKET --into NEW --at TIME";
             case "starting" -> "gramme cluster wait --for ready";
             case "no-such-route" ->
                 "check that -e is a data port (such as 7070) and --admin an admin port (such as 7071)";

@@ -52,11 +52,14 @@ final class BackupExportCommand implements Callable<Integer> {
 
     private int export(Repository repository) throws IOException {
         RestorePoint point = selection.point(new Catalog(repository), System.currentTimeMillis());
-        SavedSettings settings = SavedSettings.read(repository, point);
+        SavedSettings settings = selection.settings(repository, point);
         OutputStream out = new BufferedOutputStream(cli.console().out());
         try (ScratchTable table = new ScratchTable()) {
             selection.download(
-                    cli.console(), repository, point, entry -> table.put(RestorePlan.SAVED, entry.key(), entry.line()));
+                    cli.console(),
+                    repository,
+                    point,
+                    settings.withoutDropped(entry -> table.put(RestorePlan.SAVED, entry.key(), entry.line())));
             table.drain((key, row) -> {
                 hasEvents = true;
                 JsonNode event = StoredValue.parseLine(row.get(RestorePlan.SAVED));

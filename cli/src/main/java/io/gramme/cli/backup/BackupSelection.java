@@ -111,6 +111,19 @@ final class BackupSelection {
         }
     }
 
+    /** Reads the settings at a point, and fails if the selected bucket had been dropped by then. */
+    SavedSettings settings(Repository repository, RestorePoint point) throws IOException {
+        SavedSettings settings = SavedSettings.read(repository, point);
+        String bucket = bucket();
+        if (bucket != null && settings.isDropped(bucket)) {
+            throw new CommandFailure(
+                    ExitCodes.NOT_FOUND,
+                    "the bucket " + bucket + " had been dropped by " + PointInTime.format(point.atMillis()),
+                    "pass --at with a time before the drop; a restore also needs --into, because the name is retired");
+        }
+        return settings;
+    }
+
     CommandFailure notFound(RestorePoint point) {
         return new CommandFailure(
                 ExitCodes.NOT_FOUND,

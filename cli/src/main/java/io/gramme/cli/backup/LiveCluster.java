@@ -2,7 +2,6 @@ package io.gramme.cli.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.backup.catalog.Catalog;
 import io.gramme.backup.catalog.RestorePoint;
 import io.gramme.backup.format.BackupException;
@@ -11,6 +10,7 @@ import io.gramme.backup.format.KeyId;
 import io.gramme.backup.format.Repository;
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.Await;
+import io.gramme.cli.api.BucketPolicies;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.DocumentSupport;
@@ -194,10 +194,21 @@ final class LiveCluster {
                 : lagsOfOtherRegions.stream().reduce(0L, Math::max);
     }
 
-    ObjectNode settings(String bucket) {
-        return SavedSettings.normalize(send(CliRequest.get(DocumentSupport.settingsPath(bucket)))
+    JsonNode settings(String bucket) {
+        return send(CliRequest.get(DocumentSupport.settingsPath(bucket)))
                 .orFail()
-                .json());
+                .json();
+    }
+
+    /** The keys are already restored, so a cluster that has no such settings causes only a warning. */
+    void patchPolicy(String bucket, JsonNode policy) {
+        CliResponse response = send(CliRequest.json("PATCH", DocumentSupport.settingsPath(bucket), policy));
+        if (BucketPolicies.isUnsupported(cli, response)) {
+            cli.console()
+                    .warn("the settings " + policy + " of " + bucket + " need feature level 7, and are not restored");
+        } else {
+            response.orFail();
+        }
     }
 
     void putSettings(String bucket, JsonNode settings) {

@@ -5,6 +5,7 @@ import io.gramme.backup.catalog.Catalog;
 import io.gramme.backup.catalog.RestorePoint;
 import io.gramme.backup.format.KeyId;
 import io.gramme.backup.format.Repository;
+import io.gramme.cli.api.BucketPolicies;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.DocumentSupport;
 import io.gramme.cli.api.KeyName;
@@ -43,7 +44,8 @@ final class LiveComparison {
     /**
      * The outcome of a comparison.
      *
-     * @param skipped the keys that changed during the comparison, or whose saved form cannot be compared
+     * @param skipped the keys that changed during the comparison, whose saved form cannot be compared, or whose bucket is
+     *     closed or dropped
      * @param examples the first of the different keys, each with the kind of difference
      */
     record Result(long compared, long skipped, long different, List<String> examples) {
@@ -69,14 +71,17 @@ final class LiveComparison {
         repository.requireCluster(cluster.id());
         RestorePoint before = new Catalog(repository).latest();
         Set<String> buckets = new TreeSet<>();
-        cluster.source()
-                .path("buckets")
-                .forEach(bucket -> buckets.add(String.valueOf(JsonNames.get(bucket, "bucket"))));
+        Set<String> unlistable = new TreeSet<>();
+        for (JsonNode bucket : cluster.source().path("buckets")) {
+            boolean isOpen = BucketPolicies.stateOf(bucket.path("settings")).equals(BucketPolicies.OPEN);
+            (isOpen ? buckets : unlistable).add(String.valueOf(JsonNames.get(bucket, "bucket")));
+        }
         try (ScratchTable table = new ScratchTable()) {
             new BackupSelection().download(cli.console(), repository, before, entry -> {
                 buckets.add(KeyName.text(entry.key().bucket()));
                 table.put(SAVED, entry.key(), entry.line());
             });
+            buckets.removeAll(unlistable);
             for (String bucket : buckets) {
                 cluster.list(bucket, null, true, (key, line) -> table.put(LIVE, key.toId(), line));
             }
@@ -93,7 +98,9 @@ final class LiveComparison {
             SavedSettings earlier = SavedSettings.read(repository, before);
             LiveComparison comparison = new LiveComparison(cluster.maxRecordBytes());
             table.drain((key, row) -> {
-                if (row.containsKey(CHANGED) || !settings.siblings(key).equals(earlier.siblings(key))) {
+                if (row.containsKey(CHANGED)
+                        || unlistable.contains(KeyName.text(key.bucket()))
+                        || !settings.siblings(key).equals(earlier.siblings(key))) {
                     comparison.skipped++;
                 } else {
                     comparison.compare(

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One run of a restore. It downloads and verifies the selection, lists the target, plans, asks, and only then writes:
- * settings and indexes first, and tokens last.
+ * settings and indexes first, then the keys, then quotas, and tokens last.
  */
 final class Restore {
     private static final long NOTE_REFRESH_MILLIS = Duration.ofMinutes(1).toMillis();
@@ -110,7 +110,7 @@ final class Restore {
     int run() throws IOException {
         JsonNode tokens = command.tokens ? AccessRestore.readTokens(catalog) : null;
         long newFence = selection.all ? AccessRestore.newFence(catalog, cluster, command.noStrong, console) : 0;
-        SavedSettings saved = SavedSettings.read(repository, point);
+        SavedSettings saved = selection.settings(repository, point);
         try (ScratchTable table = new ScratchTable()) {
             compare(saved, table);
             long shiftMillis = command.shiftTtl ? note.firstRunMillis - point.atMillis() : 0;
@@ -152,19 +152,20 @@ final class Restore {
         if (selection.all) {
             buckets.addAll(savedIndexes.byBucket().keySet());
         }
-        download(point, entry -> {
+        download(point, saved.withoutDropped(entry -> {
             buckets.add(KeyName.text(entry.key().bucket()));
             table.put(RestorePlan.SAVED, entry.key(), entry.line());
-        });
+        }));
+        buckets.removeIf(saved::isDropped);
         if (later != null) {
             later.download(this::download, table);
         }
+        buckets.forEach(bucket -> settings.plan(bucket, command, saved, later));
         indexes.plan(
                 buckets,
                 command,
                 savedIndexes,
                 later == null ? null : IndexRestore.Saved.read(repository, later.point));
-        buckets.forEach(bucket -> settings.plan(bucket, command, saved, later));
         for (String bucket : buckets) {
             listTarget(bucket, table);
         }
@@ -221,7 +222,8 @@ final class Restore {
                             + "), whose counters could then repeat numbers",
                     "pass --strong to restore them too, or --no-strong to leave them as they are");
         }
-        if (!command.dryRun && (plan.changedKeys > 0 || changesMetadata() || command.tokens)) {
+        if (!command.dryRun
+                && (plan.changedKeys > 0 || changesMetadata() || settings.hasPolicies() || command.tokens)) {
             command.confirm();
         }
         return report;
@@ -306,6 +308,7 @@ final class Restore {
                         + report.path("undo").asText());
             }
         }
+        settings.executePolicies();
         if (hasFences) {
             console.note("waiting until new fencing tokens exceed the restored fences");
             long elapsedMillis = cluster.estimateMillis() - writingSinceMillis;

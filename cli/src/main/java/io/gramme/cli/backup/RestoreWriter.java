@@ -190,7 +190,7 @@ final class RestoreWriter implements AutoCloseable {
                 String detail = describe(change.next()) + ": "
                         + result.path("problem").path("detail").asText();
                 ObjectNode problem = Json.object().put("detail", detail);
-                if (result.at("/problem/type").asText().endsWith("/overloaded")) {
+                if (result.at("/problem/type").asText().matches(".*/(overloaded|quota-exceeded|bucket-.*)")) {
                     problem.set("type", result.at("/problem/type"));
                 }
                 byte[] body = Json.compact(problem).getBytes(StandardCharsets.UTF_8);
@@ -214,7 +214,7 @@ final class RestoreWriter implements AutoCloseable {
         } else if (DocumentSupport.isInvalidDocument(type) && change.next().remove("document") != null) {
             // A document that has outgrown every limit is still readable as a plain value.
             console.warn(describe(change.next()) + " is restored as a plain value, not as a document: " + detail);
-        } else if (KEY_FAILURES.contains(status)) {
+        } else if (KEY_FAILURES.contains(status) && ExitCodes.ofProblem(status, type) != ExitCodes.BUCKET_REFUSED) {
             String key = describe(change.next());
             console.warn("conflict: " + key + ": " + (status == 412 ? "it changed during the restore" : detail));
             if (type.endsWith("too-many-siblings")) {

@@ -2,18 +2,26 @@ package io.gramme.cli.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.cli.api.BucketPolicies;
 import io.gramme.cli.api.PrintableName;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.command.ShellQuoting;
 import io.gramme.cli.output.Console;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Gives the restored buckets their saved settings. */
+/**
+ * Gives the restored buckets their saved settings. A target keeps its quota, share, state and protection. Only a restore
+ * of everything adds the saved ones that it lacks, after the keys, because a quota could refuse them.
+ */
 final class SettingsRestore {
     private final LiveCluster cluster;
     private final Console console;
     private final Map<String, JsonNode> changes = new TreeMap<>();
+    private final Map<String, JsonNode> policies = new TreeMap<>();
 
     SettingsRestore(LiveCluster cluster, Console console) {
         this.cluster = cluster;
@@ -22,7 +30,12 @@ final class SettingsRestore {
 
     void plan(String bucket, RestoreCommand command, SavedSettings saved, @Nullable LaterChanges later) {
         String target = command.targetOf(bucket);
-        ObjectNode live = cluster.settings(target);
+        JsonNode document = cluster.settings(target);
+        requireOpen(target, BucketPolicies.stateOf(document));
+        if (command.selection.all) {
+            planPolicy(target, saved.policy(bucket), SavedSettings.policyOf(document));
+        }
+        ObjectNode live = SavedSettings.normalize(document);
         ObjectNode wanted = saved.fittedTo(bucket, cluster.replicas());
         boolean isLowered = !wanted.equals(saved.of(bucket));
         String siblings = SavedSettings.siblingsOf(wanted);
@@ -48,19 +61,52 @@ final class SettingsRestore {
         }
     }
 
+    private static void requireOpen(String target, String state) {
+        if (!state.equals(BucketPolicies.OPEN)) {
+            throw new CommandFailure(
+                    ExitCodes.BUCKET_REFUSED,
+                    "the bucket " + target + " is " + state + "; nothing was changed",
+                    state.equals(BucketPolicies.CLOSED)
+                            ? "gramme bucket set " + ShellQuoting.quoteIfNeeded(target) + " state=open"
+                            : "its name is retired, so restore it into a new bucket with --into BUCKET");
+        }
+    }
+
+    private void planPolicy(String target, ObjectNode saved, ObjectNode live) {
+        ObjectNode missing = saved.deepCopy();
+        live.fieldNames().forEachRemaining(missing::remove);
+        if (missing.remove("state") != null) {
+            console.warn("the bucket " + target + " was closed, but is restored as an open bucket");
+        }
+        if (!missing.isEmpty()) {
+            policies.put(target, missing);
+        }
+    }
+
+    boolean hasPolicies() {
+        return !policies.isEmpty();
+    }
+
     int count() {
         return changes.size();
     }
 
     /** One line for each bucket whose settings change. */
     String planText() {
-        return changes.entrySet().stream()
-                .map(change -> "settings of " + PrintableName.escapeControls(change.getKey()) + ": " + change.getValue()
-                        + "\n")
+        return describe(changes, "settings of ") + describe(policies, "after the keys, settings of ");
+    }
+
+    private static String describe(Map<String, JsonNode> byBucket, String prefix) {
+        return byBucket.entrySet().stream()
+                .map(change -> prefix + PrintableName.escapeControls(change.getKey()) + ": " + change.getValue() + "\n")
                 .collect(Collectors.joining());
     }
 
     void execute() {
         changes.forEach(cluster::putSettings);
+    }
+
+    void executePolicies() {
+        policies.forEach(cluster::patchPolicy);
     }
 }

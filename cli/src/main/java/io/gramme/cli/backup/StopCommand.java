@@ -5,21 +5,17 @@ import io.gramme.backup.catalog.Catalog;
 import io.gramme.backup.format.BackupException;
 import io.gramme.backup.format.Repository;
 import io.gramme.cli.api.AdminClient;
-import io.gramme.cli.api.Await;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.NodeHttp;
 import io.gramme.cli.api.NodeHttp.CliRequest;
-import io.gramme.cli.api.PrintableName;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.local.SavedBackup;
-import io.gramme.cli.output.ProgressBar;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -31,11 +27,6 @@ import picocli.CommandLine.Option;
                 + " remains restorable.")
 final class StopCommand implements Callable<Integer> {
     private static final Duration COVERAGE_TIMEOUT = Duration.ofMinutes(5);
-    /** An agent reports at least twice in this time, even if it cannot commit. */
-    private static final long MAX_SILENCE_MILLIS = 70_000;
-    /** How far another node's time may be ahead of the contacted one's. */
-    private static final long CLOCK_MARGIN_MILLIS = 2_000;
-
     private final CliContext cli;
 
     @Option(names = "--no-wait", description = "Stops at once, even if the backup lacks acknowledged writes.")
@@ -61,8 +52,8 @@ final class StopCommand implements Callable<Integer> {
             cli.console().warn("a verification has found damage; gramme backup verify lists the restorable times");
         }
         cli.console()
-                .reportSuccess(
-                        "backups have stopped; " + describeEnd(status) + ", and nothing was deleted from the store");
+                .reportSuccess("backups have stopped; " + BackupCoverage.describeEnd(status)
+                        + ", and nothing was deleted from the store");
         return ExitCodes.OK;
     }
 
@@ -81,14 +72,8 @@ final class StopCommand implements Callable<Integer> {
     }
 
     private void awaitCoverage(AdminClient admin, SavedBackup saved, String location) {
-        cli.console().note("waiting until the backup covers the present");
         try {
-            // Another region's writes reach the backup through the home region.
-            await(admin, status -> String.join(", ", BackupReport.describeRegions(status)));
-            JsonNode source = admin.fetch(BackupRoutes.SOURCE);
-            long presentMillis =
-                    BackupRoutes.presentMillis(source) + (source.path("members").asInt() > 1 ? CLOCK_MARGIN_MILLIS : 0);
-            await(admin, status -> status.path("complete").asLong() >= presentMillis ? "" : describeProgress(status));
+            long presentMillis = new BackupCoverage(cli, admin, COVERAGE_TIMEOUT).awaitPresent();
             if (!saved.settings().isEmpty()) {
                 checkStore(saved, location, presentMillis);
             }
@@ -133,40 +118,5 @@ final class StopCommand implements Callable<Integer> {
         } catch (BackupException e) {
             return Optional.of("the agent reports a time that cannot be restored: " + e.getMessage());
         }
-    }
-
-    private void await(AdminClient admin, Function<JsonNode, String> unmetCondition) {
-        try (ProgressBar progress = new ProgressBar(cli.console(), "", "")) {
-            Await.until("the backup is still behind", ExitCodes.TIMEOUT, cli.timeoutOr(COVERAGE_TIMEOUT), () -> {
-                JsonNode status = admin.fetch(BackupRoutes.STATUS);
-                String unmet = PrintableName.escapeControls(unmetCondition.apply(status));
-                if (!unmet.isEmpty() && !hasAgent(status)) {
-                    throw new CommandFailure(ExitCodes.UNAVAILABLE, "no agent is running: " + unmet);
-                }
-                progress.show(unmet);
-                return unmet;
-            });
-        }
-    }
-
-    /** Before an agent's first report, the lag counts from the start of backups. */
-    private static boolean hasAgent(JsonNode status) {
-        return BackupRoutes.isOn(status)
-                && status.path("agentSilentMillis")
-                                .asLong(status.path("lagMillis").asLong())
-                        < MAX_SILENCE_MILLIS;
-    }
-
-    private static String describeProgress(JsonNode status) {
-        return describeEnd(status)
-                + (status.has("copied") ? ", a copy is " + BackupReport.formatCopied(status) : "")
-                + (status.has("problem") ? " (" + status.path("problem").asText() + ")" : "");
-    }
-
-    private static String describeEnd(JsonNode status) {
-        return status.has("complete")
-                ? "the backup is complete until "
-                        + BackupReport.formatTime(status.path("complete").asLong())
-                : "the backup has no complete copy";
     }
 }

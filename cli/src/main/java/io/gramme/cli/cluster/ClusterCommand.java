@@ -57,11 +57,13 @@ public final class ClusterCommand {
 
     @Command(
             name = "status",
-            description = "Shows health, quorum and nodes. Exits with 10 if a partition lacks a quorum.")
+            description =
+                    "Shows health, quorum, nodes and when a disk will be full. Exits with 10 if a partition lacks a quorum.")
     int status() {
         AdminClient admin = AdminClient.of(cli);
         JsonNode document = admin.fetch(ClusterStatus.ROUTE);
         boolean allResponded = admin.addHintCounts(document.path("members"));
+        DiskForecast.addTo(document.path("members"), admin);
         ClusterStatus cluster = ClusterStatus.of(document);
         if (document.has(ClusterStaleness.FIELD)) {
             JsonNode own = document.get(ClusterStaleness.FIELD);
@@ -71,6 +73,7 @@ public final class ClusterCommand {
                 .document(
                         document,
                         () -> summary(cluster, document)
+                                + DiskForecast.line(document.path("members"))
                                 + movesLine(admin, document)
                                 + replacementLine(document)
                                 + membersTable(cluster.membership(), spares(document)));

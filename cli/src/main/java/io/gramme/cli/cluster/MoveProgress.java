@@ -114,7 +114,7 @@ public final class MoveProgress {
     }
 
     /** Formats a size with at most one decimal, such as {@code 1.5GiB}. */
-    static String formatSize(long bytes) {
+    public static String formatSize(long bytes) {
         double amount = (double) bytes;
         int unit = 0;
         while (amount >= 1024 && unit < SIZE_UNITS.length - 1) {

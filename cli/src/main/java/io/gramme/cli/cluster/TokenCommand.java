@@ -37,11 +37,6 @@ public final class TokenCommand {
         return new CommandLine(this).addSubcommand(new TokenCreateCommand(cli));
     }
 
-    static JsonNode send(CliContext cli, CliRequest request) {
-        AdminClient admin = AdminClient.of(cli);
-        return admin.send(request).orFail().json();
-    }
-
     /** Prints the warnings that follow a token change, including the nodes that have not applied it. */
     static void printWarnings(CliContext cli, JsonNode response) {
         response.path("notes").forEach(note -> cli.console().warn(note.asText()));
@@ -127,7 +122,8 @@ public final class TokenCommand {
     private static String formatLimits(JsonNode token) {
         String requests = token.path("requests").asText();
         String bytes = token.path("bytes").asText();
-        return requests.isEmpty() && bytes.isEmpty() ? "-" : (requests + " " + bytes).strip();
+        String work = token.path("chargeWork").asBoolean() ? " charge-work" : "";
+        return requests.isEmpty() && bytes.isEmpty() ? "-" : (requests + " " + bytes).strip() + work;
     }
 
     /** Formats a timestamp to the minute. */
@@ -150,7 +146,10 @@ public final class TokenCommand {
             throw CommandFailure.usage("give the token's name, not the token itself", "gramme token list");
         }
         String path = ROUTE + "/" + KeyName.percentEncode(name) + (force ? "?force=true" : "");
-        JsonNode response = send(cli, new CliRequest("DELETE", path, Map.of(), null));
+        JsonNode response = AdminClient.of(cli)
+                .send(new CliRequest("DELETE", path, Map.of(), null))
+                .orFail()
+                .json();
         cli.console().document(response, () -> "");
         if (cli.console().isTable()) {
             cli.console().note("revoked " + name);

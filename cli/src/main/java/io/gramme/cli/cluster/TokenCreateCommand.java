@@ -2,8 +2,11 @@ package io.gramme.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.cli.api.AdminClient;
+import io.gramme.cli.api.BucketPolicies;
 import io.gramme.cli.api.CliContext;
-import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
 import java.util.List;
@@ -61,6 +64,12 @@ final class TokenCreateCommand implements Callable<Integer> {
     @Nullable
     String bytes;
 
+    @Option(
+            names = "--charge-work",
+            description = "Makes the limits count work too: each operation of a batch, each key that a clear deletes,"
+                    + " and the record that a patch rewrites.")
+    boolean chargeWork;
+
     TokenCreateCommand(CliContext cli) {
         this.cli = cli;
     }
@@ -75,7 +84,15 @@ final class TokenCreateCommand implements Callable<Integer> {
         putIfSet(body, "expires", expires);
         putIfSet(body, "requests", requestRate);
         putIfSet(body, "bytes", bytes);
-        JsonNode created = TokenCommand.send(cli, CliRequest.json("POST", TokenCommand.ROUTE, body));
+        if (chargeWork && requestRate == null && bytes == null) {
+            throw CommandFailure.usage("--charge-work needs a limit to charge; add --requests or --bytes");
+        }
+        CliResponse response =
+                AdminClient.of(cli).post(TokenCommand.ROUTE, chargeWork ? body.put("chargeWork", true) : body);
+        if (chargeWork) {
+            BucketPolicies.requireLevel(cli, response, "tokens with --charge-work");
+        }
+        JsonNode created = response.orFail().json();
         cli.console().document(created, () -> created.path("token").asText() + "\n");
         if (cli.console().isTable()) {
             cli.console().note("store this token now; it cannot be shown again");

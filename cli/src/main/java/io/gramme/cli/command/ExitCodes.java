@@ -17,6 +17,9 @@ public final class ExitCodes {
     /** {@code tail} cannot continue from its cursor without a gap. */
     public static final int CURSOR_TOO_OLD = 8;
 
+    /** The bucket is full, closed, dropped or protected, so neither a retry nor another token helps. */
+    public static final int BUCKET_REFUSED = 9;
+
     public static final int UNHEALTHY = 10;
     /** {@code verify} found that a guarantee was violated. */
     public static final int VIOLATED = 11;
@@ -35,6 +38,14 @@ public final class ExitCodes {
     public static final int HTTP_NOT_FOUND = 404;
 
     private ExitCodes() {}
+
+    /** Maps an error response to an exit code, given its status and its problem type or that type's URI. */
+    public static int ofProblem(int status, String type) {
+        return switch (type.substring(type.lastIndexOf('/') + 1)) {
+            case "quota-exceeded", "bucket-closed", "bucket-dropped", "bucket-protected" -> BUCKET_REFUSED;
+            default -> ofStatus(status);
+        };
+    }
 
     /** Maps an HTTP status to an exit code. */
     public static int ofStatus(int status) {

@@ -34,7 +34,9 @@ public final class UnexpectedErrors {
 
     private static int exitCodeOf(GrammeException failure) {
         int status = failure.failure().status();
-        return status == 0 ? ExitCodes.UNAVAILABLE : ExitCodes.ofStatus(status);
+        return status == 0
+                ? ExitCodes.UNAVAILABLE
+                : ExitCodes.ofProblem(status, failure.failure().type());
     }
 
     /** Describes an I/O error with its cause and remedy, because the exception's message is often only a path. */

@@ -3,6 +3,7 @@ package io.gramme.cli.data;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.cli.api.BucketPolicies;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.ConfirmationPrompt;
@@ -25,7 +26,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Manages bucket settings. Buckets do not have to be created. */
-@Command(name = "bucket", description = "Manages bucket settings. Buckets do not have to be created.")
+@Command(name = "bucket", description = "Manages the settings and usage of buckets, which do not have to be created.")
 public final class BucketCommand {
     private static final String ROUTE = "/v1/buckets";
     private static final String PENDING_NODES_HEADER = "Gramme-Pending-Nodes";
@@ -40,6 +41,8 @@ public final class BucketCommand {
                     + " availability (percentage of requests, such as 99.95), latency (99th percentile, such as 50ms),"
                     + " expiryEvents (report expired values promptly in change feeds),"
                     + " readRegions and writeRegions (local, majority or each)."
+                    + " Only the cluster's administrator may set quota (such as 10GiB), share (1 to 16; default 4),"
+                    + " state (open or closed) and protected (refuses clear and drop)."
                     + " An empty VALUE resets a setting.";
 
     private final CliContext cli;
@@ -71,7 +74,11 @@ public final class BucketCommand {
                     "LATENCY",
                     "EXPIRY EVENTS",
                     "READ REGIONS",
-                    "WRITE REGIONS");
+                    "WRITE REGIONS",
+                    "QUOTA",
+                    "SHARE",
+                    "STATE",
+                    "PROTECTED");
             document.path("buckets")
                     .forEach(bucket -> table.row(
                             name(bucket),
@@ -88,7 +95,11 @@ public final class BucketCommand {
                             formatSetting(bucket, "latency"),
                             formatSetting(bucket, "expiryEvents"),
                             formatSetting(bucket, BucketRegionOptions.READ_REGIONS),
-                            formatSetting(bucket, BucketRegionOptions.WRITE_REGIONS)));
+                            formatSetting(bucket, BucketRegionOptions.WRITE_REGIONS),
+                            formatSetting(bucket, "quota"),
+                            formatSetting(bucket, "share"),
+                            formatSetting(bucket, "state"),
+                            formatSetting(bucket, "protected")));
             return table.text();
         });
         if (document.path("buckets").isEmpty()) {
@@ -122,7 +133,7 @@ public final class BucketCommand {
         CliResponse response = patchSettings(bucket, document, settings);
         cli.console().note((response.status() == HTTP_CREATED ? "created " : "changed ") + bucket);
         show(response.json());
-        warnOfPendingNodes(response);
+        warnOfPendingNodes(cli, response);
         return ExitCodes.OK;
     }
 
@@ -138,17 +149,18 @@ public final class BucketCommand {
         }
         CliResponse response = patchSettings(bucket, document, settings);
         show(response.json());
-        warnOfPendingNodes(response);
+        warnOfPendingNodes(cli, response);
         return ExitCodes.OK;
     }
 
     @Command(
             name = "delete",
-            description = "Resets all settings of a bucket except siblings. Does not delete any keys.")
+            description =
+                    "Resets a bucket's settings, except siblings, quota, share, state and protected. Deletes no keys.")
     int delete(@Parameters(paramLabel = "BUCKET", description = "The bucket.") String bucket) {
         CliResponse response = execute(new CliRequest("DELETE", path(bucket), Map.of(), null));
         cli.console().reportSuccess("reset the settings of " + bucket + "; its keys are unchanged");
-        warnOfPendingNodes(response);
+        warnOfPendingNodes(cli, response);
         return ExitCodes.OK;
     }
 
@@ -161,8 +173,16 @@ public final class BucketCommand {
             ConfirmationPrompt.checkLifetime(
                     cli, argument.startsWith("ttl=") ? argument.substring("ttl=".length()) : null);
         }
+        if (settings.path("state").asText().equals(BucketPolicies.DROPPED)) {
+            throw CommandFailure.usage(
+                    "state=dropped would destroy the bucket's keys; nothing was changed",
+                    "gramme bucket drop " + ShellQuoting.quoteIfNeeded(bucket));
+        }
         SiblingLoss.confirm(cli, bucket, DocumentSupport.siblingsSetting(settings));
         CliResponse response = cli.send(CliRequest.json("PATCH", path(bucket), settings));
+        if (BucketPolicies.SETTINGS.stream().anyMatch(settings::hasNonNull)) {
+            BucketPolicies.requireLevel(cli, response, "quota, share, state and protected");
+        }
         boolean enablesMerge = DocumentSupport.siblingsSetting(settings).equals(DocumentSupport.MERGE);
         String otherFeature = settings.hasNonNull("expiryEvents") ? "expiry events" : "quorums across regions";
         return DocumentSupport.requireLevel(response, enablesMerge ? "documents" : otherFeature)
@@ -170,7 +190,7 @@ public final class BucketCommand {
     }
 
     /** Warns about the nodes that still use the old settings. */
-    private void warnOfPendingNodes(CliResponse response) {
+    public static void warnOfPendingNodes(CliContext cli, CliResponse response) {
         String pending = response.header(PENDING_NODES_HEADER);
         if (pending != null) {
             cli.console()
@@ -205,6 +225,9 @@ public final class BucketCommand {
         if (value.isNull() || value.isMissingNode()) {
             return DEFAULT_PLACEHOLDER;
         }
+        if (setting.equals("quota")) {
+            return Units.formatSize(value.asLong());
+        }
         boolean isDuration = setting.equals("ttl") || setting.equals("latency");
         return isDuration ? Units.formatMillis(Units.parseMillis(value.asText())) : value.asText();
     }
@@ -235,11 +258,12 @@ public final class BucketCommand {
         JsonNodeFactory json = JsonNodeFactory.instance;
         try {
             return switch (name) {
-                case "sloppy", "requireContext", "expiryEvents" -> json.booleanNode(Units.parseBoolean(value));
-                case "siblings", BucketRegionOptions.READ_REGIONS, BucketRegionOptions.WRITE_REGIONS ->
-                    json.textNode(value.toLowerCase(Locale.ROOT));
+                case "sloppy", "requireContext", "expiryEvents", "protected" ->
+                    json.booleanNode(Units.parseBoolean(value));
+                case "siblings", "state", BucketRegionOptions.READ_REGIONS, BucketRegionOptions.WRITE_REGIONS ->
+                    json.textNode(value.strip().toLowerCase(Locale.ROOT));
                 case "ttl" -> json.textNode(Units.formatMillis(Units.parseMillis(value)));
-                case "maxValueBytes" -> json.numberNode(Units.bytes(value));
+                case "maxValueBytes", "quota" -> json.numberNode(Units.bytes(value));
                 default -> json.numberNode(Long.parseLong(value.strip()));
             };
         } catch (IllegalArgumentException unparsable) {

@@ -73,7 +73,8 @@ final class PatchWrite {
             throw CommandFailure.usage("pass only one of --if-match, --if-exists and --if-absent");
         }
         CliResponse response = send(cli, name, patch, context, true);
-        boolean readable = response.status() != HTTP_FORBIDDEN;
+        boolean readable =
+                response.status() != HTTP_FORBIDDEN || response.problemType().equals("bucket-closed");
         if (!readable) {
             response = send(cli, name, patch, context, false);
         }

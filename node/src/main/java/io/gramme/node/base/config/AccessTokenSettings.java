@@ -17,7 +17,8 @@ import org.yaml.snakeyaml.nodes.Node;
 /** Parses the list of access tokens. Each has a name, a hash, permissions, and optionally buckets and limits. */
 final class AccessTokenSettings {
     private static final int MAX_TOKENS = 1_000;
-    private static final List<String> FIELDS = List.of("name", "hash", "allow", "buckets", "requests", "bytes", "chargeWork");
+    private static final List<String> FIELDS =
+            List.of("name", "hash", "allow", "buckets", "requests", "bytes", "chargeWork");
 
     private final YamlFile file;
     private final List<ConfigError> errors;

@@ -25,7 +25,10 @@ public final class StoredBuckets {
     }
 
     public boolean isDropped(byte[] bucket) {
-        return entries.getOrDefault(new BucketName(bucket), BucketEntry.EMPTY).policy().effective().isDropped();
+        return entries.getOrDefault(new BucketName(bucket), BucketEntry.EMPTY)
+                .policy()
+                .effective()
+                .isDropped();
     }
 
     /** The buckets that have settings. */

@@ -124,7 +124,10 @@ class ConfigLoaderTest {
     @Test
     void chargesATokenForWorkOnlyTogetherWithALimit() {
         String text = "auth: {tokens: [{name: app, hash: \"" + HASH + "\", allow: [read], chargeWork: %s}]}";
-        assertThat(loadValid(text.formatted("true, requests: 100/s"), Map.of(), Map.of()).config().auth().tokens())
+        assertThat(loadValid(text.formatted("true, requests: 100/s"), Map.of(), Map.of())
+                        .config()
+                        .auth()
+                        .tokens())
                 .allMatch(GrammeConfig.Token::chargesWork);
         assertThat(problems(text.formatted("true"), Map.of()))
                 .containsExactly("must be combined with a limit to charge: requests or bytes");

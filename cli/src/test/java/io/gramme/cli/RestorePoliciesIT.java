@@ -1,0 +1,92 @@
+package io.gramme.cli;
+
+import static io.gramme.cli.WrittenBackup.value;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.cli.InProcessCli.Result;
+import io.gramme.cli.command.ExitCodes;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a restore does with quotas, shares, states and protection, against a fake node. */
+class RestorePoliciesIT {
+    private static final long SAVED_MILLIS = 1_767_225_600_000L;
+
+    @TempDir
+    Path directory;
+
+    private FakeNode node;
+    private WrittenBackup backup;
+
+    @BeforeEach
+    void start() throws IOException {
+        System.setProperty("gramme.dir", directory.resolve("home").toString());
+        node = new FakeNode();
+        node.reportFailingKeys("alive", "alive", "alive");
+        on("GET /v1/admin/backup/source", 200, "{'time':" + (SAVED_MILLIS + 600_000) + "}");
+        on("GET /v1/kv/b", 200, "{'keys':[]}");
+        on("GET /v1/buckets/b", 200, "{'share':2,'quota':null}");
+        on("PATCH /v1/buckets/b", 200, "{}");
+        on("POST /v1/batch", 200, "{'results':[{'status':204}]}");
+        backup = new WrittenBackup(directory, "ours");
+        backup.settings("b", "{'quota':1024,'share':8,'state':'closed','protected':true}");
+        backup.settings("gone", "{'r':1,'state':'dropped'}");
+        backup.commit(SAVED_MILLIS, value("b", "k", "kept"), value("gone", "k", "dropped"));
+    }
+
+    @AfterEach
+    void stop() {
+        node.close();
+        System.clearProperty("gramme.dir");
+    }
+
+    private void on(String request, int status, String json) {
+        node.on(request, status, Map.of(), json.replace('\'', '"'));
+    }
+
+    private Result restore(String arguments) {
+        String line = "backup restore -y --latest " + arguments + backup.options() + " -e " + node.address();
+        return InProcessCli.run(List.of(line.split(" ")));
+    }
+
+    private List<FakeNode.Request> changes() {
+        return node.requests.stream()
+                .filter(request -> !request.line().startsWith("GET "))
+                .toList();
+    }
+
+    @Test
+    void allOmitsDroppedBucketsAndAddsTheMissingPoliciesAfterTheKeys() {
+        Result result = restore("--all");
+
+        assertThat(result.code()).as("%s", result).isZero();
+        assertThat(result.err()).contains("b was closed, but is restored as an open bucket");
+        assertThat(changes()).hasSize(2);
+        assertThat(changes().get(0).body()).contains("\"bucket\":\"b\"").doesNotContain("gone");
+        assertThat(changes().get(1).body()).isEqualTo("{\"quota\":1024,\"protected\":true}");
+    }
+
+    @Test
+    void aBucketKeepsItsOwnPolicy() {
+        Result result = restore("b --in-place --no-undo");
+
+        assertThat(result.code()).as("%s", result).isZero();
+        assertThat(changes()).singleElement().matches(request -> request.line().startsWith("POST /v1/batch"));
+    }
+
+    @Test
+    void aFullBucketStopsTheRestoreInsteadOfCausingConflicts() {
+        on("POST /v1/batch", 200, "{'results':[{'status':409,'problem':{'type':'x/quota-exceeded','detail':'full'}}]}");
+
+        Result result = restore("b --in-place --no-undo");
+
+        assertThat(result.code()).as("%s", result).isEqualTo(ExitCodes.BUCKET_REFUSED);
+        assertThat(result.err()).contains("quota-exceeded").doesNotContain("conflict");
+    }
+}
