@@ -14,6 +14,7 @@ import io.gramme.node.api.http.exchange.Query;
 import io.gramme.node.api.http.exchange.ValueEncoding;
 import io.gramme.node.base.config.GrammeConfig.Permission;
 import io.gramme.node.cluster.indexes.ShardIndexes;
+import io.gramme.node.replication.coordinator.BucketRefusals;
 import io.gramme.node.replication.coordinator.FindResult;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.find.FindRequest;
@@ -77,7 +78,9 @@ public final class FindRoutes {
     private void find(HttpExchange exchange, byte[] bucket, String name) {
         IndexSpec index = indexes.get(bucket, name);
         if (index == null) {
-            exchange.problem(IndexRoutes.noSuchIndex(indexes, bucket, name));
+            boolean isDropped = services.buckets().policy(bucket).isDropped();
+            exchange.problem(
+                    isDropped ? Problem.of(BucketRefusals.dropped()) : IndexRoutes.noSuchIndex(indexes, bucket, name));
             return;
         }
         Query query = new Query(exchange.query(), PARAMETERS);

@@ -15,6 +15,7 @@ import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.cluster.indexes.IndexName;
 import io.gramme.node.cluster.indexes.ShardIndexes;
 import io.gramme.node.cluster.indexes.ShardIndexes.EditResult;
+import io.gramme.node.replication.coordinator.BucketRefusals;
 import io.gramme.node.replication.find.Finds;
 import io.gramme.node.replication.find.IndexStatus;
 import io.gramme.node.store.terms.IndexSpec;
@@ -129,6 +130,10 @@ public final class IndexRoutes {
     }
 
     private void create(HttpExchange exchange, IndexName index, byte[] body) {
+        if (services.buckets().policy(index.bucket()).isDropped()) {
+            exchange.problem(Problem.of(BucketRefusals.dropped()));
+            return;
+        }
         JsonNode json = Json.parse(body);
         if (json == null || !json.isObject()) {
             exchange.problem(Json.notAnObject(body));
