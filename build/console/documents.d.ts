@@ -26,6 +26,7 @@ interface MemberDocument {
   id: string;
   name: string;
   zone: string;
+  region?: string;
   weight: number;
   data: string;
   admin: string;
@@ -133,6 +134,11 @@ interface TokenDocument {
   lastUsed?: string;
   from: "cluster" | "configuration";
   state: string;
+}
+
+interface UsageDocument {
+  buckets: {bucket?: string; bucketBase64?: string; keys: number; bytes: number; used?: number}[];
+  disk?: {roomBytes: number; bytesPerHour?: number; secondsUntilFull?: number};
 }
 
 interface EntriesDocument {

@@ -218,11 +218,13 @@ const steps = [
       await page.getByLabel("TTL of values").fill("30d");
       await page.getByLabel("Writes need a context").selectOption("no");
       await page.getByLabel("Availability objective").fill("99.5%");
+      await page.getByLabel("Quota").fill("10GiB");
       // Pages are redrawn constantly, which must not reset the user's input.
       await page.waitForTimeout(2_500);
       await press("Save");
       await waitForText(/^Saved/u);
       await waitForText(/of 99.5 % availability/u);
+      await waitForText(/0 % of 10 GiB/u);
       await screenshot("buckets");
       await open("history");
       await waitForText(/bucket set shop ttl=30d requireContext=false/u);

@@ -364,6 +364,24 @@ tests:
               summary: n1 makes no progress in building an index
               runbook: docs/how-to/runbook.md#grammeindexbuildstalled
 
+  - name: a bucket nears its quota on one node, until the quota is raised
+    interval: 1m
+    input_series:
+      - {series: 'gramme_bucket_quota_used_ratio{job="shop", instance="n1", bucket="cart"}', values: "0.79x9 0.85x9 0.4x9"}
+      - {series: 'gramme_bucket_quota_used_ratio{job="shop", instance="n2", bucket="cart"}', values: "0.3x29"}
+      - {series: 'gramme_bucket_quota_used_ratio{job="shop", instance="n1", bucket="posts"}', values: "0x29"}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 14m, exp_samples: []}
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 21m, exp_samples: []}
+    alert_rule_test:
+      - alertname: GrammeQuotaNearlyUsed
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: shop, bucket: cart}
+            exp_annotations:
+              summary: bucket cart uses 85% of a node's part of its quota; at 100% it cannot grow there
+              runbook: docs/how-to/runbook.md#grammequotanearlyused
+
   - name: finds fail with an overflow for a while
     interval: 1m
     input_series:

@@ -160,6 +160,14 @@ groups:
         annotations:
           summary: "the disk of {{ $labels.instance }} will be full within three days at the rate of the last six hours"
           runbook: docs/how-to/runbook.md#grammediskfillsup
+      # Each node has its own part of a quota, so the fullest one refuses first.
+      - alert: GrammeQuotaNearlyUsed
+        expr: max by (job, namespace, bucket) (gramme_bucket_quota_used_ratio) >= 0.8
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "bucket {{ $labels.bucket }} uses {{ $value | humanizePercentage }} of a node's part of its quota; at 100% it cannot grow there"
+          runbook: docs/how-to/runbook.md#grammequotanearlyused
       - alert: GrammeDiskDamaged
         expr: increase(gramme_storage_errors_total[1h]) > 0
         labels: {severity: warning}

@@ -11,6 +11,8 @@ import {
   form,
   pageHeader,
   reachableNodes,
+  remark,
+  sortedMembers,
   filterList,
   actionStatus,
   confirmButton,
@@ -21,7 +23,7 @@ import {
   quiet,
   actionButton,
 } from "./parts.js";
-import {hasPermission} from "./state.js";
+import {appState, hasPermission, localNodeName} from "./state.js";
 import {
   compareNames,
   formatLatency,
@@ -34,6 +36,7 @@ import {
   percentEncode,
   formatDuration,
 } from "./text.js";
+import {mergeUsage} from "./usage.js";
 
 const REFRESH_MILLIS = 15_000;
 
@@ -41,16 +44,27 @@ const REFRESH_MILLIS = 15_000;
 let settingsByBucket = new Map();
 /** The error budgets, by percent-encoded bucket name. @type {ReturnType<typeof mergeBudgets>} */
 let budgetsByBucket = new Map();
+let usageByBucket = mergeUsage([], 1);
+/** The members that are missing from the usage. @type {string[]} */
+let silentNodes = [];
 /** The bucket whose settings are being edited. @type {Record<string, any> | null} */
 let editedBucket = null;
 /** Its settings as the user knows them, with the changes that a conflict has reported. @type {Record<string, any>} */
 let reviewed = {};
 
 async function load() {
-  const [{buckets}, {responses}] = await Promise.all([
+  const region = sortedMembers().find(({name}) => name === localNodeName())?.region;
+  const members = sortedMembers().flatMap((member) => (member.region === region ? member.name : []));
+  const [{buckets}, {responses}, usage] = await Promise.all([
     fetchJson("v1/buckets"),
     queryNodes("v1/admin/objectives", reachableNodes()),
+    queryNodes(
+      "v1/admin/usage",
+      reachableNodes().filter((name) => members.includes(name)),
+    ),
   ]);
+  usageByBucket = mergeUsage(Object.values(usage.responses), Math.min(appState.cluster?.n ?? 1, members.length));
+  silentNodes = members.filter((name) => !(name in usage.responses));
   settingsByBucket = new Map(
     buckets.map((/** @type {Record<string, any>} */ bucket) => [encodedNameOf(bucket, "bucket"), bucket]),
   );
@@ -133,6 +147,16 @@ function settingFields(bucket) {
       select("readRegions", "Regions that a read waits for", REGION_OPTIONS),
       select("writeRegions", "Regions that a write waits for", REGION_OPTIONS),
     ],
+    "quota" in bucket &&
+      hasPermission("admin") && [
+        input("quota", "Quota", "none", "such as 10GiB"),
+        input("share", "Share under load", "4", "1 to 16"),
+        select("state", "State", [
+          ["", "open"],
+          ["closed", "closed: serves no clients"],
+        ]),
+        select("protected", "Refuse clear and drop", yesOrNo("no")),
+      ],
   ];
 }
 
@@ -184,7 +208,12 @@ function editor(bucket) {
     buttonRow(
       h("button", {class: "main"}, "Save"),
       actionButton("Cancel", "bucket", closeEditor),
-      confirmButton("Reset to defaults", "Reset every setting except siblings?", "bucket", () => reset(path)),
+      confirmButton(
+        "Reset to defaults",
+        "Reset the settings, except siblings, quota, share, state and protection?",
+        "bucket",
+        () => reset(path),
+      ),
     ),
   );
 }
@@ -209,17 +238,28 @@ function budgetStatus({allowed, withinMillis, remaining, burnRate}) {
   );
 }
 
+/** @param {number} quota @param {number} used on the fullest node */
+function quotaCell(quota, used) {
+  const colorClass = used >= 1 ? "bad" : used >= 0.8 ? "warning" : "good";
+  return h("span", {class: `state ${colorClass}`}, `${Math.floor(used * 100)} % of ${formatBytes(quota)}`);
+}
+
 /** @param {string} path */
 function tableRow(path) {
   const bucket = settingsByBucket.get(path) ?? {};
+  const usage = usageByBucket.get(path);
   const text = decodeUtf8(percentDecode(path));
   return {
     key: path,
     cells: [
-      path ? link(`#/keys/${path}`, renderName(path)) : "all others",
+      [path ? link(`#/keys/${path}`, renderName(path)) : "all others", bucket.state && quiet(` ${bucket.state}`)],
+      usage ? formatNumber(Math.round(usage.keys)) : "–",
+      usage ? formatBytes(usage.bytes) : "–",
+      bucket.quota ? quotaCell(bucket.quota, usage?.used ?? 0) : quiet("none"),
       ...["r", "w", "siblings", "ttl", "maxValueBytes"].map((setting) => settingCell(bucket, setting)),
       budgetsByBucket.get(path)?.map(budgetStatus),
       path !== "" &&
+        bucket.state !== "dropped" &&
         hasPermission("admin", path) &&
         actionButton("Change", "bucket", () => openEditor(path), {
           class: "plain",
@@ -232,17 +272,18 @@ function tableRow(path) {
 export function bucketsPage() {
   loadOnVisit("buckets", load, REFRESH_MILLIS);
   // The entry for all other buckets has an empty name and comes last.
-  const all = [...new Set([...settingsByBucket.keys(), ...budgetsByBucket.keys()])].sort(
+  const all = [...new Set([...settingsByBucket.keys(), ...budgetsByBucket.keys(), ...usageByBucket.keys()])].sort(
     (a, b) => Number(a === "") - Number(b === "") || compareNames(a, b),
   );
   const {visible, control} = filterList("buckets", all, (path) => decodeUtf8(percentDecode(path)) ?? path);
   return [
     pageHeader(
       "Buckets",
-      "A bucket exists as soon as it has a key. This page lists buckets that have settings or are in use.",
+      "A bucket exists as soon as it has a key. Sizes are those of one uncompressed copy, and a quota shows its fullest node.",
     ),
     actionStatus("buckets"),
     actionStatus("bucket"),
+    usageByBucket.size > 0 && silentNodes.length > 0 && remark(`Keys and sizes omit ${silentNodes.join(", ")}.`),
     editedBucket
       ? editor(editedBucket)
       : form(
@@ -256,7 +297,19 @@ export function bucketsPage() {
     all.length > 0
       ? table(
           "Buckets",
-          ["Bucket", ".R", ".W", "Siblings", "TTL", "Largest value", "Error budget (30 days)", ""],
+          [
+            "Bucket",
+            ".Keys",
+            ".Size",
+            "Quota",
+            ".R",
+            ".W",
+            "Siblings",
+            "TTL",
+            "Largest value",
+            "Error budget (30 days)",
+            "",
+          ],
           visible.map(tableRow),
         )
       : emptyNote("No bucket has its own settings, so the cluster's defaults apply."),

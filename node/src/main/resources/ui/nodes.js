@@ -1,5 +1,5 @@
 /** The node comparison page and the detail page of one node. */
-import {fetchJson} from "./api.js";
+import {fetchJson, queryNodes} from "./api.js";
 import {h} from "./lib/preact.module.js";
 import {loadCharts} from "./loads.js";
 import {memoryBudgetFacts, recentLoad, quantile} from "./metrics.js";
@@ -16,12 +16,23 @@ import {
   section,
   table,
   link,
+  loadOnVisit,
+  reachableNodes,
   quiet,
   remark,
   actionButton,
 } from "./parts.js";
 import {hasPermission, appState} from "./state.js";
 import {formatLatency, formatBytes, formatCount, formatNumber, formatDuration} from "./text.js";
+import {describeTrend} from "./usage.js";
+
+/** @type {Record<string, UsageDocument>} */
+let usageByNode = {};
+
+async function loadDisks() {
+  // Selecting any one bucket keeps the responses small.
+  usageByNode = (await queryNodes("v1/admin/usage?bucket=-", reachableNodes())).responses;
+}
 
 /** @param {MemberDocument} member */
 function stateBadge(member) {
@@ -85,7 +96,7 @@ function comparisonTable() {
   const maxLatency = (/** @type {"writes" | "fsync"} */ metric) => Math.max(...rows.map((row) => row[metric] ?? 0));
   return table(
     "Nodes",
-    ["Node", "State", ".Requests", ".Write p99", ".fsync p99", ".Keys", "Disk", ".Uptime"],
+    ["Node", "State", ".Requests", ".Write p99", ".fsync p99", ".Keys", "Disk", "Full in", ".Uptime"],
     rows.map(({member, load, scrape, writes, fsync}) => ({
       key: member.name,
       cells: [
@@ -98,6 +109,7 @@ function comparisonTable() {
         latencyBar(fsync, maxLatency("fsync")),
         scrape ? formatNumber(scrape.gauges.keys ?? 0) : "–",
         scrape ? diskUsage(scrape.gauges) : "–",
+        describeTrend(usageByNode[member.name]?.disk),
         scrape ? formatDuration(scrape.uptime) : "–",
       ],
     })),
@@ -169,6 +181,7 @@ function nodeDetails(member) {
       ["Release", scrape.version],
       ["Uptime", formatDuration(scrape.uptime)],
       ["Disk", diskUsage(scrape.gauges)],
+      ["Full in", describeTrend(usageByNode[name]?.disk)],
       ["Live records", liveRecords(scrape.gauges)],
       ["Memory", formatBytes(scrape.gauges["memory.heap"] ?? 0)],
       ...memoryBudgetFacts(scrape),
@@ -204,6 +217,7 @@ function nodeDetails(member) {
 
 /** @param {string[]} path */
 export function nodesPage([nameSegment = ""]) {
+  loadOnVisit("disks", loadDisks, 60_000);
   const member = sortedMembers().find((candidate) => candidate.name === decodeURIComponent(nameSegment));
   if (member) {
     return nodeDetails(member);

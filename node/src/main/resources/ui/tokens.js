@@ -58,6 +58,7 @@ async function create(fields, target) {
     ...(buckets.length > 0 && {buckets}),
     ...(fields.expires && {expires: fields.expires}),
     ...(fields.requests && {requests: fields.requests}),
+    ...(fields.chargeWork && {chargeWork: true}),
   };
   createdToken = await fetchJson("v1/admin/tokens", {method: "POST", body, timeoutMillis: 30_000});
   target.reset();
@@ -166,6 +167,7 @@ export function tokensPage() {
               permissionCheckbox("admin", "change settings, the ring and tokens"),
               permissionCheckbox("backup", "all data, for the backup agent"),
             ),
+            permissionCheckbox("chargeWork", "the rate limit counts each operation of a batch or clear"),
             h("button", {class: "main"}, "Create"),
             actionStatus("token"),
           ),

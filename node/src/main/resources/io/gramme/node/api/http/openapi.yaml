@@ -25,6 +25,10 @@ info:
     contexts. Of a bucket's settings, only `ttl` (not for locks), `maxValueBytes` and the objectives apply. Versions and
     fencing tokens are positive 63-bit numbers, which JSON carries as decimal strings.
 
+    A bucket that has reached its `quota` refuses every change that enlarges a key, with 409 `quota-exceeded`. Requests for
+    the keys of a closed bucket get 403 `bucket-closed`, and those of a dropped one 410 `bucket-dropped`; their feeds end
+    likewise. A bucket that exceeds its `share` of a node gets 503 `overloaded` with the code `bucket-share`.
+
     You can administer all nodes through one admin port. Its routes accept the parameter `node`, which selects the target
     node, and the response header `Gramme-Node` names the node that responded. `/v1/ring` also returns this header.
 
@@ -126,6 +130,7 @@ paths:
         "403": {$ref: "#/components/responses/Problem"}
         "408": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
+        "410": {$ref: "#/components/responses/Problem"}
         "412": {$ref: "#/components/responses/Problem"}
         "413": {$ref: "#/components/responses/Problem"}
         "414": {$ref: "#/components/responses/Problem"}
@@ -212,6 +217,7 @@ paths:
         "403": {$ref: "#/components/responses/Problem"}
         "408": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
+        "410": {$ref: "#/components/responses/Problem"}
         "412": {$ref: "#/components/responses/Problem"}
         "413": {$ref: "#/components/responses/Problem"}
         "414": {$ref: "#/components/responses/Problem"}
@@ -271,6 +277,7 @@ paths:
         "404": {$ref: "#/components/responses/Problem"}
         "405": {$ref: "#/components/responses/Problem"}
         "406": {$ref: "#/components/responses/Problem"}
+        "410": {$ref: "#/components/responses/Problem"}
         "412": {$ref: "#/components/responses/Problem"}
         "414": {$ref: "#/components/responses/Problem"}
         "431": {$ref: "#/components/responses/Problem"}
@@ -327,6 +334,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "403": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
+        "410": {$ref: "#/components/responses/Problem"}
         "412": {$ref: "#/components/responses/Problem"}
         "428": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Unavailable"}
@@ -378,6 +386,7 @@ paths:
         "403": {$ref: "#/components/responses/Problem"}
         "408": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
+        "410": {$ref: "#/components/responses/Problem"}
         "412": {$ref: "#/components/responses/Problem"}
         "413": {$ref: "#/components/responses/Problem"}
         "414": {$ref: "#/components/responses/Problem"}
@@ -435,6 +444,7 @@ paths:
         "403": {$ref: "#/components/responses/Problem"}
         "408": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
+        "410": {$ref: "#/components/responses/Problem"}
         "412": {$ref: "#/components/responses/Problem"}
         "413": {$ref: "#/components/responses/Problem"}
         "414": {$ref: "#/components/responses/Problem"}
@@ -480,6 +490,7 @@ paths:
         "405": {$ref: "#/components/responses/Problem"}
         "406": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
+        "410": {$ref: "#/components/responses/Problem"}
         "412": {$ref: "#/components/responses/Problem"}
         "414": {$ref: "#/components/responses/Problem"}
         "431": {$ref: "#/components/responses/Problem"}
@@ -530,6 +541,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "403": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
+        "410": {$ref: "#/components/responses/Problem"}
         "412": {$ref: "#/components/responses/Problem"}
         "414": {$ref: "#/components/responses/Problem"}
         "428": {$ref: "#/components/responses/Problem"}
@@ -582,6 +594,7 @@ paths:
         "403": {$ref: "#/components/responses/Problem"}
         "406": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
+        "410": {$ref: "#/components/responses/Problem"}
         "414": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/Problem"}
@@ -626,6 +639,7 @@ paths:
         "401": {$ref: "#/components/responses/Unauthorized"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "403": {$ref: "#/components/responses/Problem"}
+        "410": {$ref: "#/components/responses/Problem"}
         "413": {$ref: "#/components/responses/Problem"}
         "415": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Unavailable"}
@@ -669,6 +683,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "403": {$ref: "#/components/responses/Problem"}
         "406": {$ref: "#/components/responses/Problem"}
+        "410": {$ref: "#/components/responses/Problem"}
         "414": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/Problem"}
@@ -715,6 +730,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "403": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
+        "410": {$ref: "#/components/responses/Problem"}
         "414": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/Problem"}
@@ -753,6 +769,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "403": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
+        "410": {$ref: "#/components/responses/Problem"}
         "414": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/Problem"}
@@ -796,6 +813,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "403": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
+        "410": {$ref: "#/components/responses/Problem"}
         "414": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/Problem"}
@@ -821,7 +839,7 @@ paths:
 
         A step needs R or W owners, whichever is more, in each region that `regions` or the bucket's `writeRegions` requires.
         It repeats earlier deletes that missed this quorum, without counting them.
-        The access token needs both the read and the write permission.
+        The access token needs both the read and the write permission. A `protected` bucket responds with 403 `bucket-protected`.
       parameters:
         - $ref: "#/components/parameters/keyPrefix"
         - $ref: "#/components/parameters/stepCursor"
@@ -837,6 +855,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "403": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
+        "410": {$ref: "#/components/responses/Problem"}
         "414": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/Problem"}
@@ -1032,6 +1051,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "403": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Refused"}
+        "410": {$ref: "#/components/responses/Problem"}
         "412": {$ref: "#/components/responses/Refused"}
         "413": {$ref: "#/components/responses/Problem"}
         "414": {$ref: "#/components/responses/Problem"}
@@ -1075,6 +1095,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "403": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Refused"}
+        "410": {$ref: "#/components/responses/Problem"}
         "412": {$ref: "#/components/responses/Refused"}
         "414": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Unavailable"}
@@ -1115,6 +1136,7 @@ paths:
         "404": {$ref: "#/components/responses/Problem"}
         "406": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
+        "410": {$ref: "#/components/responses/Problem"}
         "412": {$ref: "#/components/responses/Problem"}
         "414": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Unavailable"}
@@ -1156,6 +1178,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "403": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Refused"}
+        "410": {$ref: "#/components/responses/Problem"}
         "412": {$ref: "#/components/responses/Refused"}
         "414": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Unavailable"}
@@ -1199,6 +1222,7 @@ paths:
         "403": {$ref: "#/components/responses/Problem"}
         "406": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
+        "410": {$ref: "#/components/responses/Problem"}
         "414": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/Problem"}
@@ -1246,6 +1270,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "403": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Refused"}
+        "410": {$ref: "#/components/responses/Problem"}
         "414": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/Problem"}
@@ -1274,6 +1299,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "403": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Refused"}
+        "410": {$ref: "#/components/responses/Problem"}
         "414": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/Problem"}
@@ -1306,6 +1332,7 @@ paths:
         "403": {$ref: "#/components/responses/Problem"}
         "404": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
+        "410": {$ref: "#/components/responses/Problem"}
         "414": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/Problem"}
@@ -1341,6 +1368,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "403": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Refused"}
+        "410": {$ref: "#/components/responses/Problem"}
         "414": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/Problem"}
@@ -1377,6 +1405,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "403": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
+        "410": {$ref: "#/components/responses/Problem"}
         "414": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/Problem"}
@@ -1496,11 +1525,13 @@ paths:
     put:
       tags: [buckets]
       operationId: putBucket
-      summary: Replaces all settings. Omitted settings revert to their defaults.
+      summary: Replaces all settings. Omitted settings revert to their defaults, except `quota`, `share`, `state` and `protected`.
       description: |
         `siblings` is `keep`, `lww` or `merge`, and is fixed once set. `merge` makes the bucket's plain keys and items
         documents. Below feature level 4, `merge`, `expiryEvents`, `readRegions` and `writeRegions` fail with 409
         `older-members`. The response is sent once the settings are in effect on all nodes except those in `pendingNodes`.
+
+        Changing `quota`, `share`, `state` or `protected` needs feature level 7, and `admin` on the whole cluster.
       requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/Bucket"}}}}
       responses:
         "200": {$ref: "#/components/responses/Bucket"}
@@ -1510,6 +1541,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "403": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
+        "410": {$ref: "#/components/responses/Problem"}
         "413": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "507": {$ref: "#/components/responses/Problem"}
@@ -1526,6 +1558,10 @@ paths:
       tags: [buckets]
       operationId: patchBucket
       summary: Changes some settings (RFC 7396). Null resets a setting to its default.
+      description: |
+        `{"state":"dropped"}` destroys the bucket's keys, locks and indexes, and retires its name for ever. The bucket must be
+        closed and not protected, and a majority of the nodes must respond; otherwise the response is 409 `conflict`. A
+        repeated drop succeeds, and any other change of a dropped bucket's settings gets 410.
       requestBody: {content: {application/merge-patch+json: {schema: {$ref: "#/components/schemas/Bucket"}}}}
       responses:
         "200": {$ref: "#/components/responses/Bucket"}
@@ -1535,19 +1571,25 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "403": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
+        "410": {$ref: "#/components/responses/Problem"}
         "413": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "507": {$ref: "#/components/responses/Problem"}
       x-examples:
         - {path: /v1/buckets/presence, body: '{"ttl":null}', status: 200}
         - {path: /v1/buckets/patched, body: '{"w":3}', status: 201}
+        - {path: /v1/buckets/trial, body: '{"quota":"10GiB","share":2}', status: 201, contains: '"quota":10737418240'}
+        - {path: /v1/buckets/trial, body: '{"state":"dropped"}', status: 409, problem: conflict}
+        - {path: /v1/buckets/trial, body: '{"state":"closed"}', status: 200}
+        - {path: /v1/buckets/trial, body: '{"state":"dropped"}', status: 200}
+        - {path: /v1/buckets/trial, body: '{"state":"open"}', status: 410, problem: bucket-dropped}
         - {path: /v1/buckets/presence, body: "[]", status: 400, problem: invalid-parameter}
         - {path: /v1/buckets/presence, body: '{"siblings":"keep"}', status: 409, problem: conflict}
         - {path: /v1/buckets/presence, repeat: 20000, status: 413, problem: value-too-large}
     delete:
       tags: [buckets]
       operationId: deleteBucket
-      summary: Resets all settings except `siblings`, which is fixed once set. Keys are not affected.
+      summary: Resets all settings except `siblings`, `quota`, `share`, `state` and `protected`. Keys are not affected.
       responses:
         "204":
           description: The settings were reset.
@@ -1557,6 +1599,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "403": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
+        "410": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "507": {$ref: "#/components/responses/Problem"}
       x-elsewhere: {statuses: ["409"], test: BucketSpreadSimTest}
@@ -1594,6 +1637,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "403": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
+        "410": {$ref: "#/components/responses/Problem"}
         "413": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "507": {$ref: "#/components/responses/Problem"}
@@ -1720,6 +1764,7 @@ paths:
         "404": {$ref: "#/components/responses/Problem"}
         "406": {$ref: "#/components/responses/Problem"}
         "409": {$ref: "#/components/responses/Problem"}
+        "410": {$ref: "#/components/responses/Problem"}
         "414": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/Problem"}
@@ -2227,6 +2272,18 @@ paths:
       x-examples:
         - {path: /v1/admin/objectives, status: 200, contains: '"objectives"'}
         - {path: "/v1/admin/objectives?bucket=x", status: 400, problem: invalid-parameter}
+  /v1/admin/usage:
+    parameters: [{$ref: "#/components/parameters/node"}]
+    get:
+      tags: [operations]
+      operationId: usage
+      summary: Reports what each bucket with records, requests or settings uses of this node, and how fast the node's disk fills.
+      parameters:
+        - {name: bucket, in: query, schema: {type: string}, description: Reports only this bucket.}
+      responses: {"200": {description: One entry per bucket., content: {application/json: {schema: {$ref: "#/components/schemas/Usage"}}}}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
+      x-examples:
+        - {path: "/v1/admin/usage?bucket=users", status: 200, contains: '"bucket":"users","state":"open"'}
+        - {path: "/v1/admin/usage?limit=1", status: 400, problem: invalid-parameter}
   /v1/admin/events:
     parameters: [{$ref: "#/components/parameters/node"}]
     get:
@@ -2951,6 +3008,10 @@ components:
         expiryEvents: {type: [boolean, "null"], description: "Whether change feeds report an expired value within two minutes, instead of when its key is purged."}
         readRegions: {type: [string, "null"], enum: [local, majority, each, null], description: "The default of the parameter `regions` for reads. Unset means `local`."}
         writeRegions: {type: [string, "null"], enum: [local, majority, each, null], description: "The default of the parameter `regions` for writes. Unset means `local`."}
+        quota: {type: [integer, "null"], description: "The limit on one uncompressed copy of the bucket's records, in bytes. A request may also give a size such as `10GiB`."}
+        share: {type: [integer, "null"], minimum: 1, maximum: 16, description: "The bucket's weight when several compete for a node's slots and memory. Unset means 4."}
+        state: {type: [string, "null"], enum: [open, closed, dropped, null], description: "Unset means `open`. A closed bucket serves no clients until it is opened again; `dropped` is final."}
+        protected: {type: [boolean, "null"], description: "Whether a clear or drop of the bucket is refused. Keys and collections can still be deleted."}
     IndexStatus:
       type: object
       required: [name, fields, state, readyPartitions, partitions, pendingNodes]
@@ -2994,6 +3055,7 @@ components:
         expires: {type: string, description: "The period after which the token expires, such as `90d`. By default it never expires."}
         requests: {type: string, description: "The maximum request rate on each node, such as `100/s`."}
         bytes: {type: string, description: "The maximum rate of request and response body bytes on each node, such as `10MB/s`."}
+        chargeWork: {type: boolean, description: "Whether these limits also count work: a request for each operation of a batch, each key that a clear deletes and each 1,000 keys of a count, and the bytes of each document that is changed. Later requests then get 429. Needs a limit, and feature level 7."}
     Reach:
       type: object
       properties:
@@ -3120,7 +3182,7 @@ components:
             required: [member, reason, since, text, next]
             properties:
               member: {type: string, description: "A node's name, or a region's if the reason starts with `region-`. Empty if it starts with `backup-`; those problems leave the cluster healthy."}
-              reason: {type: string, description: "A code, such as `dead` or `disk-full`."}
+              reason: {type: string, description: "A code, such as `dead` or `disk-full`. `too-many-buckets` and `settings-full` leave the cluster healthy."}
               since: {type: string, format: date-time, description: The time when this node first observed the problem.}
               text: {type: string}
               next: {type: string, description: The suggested command.}
@@ -3223,6 +3285,37 @@ components:
       type: array
       items: {type: integer}
       description: Shards that did not respond within half a second, so their data is missing. Absent if all responded.
+    Usage:
+      type: object
+      required: [buckets]
+      properties:
+        buckets:
+          type: array
+          items:
+            type: object
+            required: [state, keys, bytes, tombstones, tombstoneBytes, requests, refusals]
+            properties:
+              bucket: {type: string}
+              bucketBase64: {type: string}
+              others: {type: boolean, description: "In place of a name: the buckets that the node does not count separately."}
+              state: {type: string, enum: [open, closed, dropped]}
+              keys: {type: integer, format: int64, description: "Keys, items and strong keys with a value. Expired values count until they are emptied or purged."}
+              bytes: {type: integer, format: int64, description: The uncompressed size of their records.}
+              tombstones: {type: integer, format: int64}
+              tombstoneBytes: {type: integer, format: int64}
+              requests: {type: integer, format: int64, description: Requests and operations of batches since the node started.}
+              refusals: {type: integer, format: int64, description: "Those refused for load, the quota or the bucket's state."}
+              quota: {type: integer, format: int64}
+              allowance: {type: integer, format: int64, description: "This node's part of the quota, in proportion to the partitions that it holds."}
+              used: {type: number, description: "The used part of the allowance, which is full at 1. It is `bytes`, or half of `bytes` plus `tombstoneBytes` if that is more."}
+        disk:
+          type: object
+          required: [roomBytes]
+          properties:
+            roomBytes: {type: integer, format: int64, description: The space that is left for new values.}
+            seconds: {type: integer, description: "The period of the trend, up to six hours. Absent during the first minute."}
+            bytesPerHour: {type: integer, format: int64, description: Negative if the disk is emptying.}
+            secondsUntilFull: {type: integer, format: int64, description: Absent unless the disk is filling.}
     Objectives:
       type: object
       required: [seconds, objectives]

@@ -37,9 +37,9 @@ class ContractTest {
 
     private static final Set<String> ADMIN_TAGS = Set.of("health", "operations");
 
-    /** Statuses that need a fault, a token or a real connection; see {@link StatusTableTest}. */
+    /** Statuses that need a fault, a token, a dropped bucket or a real connection; see {@link StatusTableTest}. */
     private static final Set<String> TESTED_ELSEWHERE =
-            Set.of("401", "403", "405", "408", "414", "428", "429", "431", "503", "504", "507");
+            Set.of("401", "403", "405", "408", "410", "414", "428", "429", "431", "503", "504", "507");
 
     private final SimHttpCluster cluster = SimHttpCluster.start(3);
 
@@ -254,6 +254,36 @@ class ContractTest {
                     .as(operation.name())
                     .containsKey("409");
         }
+    }
+
+    @Test
+    void everyRouteThatRefusesADroppedBucketDocumentsIt() {
+        SimHttpCluster.Port port = cluster.withStrongKeys().data(0);
+        port.send("PUT", "/v1/buckets/x", "{\"siblings\":\"merge\",\"state\":\"closed\"}");
+        port.send("PATCH", "/v1/buckets/x", "{\"state\":\"dropped\"}");
+        Map<Object, String> queries = Map.of("add", "?add=1", "renewLock", "?token=1", "releaseLock", "?token=1");
+        Map<String, Integer> refusing = new TreeMap<>();
+        Map<String, Integer> documented = new TreeMap<>();
+        for (Operation operation : operations()) {
+            if (operation.admin || !operation.path.contains("{bucket}") || operation.method.equals("head")) {
+                continue;
+            }
+            boolean needsForce = operation.name().matches("DELETE /v1/(kv|items)/.*");
+            String query = needsForce ? "?force=true" : queries.getOrDefault(operation.body.get("operationId"), "");
+            String body = operation.path.contains("indexes") ? "{\"fields\":[\"/a\"]}" : "{}";
+            Response response = port.request(
+                    operation.method.toUpperCase(Locale.ROOT),
+                    samplePath(operation.path) + query,
+                    Map.of("Content-Type", "application/merge-patch+json"),
+                    (operation.body.containsKey("requestBody") ? body : "").getBytes(StandardCharsets.UTF_8));
+            if (response.status() == 410) {
+                refusing.put(operation.name(), response.status());
+            }
+            if (map(operation.body.get("responses")).containsKey("410")) {
+                documented.put(operation.name(), response.status());
+            }
+        }
+        assertThat(documented).isNotEmpty().isEqualTo(refusing);
     }
 
     @Test

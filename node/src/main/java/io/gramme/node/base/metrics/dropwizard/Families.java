@@ -27,7 +27,8 @@ final class Families {
     static final Family COORDINATOR_SECONDS =
             Family.secondsHistogram("gramme_coordinator_seconds", "Time to coordinate a request.", "op", "result");
     static final Family BUCKET_KEYS = Family.gauge("gramme_bucket_keys", "Keys with a value on this node.", "bucket");
-    static final Family BUCKET_BYTES = Family.gauge("gramme_bucket_bytes", "Their uncompressed size.", "bucket");
+    static final Family BUCKET_BYTES =
+            Family.gauge("gramme_bucket_bytes", "Uncompressed size of the keys with a value.", "bucket");
     static final Family BUCKET_TOMBSTONE_BYTES =
             Family.gauge("gramme_bucket_tombstone_bytes", "Size of the deleted keys that await their purge.", "bucket");
     static final Family BUCKET_QUOTA_USED = Family.gauge(
@@ -35,7 +36,7 @@ final class Families {
     static final Family BUCKET_REQUESTS =
             Family.counter("gramme_bucket_requests_total", "Requests and operations of batches.", "bucket");
     static final Family BUCKET_REFUSALS = Family.counter(
-            "gramme_bucket_refusals_total", "Those refused for load, the quota or the bucket's state.", "bucket");
+            "gramme_bucket_refusals_total", "Requests refused for load, the quota or the bucket's state.", "bucket");
     static final Family OBJECTIVE_REQUESTS = Family.counter(
             "gramme_objective_requests_total",
             "Requests that count towards a bucket's objective; for latency, only served single-key requests.",
@@ -125,7 +126,10 @@ final class Families {
             "history");
 
     static final Family INFLIGHT = Family.gauge("gramme_inflight", "Requests in flight.", "kind");
-    static final Family SHED = Family.counter("gramme_shed_total", "Requests rejected by admission control.", "reason");
+    static final Family SHED = Family.counter(
+            "gramme_shed_total",
+            "Requests rejected by admission control: bucket_share if a bucket exceeded its share, slots if a pool was full, queue_delay if they would be late.",
+            "reason");
     static final Family INFLIGHT_LIMIT =
             Family.gauge("gramme_inflight_limit", "Current limit on concurrent requests per shard.");
     static final Family READ_MEMORY =

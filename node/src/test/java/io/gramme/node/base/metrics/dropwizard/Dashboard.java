@@ -41,6 +41,7 @@ final class Dashboard {
         dashboard.regionsRow();
         dashboard.repairRow();
         dashboard.capacityRow();
+        dashboard.bucketsRow();
         ObjectNode root = JSON.createObjectNode();
         root.put("uid", "gramme").put("title", "Gramme").put("schemaVersion", 39);
         root.put("refresh", "10s").put("editable", true).put("graphTooltip", 1);
@@ -351,6 +352,25 @@ final class Dashboard {
                 new PanelQuery("{{instance}} {{kind}}", selector(Families.INFLIGHT)),
                 new PanelQuery("{{instance}} limit", selector(Families.INFLIGHT_LIMIT)));
         perNodePanel(Families.CERTIFICATE, "Time until certificate expiry", "s");
+    }
+
+    private void bucketsRow() {
+        startRow("Buckets");
+        panel(
+                Families.BUCKET_BYTES,
+                "Size of all copies, by bucket",
+                "bytes",
+                new PanelQuery("{{bucket}}", "sum by (bucket) (" + selector(Families.BUCKET_BYTES) + ")"));
+        panel(
+                Families.BUCKET_QUOTA_USED,
+                "Used quota on the fullest node",
+                "percentunit",
+                new PanelQuery("{{bucket}}", "max by (bucket) (" + selector(Families.BUCKET_QUOTA_USED) + ") > 0"));
+        panel(
+                Families.BUCKET_REFUSALS,
+                "Refused requests by bucket",
+                "reqps",
+                new PanelQuery("{{bucket}}", rate(Families.BUCKET_REFUSALS, "bucket")));
     }
 
     /** Each bucket's burn rate over a time window. A rate of 1 spends the error budget in 30 days. */
