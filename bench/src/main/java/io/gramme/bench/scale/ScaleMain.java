@@ -22,6 +22,7 @@ public final class ScaleMain {
             new Scenario(
                     "replace", "keys=120000 value-bytes=4000 warm=45 seconds=12 max-seconds=100", ReplaceScenario::run),
             new Scenario("overload", OverloadScenario.DEFAULTS, OverloadScenario::run),
+            new Scenario("neighbours", NeighboursScenario.DEFAULTS, NeighboursScenario::run),
             new Scenario(
                     "keys",
                     "keys=10000000 value-bytes=100 warm=45 rounds=5 seconds=15",

@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
  */
 public record BucketShare(ByteBuffer name, int weight) {
     public static final int MAX_WEIGHT = 16;
-    private static final int DEFAULT_WEIGHT = 4;
+    static final int DEFAULT_WEIGHT = 4;
 
     /** @param weight 0 for the default */
     public static BucketShare of(byte[] bucket, int weight) {

@@ -1,14 +1,20 @@
 package io.gramme.node.base.admission;
 
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps an overloaded shard from starting work that it cannot finish in time. The limit on requests in flight cannot do
- * that, because it knows neither their sizes nor the machine's speed. Confined to the shard's event loop.
+ * Keeps a shard's queues short, which the limit on requests in flight cannot do, because it knows neither their sizes
+ * nor the machine's speed. Confined to the shard's event loop.
  *
  * <p>By Little's law, a request takes the work in flight times the time per unit of work, which is measured on recent
- * successes. The estimate counts only for a while after a request was too late, so a slow node that keeps its deadlines
- * refuses nothing.
+ * successes. The estimate refuses a busy bucket's request in two cases, so a slow node that serves one bucket in time
+ * refuses nothing:
+ *
+ * <ul>
+ *   <li>A request has recently been too late, and this one would be late too.
+ *   <li>The bucket has most of the work, and would delay a <em>neighbour</em>, another bucket with recent requests.
+ * </ul>
  */
 public final class Congestion {
     /** A bucket with less work is never refused, and the latency of so little shows nothing about the capacity. */
@@ -16,6 +22,12 @@ public final class Congestion {
 
     /** A shorter wait is never a reason to refuse, although a hedging client allows less for an attempt's start. */
     private static final long MIN_DELAY_NANOS = 100_000_000;
+
+    /** The delay that a bucket with the default share may cause for its neighbours. */
+    private static final long NEIGHBOUR_DELAY_NANOS = 200_000_000;
+
+    /** The work that a bucket with neighbours may have before anything is measured. */
+    private static final int INITIAL_WORK = 512;
 
     private static final int BYTES_PER_WORK = 16 << 10;
     private static final long EXPIRY_NANOS = 30_000_000_000L;
@@ -25,8 +37,14 @@ public final class Congestion {
     private final FairSlots inFlight = new FairSlots(Long.MAX_VALUE);
     private double meanNanos;
     private double meanWork;
+    /** The latency with little work in flight, which a slow disk or link causes, and no refusal can lower. */
+    private double unloadedNanos;
+
     private boolean congested;
     private long congestedNanos;
+    private @Nullable BucketShare lastBucket;
+    private boolean isShared;
+    private long sharedNanos;
 
     /** The work of a request, of which a small one has 1. */
     public static int workOf(long valueBytes) {
@@ -34,13 +52,31 @@ public final class Congestion {
     }
 
     /** Whether a request would take over a quarter of its time. The rest is a margin for its slowest replica. */
-    public boolean refuses(BucketShare share, int work, LongSupplier remainingMillis, long nowNanos) {
+    public boolean wouldBeLate(BucketShare share, int work, LongSupplier remainingMillis, long nowNanos) {
         congested &= nowNanos - congestedNanos < EXPIRY_NANOS;
-        if (!congested || inFlight.held(share) < MIN_WORK || meanWork == 0) {
+        return congested
+                && inFlight.held(share) >= MIN_WORK
+                && expectedNanos(work) > Math.max(MIN_DELAY_NANOS, remainingMillis.getAsLong() * 1e6 / 4);
+    }
+
+    /** Whether a request would make the other buckets wait too long. Must be called for every client request. */
+    public boolean wouldDelayNeighbours(BucketShare share, int work, long nowNanos) {
+        if (lastBucket != null && !lastBucket.name().equals(share.name())) {
+            isShared = true;
+            sharedNanos = nowNanos;
+        }
+        lastBucket = share;
+        isShared &= nowNanos - sharedNanos < EXPIRY_NANOS;
+        long held = isShared && inFlight.used() >= MIN_WORK ? inFlight.held(share) : 0;
+        if (held < MIN_WORK || held <= inFlight.used() / 2) {
             return false;
         }
-        double expectedNanos = (inFlight.used() + work) * meanNanos / meanWork;
-        return expectedNanos > Math.max(MIN_DELAY_NANOS, remainingMillis.getAsLong() * 1e6 / 4);
+        double allowedNanos = (double) NEIGHBOUR_DELAY_NANOS * share.weight() / BucketShare.DEFAULT_WEIGHT;
+        return meanWork == 0 ? held >= INITIAL_WORK : expectedNanos(work) > allowedNanos + 2 * unloadedNanos;
+    }
+
+    private double expectedNanos(int work) {
+        return meanWork == 0 ? 0 : (inFlight.used() + work) * meanNanos / meanWork;
     }
 
     /** Returns the work that is now in flight. */
@@ -52,10 +88,13 @@ public final class Congestion {
     /** @param workAtStart the result of {@link #onStarted} */
     public void onEnded(BucketShare share, int work, long workAtStart, long elapsedNanos, boolean succeeded) {
         inFlight.add(share, -work);
+        double weight = Math.min(1, work / WINDOW_WORK);
         if (succeeded && workAtStart >= MIN_WORK) {
-            double weight = Math.min(1, work / WINDOW_WORK);
             meanNanos += weight * (elapsedNanos - meanNanos);
             meanWork += weight * (workAtStart - meanWork);
+        }
+        if (succeeded && workAtStart <= 2 * MIN_WORK) {
+            unloadedNanos += weight * (elapsedNanos - unloadedNanos);
         }
     }
 

@@ -20,18 +20,18 @@ class CongestionTest {
     @Test
     void refusesNothingWhileRequestsKeepTheirDeadlines() {
         measure(1_900);
-        assertThat(congestion.refuses(BUSY, 1, () -> 2_000, 0)).isFalse();
+        assertThat(congestion.wouldBeLate(BUSY, 1, () -> 2_000, 0)).isFalse();
     }
 
     @Test
     void refusesByTheRequestsOwnTimeAndSizeAfterALateRequest() {
         measure(400);
         congestion.onLate(2_000 * MILLI, 0);
-        assertThat(congestion.refuses(BUSY, 1, () -> 2_000, 0)).isFalse();
-        assertThat(congestion.refuses(BUSY, 1, () -> 1_000, 0)).isTrue();
-        assertThat(congestion.refuses(BUSY, Congestion.workOf(1 << 20), () -> 2_000, 0))
+        assertThat(congestion.wouldBeLate(BUSY, 1, () -> 2_000, 0)).isFalse();
+        assertThat(congestion.wouldBeLate(BUSY, 1, () -> 1_000, 0)).isTrue();
+        assertThat(congestion.wouldBeLate(BUSY, Congestion.workOf(1 << 20), () -> 2_000, 0))
                 .isTrue();
-        assertThat(congestion.refuses(BUSY, 1, () -> 1_000, 30_000 * MILLI)).isFalse();
+        assertThat(congestion.wouldBeLate(BUSY, 1, () -> 1_000, 30_000 * MILLI)).isFalse();
     }
 
     @Test
@@ -39,31 +39,53 @@ class CongestionTest {
         measure(1_900);
         congestion.onLate(2_000 * MILLI, 0);
         congestion.onEnded(BUSY, 68, 99, 0, false);
-        assertThat(congestion.refuses(BUSY, 1, () -> 1, 0)).isFalse();
+        assertThat(congestion.wouldBeLate(BUSY, 1, () -> 1, 0)).isFalse();
         congestion.onStarted(BUSY, 1);
-        assertThat(congestion.refuses(BUSY, 1, () -> 1, 0)).isTrue();
+        assertThat(congestion.wouldBeLate(BUSY, 1, () -> 1, 0)).isTrue();
     }
 
     @Test
     void theShortStartTimeOfAHedgedWriteIsNoSignOfOverload() {
         measure(400);
         congestion.onLate(20 * MILLI, 0);
-        assertThat(congestion.refuses(BUSY, 1, () -> 10, 0)).isFalse();
+        assertThat(congestion.wouldBeLate(BUSY, 1, () -> 10, 0)).isFalse();
     }
 
     @Test
     void aFastShardAdmitsAHedgedWrite() {
         measure(20);
         congestion.onLate(2_000 * MILLI, 0);
-        assertThat(congestion.refuses(BUSY, 1, () -> 10, 0)).isFalse();
+        assertThat(congestion.wouldBeLate(BUSY, 1, () -> 10, 0)).isFalse();
     }
 
     @Test
     void admitsAQuietBucketWhileItRefusesTheBusyOne() {
         measure(1_900);
         congestion.onLate(2_000 * MILLI, 0);
-        assertThat(congestion.refuses(BUSY, 1, () -> 2_000, 0)).isTrue();
-        assertThat(congestion.refuses(BucketShare.of(new byte[] {2}, 0), 1, () -> 2_000, 0))
+        assertThat(congestion.wouldBeLate(BUSY, 1, () -> 2_000, 0)).isTrue();
+        assertThat(congestion.wouldBeLate(BucketShare.of(new byte[] {2}, 0), 1, () -> 2_000, 0))
                 .isFalse();
+    }
+
+    @Test
+    void limitsTheBucketWithMostOfTheWorkOnlyWhileItHasANeighbour() {
+        BucketShare quiet = BucketShare.of(new byte[] {2}, 0);
+        measure(400);
+        assertThat(congestion.wouldDelayNeighbours(BUSY, 1, 0)).isFalse();
+        assertThat(congestion.wouldDelayNeighbours(quiet, 1, 0)).isFalse();
+        assertThat(congestion.wouldDelayNeighbours(BUSY, 1, 0)).isTrue();
+        assertThat(congestion.wouldDelayNeighbours(BucketShare.of(new byte[] {1}, 16), 1, 0))
+                .isFalse();
+        assertThat(congestion.wouldDelayNeighbours(BUSY, 1, 30_000 * MILLI)).isFalse();
+    }
+
+    @Test
+    void aSlowDiskDoesNotCountAsADelayForNeighbours() {
+        for (int i = 0; i < 2_000; i++) {
+            congestion.onEnded(BUSY, 1, congestion.onStarted(BUSY, 1), 400 * MILLI, true);
+        }
+        measure(400);
+        congestion.wouldDelayNeighbours(BucketShare.of(new byte[] {2}, 0), 1, 0);
+        assertThat(congestion.wouldDelayNeighbours(BUSY, 1, 0)).isFalse();
     }
 }

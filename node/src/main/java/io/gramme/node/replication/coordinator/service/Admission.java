@@ -3,6 +3,7 @@ package io.gramme.node.replication.coordinator.service;
 import io.gramme.node.base.admission.AdmissionGate;
 import io.gramme.node.base.admission.BucketShare;
 import io.gramme.node.base.admission.Congestion;
+import io.gramme.node.base.metrics.AdmissionMetrics;
 import io.gramme.node.base.metrics.AdmissionMetrics.RequestOrigin;
 import io.gramme.node.base.metrics.CoordinatorMetrics.Result;
 import io.gramme.node.cluster.buckets.BucketPolicy;
@@ -42,13 +43,10 @@ public final class Admission {
         long startNanos = shard.nowNanos();
         int work = Congestion.workOf(request.valueBytes());
         RequestFailure refusal = request.isForFeed() ? null : BucketRefusals.unlessOpen(policy);
-        LongSupplier remainingMillis =
-                () -> Math.min(request.budgetMillis(), request.deadline().remainingMillis());
-        if (refusal == null && !request.isForFeed() && congestion.refuses(share, work, remainingMillis, startNanos)) {
-            gate.onQueueTooLong();
-            refusal = failure(
-                    Reason.OVERLOADED, "this node could not finish the request in time", gate.retryAfterMillis());
-        } else if (refusal == null && !gate.tryAdmitClient(request.isForFeed() ? null : share)) {
+        if (refusal == null && !request.isForFeed()) {
+            refusal = checkCongestion(request, share, work, startNanos);
+        }
+        if (refusal == null && !gate.tryAdmitClient(request.isForFeed() ? null : share)) {
             refusal = gate.hasClientSlot() ? BucketRefusals.overShare("requests") : rejectionFailure();
         }
         if (refusal != null) {
@@ -77,6 +75,22 @@ public final class Admission {
             onResult.accept(result);
         };
         return shard.inFlight.track(request.key(), request.budgetMillis(), onDone, () -> internalFailure(request));
+    }
+
+    private @Nullable RequestFailure checkCongestion(
+            KeyRequest<?> request, BucketShare share, int work, long nowNanos) {
+        AdmissionGate gate = shard.ports.gate();
+        LongSupplier remainingMillis =
+                () -> Math.min(request.budgetMillis(), request.deadline().remainingMillis());
+        if (congestion.wouldDelayNeighbours(share, work, nowNanos)) {
+            gate.countRefusal(AdmissionMetrics.ShedReason.BUCKET_SHARE);
+            return BucketRefusals.overShare("time");
+        } else if (congestion.wouldBeLate(share, work, remainingMillis, nowNanos)) {
+            gate.onQueueTooLong();
+            return failure(
+                    Reason.OVERLOADED, "this node could not finish the request in time", gate.retryAfterMillis());
+        }
+        return null;
     }
 
     private static <R> R internalFailure(KeyRequest<R> request) {
