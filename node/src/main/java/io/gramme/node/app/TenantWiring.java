@@ -5,6 +5,8 @@ import io.gramme.node.cluster.buckets.BucketViews;
 import io.gramme.node.replication.expiry.DropScan;
 import io.gramme.node.store.storage.engine.IndexGroups;
 import io.gramme.ring.Partitions;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Objects;
 
 /** Creates the service that removes a shard's dropped buckets. */
@@ -23,7 +25,11 @@ final class TenantWiring {
                         (partition, bucket) -> node.hooks().usage().mayHave(IndexGroups.ofPartition(partition), bucket),
                         (partition, key) ->
                                 Objects.requireNonNull(shard.hints()).discard(partition, key)),
-                shard.ownPartitions());
+                Arrays.stream(shard.ownPartitions())
+                        .boxed()
+                        .sorted(Comparator.comparingInt(IndexGroups::ofPartition))
+                        .mapToInt(Integer::intValue)
+                        .toArray());
         return new ShardService(
                 store -> {
                     store.records()

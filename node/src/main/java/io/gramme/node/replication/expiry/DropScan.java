@@ -1,6 +1,7 @@
 package io.gramme.node.replication.expiry;
 
 import io.gramme.node.base.background.Background;
+import io.gramme.node.base.isolation.KeyGuard;
 import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
 import io.gramme.node.base.runtime.Invariants;
@@ -9,6 +10,7 @@ import io.gramme.node.store.storage.ChangeCause;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Prefetcher;
 import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
 import java.util.ArrayDeque;
@@ -23,8 +25,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes the keys of dropped buckets from all key spaces of one shard (decision 81). It leaves no tombstones, and so
- * works on a full disk. Nothing is saved. Confined to the shard's event loop.
+ * Removes the keys of dropped buckets from all key spaces of one shard (decision 81). It leaves no tombstones, and
+ * mostly changes only the index, so it works on a full disk. Nothing is saved. Confined to the shard's event loop.
  *
  * <p>A pass runs after each start, after each drop, and whenever a dropped bucket has live records, such as a write
  * that was in flight. It scans only the partitions that may have such keys. The other key spaces have no counts, so a
@@ -73,6 +75,7 @@ public final class DropScan {
     private record Range(
             KeySpace space, int partition, @Nullable Key after) {}
 
+    /** @param shardPartitions ordered by index group, so that each group frees its space before the next needs some */
     public DropScan(Ports ports, int[] shardPartitions) {
         this.ports = ports;
         this.partitions = shardPartitions.clone();
@@ -167,7 +170,7 @@ public final class DropScan {
         List<Key> refused = new ArrayList<>();
         Prefetcher.Part part = range.space == KeySpace.HINT ? Prefetcher.Part.RECORD : Prefetcher.Part.HEADER;
         Consumer<Key> remove = key -> {
-            if (!stopped && (!refused.isEmpty() || !tryRemove(range, key))) {
+            if (!stopped && (!refused.isEmpty() || !tryRemove(range, key, key.equals(keys.get(0))))) {
                 refused.add(key);
             }
         };
@@ -181,12 +184,29 @@ public final class DropScan {
         });
     }
 
-    /** Returns {@code false} if the store has no room. A key that fails is left to the next pass. */
-    private boolean tryRemove(Range range, Key key) {
-        Supplier<Boolean> removal = () -> range.space == KeySpace.HINT
-                ? ports.discardHint().test(range.partition, key)
-                : records().remove(ChangeCause.PURGE, range.space, key, durability -> {});
-        return records().storage().guard().attempt(Work.PURGE, key, removal, true);
+    /**
+     * Returns {@code false} if the store has no room. A key that fails is left to the next pass.
+     *
+     * @param isLogged whether to write a frame, whose commit makes the store flush its index when that is due
+     */
+    private boolean tryRemove(Range range, Key key, boolean isLogged) {
+        KeyGuard guard = records().storage().guard();
+        Supplier<Boolean> removal = () -> {
+            if (range.space == KeySpace.HINT) {
+                return ports.discardHint().test(range.partition, key);
+            }
+            return switch (isLogged
+                    ? Storage.Discard.NEEDS_FRAME
+                    : records().storage().discard(range.space, key)) {
+                case DONE -> {
+                    guard.onChanged(key);
+                    yield true;
+                }
+                case LATER -> false;
+                case NEEDS_FRAME -> records().remove(ChangeCause.PURGE, range.space, key, durability -> {});
+            };
+        };
+        return guard.attempt(Work.PURGE, key, removal, true);
     }
 
     private void endPass() {

@@ -118,6 +118,7 @@ public final class RecordStore {
     /** Sets the test for the keys of dropped buckets, whose incoming records count as {@link Purged}. */
     public void setDroppedKeys(Predicate<Key> test) {
         droppedKeys = test;
+        storage.setGarbage(test);
     }
 
     public boolean isDropped(Key key) {

@@ -4,6 +4,7 @@ import io.gramme.node.base.isolation.KeyGuard;
 import io.gramme.ring.Key;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -133,6 +134,26 @@ public interface Storage {
 
     /** Removes a key from a space immediately and logs the removal. Consumes the reservation. */
     void remove(Reservation reservation, KeySpace space, Key key, OnDurable onDurable);
+
+    /**
+     * Removes a key from the index alone, which takes no space in the log. A crash or a rebuild of the index may bring back
+     * any of its records, so this suits only garbage that the caller looks for again after each start.
+     */
+    default Discard discard(KeySpace space, Key key) {
+        return Discard.NEEDS_FRAME;
+    }
+
+    /** Sets the test for such garbage, which compaction then discards instead of copying it. Call it before use. */
+    default void setGarbage(Predicate<Key> test) {}
+
+    /** The result of {@link #discard}. */
+    enum Discard {
+        DONE,
+        /** The index must be flushed first. */
+        LATER,
+        /** The caller must use {@link #remove} for this key. */
+        NEEDS_FRAME
+    }
 
     /**
      * Scans one partition of a space in (leaf, hash, bucket, key) order. Each key that does not change during the scan

@@ -95,7 +95,7 @@ final class GroupMaintenance {
             flush();
         } else {
             flushing = true;
-            GroupState state = currentState();
+            GroupState state = group.capture(log.committedEnd());
             byte[] trees = group.trees().encode(state.position());
             context.writer()
                     .barrier(() -> context.background().execute(() -> {
@@ -105,21 +105,12 @@ final class GroupMaintenance {
         }
     }
 
-    private GroupState currentState() {
-        return new GroupState(
-                group.number,
-                List.of(),
-                log.committedEnd(),
-                group.sequence(),
-                group.liveBytes().copy());
-    }
-
     private void flush() {
         if (!group.index().canFreeze()) {
             return;
         }
         flushing = true;
-        GroupState state = currentState();
+        GroupState state = group.capture(log.committedEnd());
         byte[] trees = group.trees().encode(state.position());
         RunBuild build = group.freeze();
         context.writer()

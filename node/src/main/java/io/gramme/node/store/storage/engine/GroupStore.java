@@ -9,15 +9,19 @@ import io.gramme.node.store.storage.NameIndex;
 import io.gramme.node.store.storage.RunBuild;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.TermIndexes;
+import io.gramme.node.store.storage.log.Frame;
 import io.gramme.node.store.storage.log.LogPosition;
 import io.gramme.node.store.terms.IndexSpec;
 import io.gramme.node.store.tree.PartitionTree;
+import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the opening thread during recovery, and to the shard's event loop afterwards.
  */
 final class GroupStore {
+    private static final int MAX_DISCARDS_DURING_FLUSH = 50_000;
+
     final int number;
     private final IndexGroup index;
     private final GroupTrees trees;
@@ -42,6 +48,10 @@ final class GroupStore {
     private RecentKeys recentKeys = new RecentKeys();
     private BiConsumer<byte[], IndexEntry> onReplaced = (indexKey, entry) -> {};
     private long sequence;
+    private Predicate<Key> garbage = key -> false;
+    /** The log position of the newest state that was taken for the manifest. */
+    private long capturedPosition;
+
     private int uncommittedWrites;
     /** The uncommitted writes that began before the newest secondary index was defined. Commits are in order. */
     private int writesBeforeDefinition;
@@ -57,6 +67,7 @@ final class GroupStore {
         this.counts = new KeyCounts(index, number, partitions);
         this.liveBytes = state.liveBytes().copy();
         this.sequence = state.sequence();
+        this.capturedPosition = state.position();
     }
 
     /** Routes this group's reads through its shard's prefetcher. Call it once, after recovery. */
@@ -197,6 +208,43 @@ final class GroupStore {
         replace(indexKey, found, old.movedTo(LogPosition.segment(target), LogPosition.offset(target)));
         recentKeys.putRecord(indexKey, record);
         return true;
+    }
+
+    /** Returns the state for the manifest, without its runs. */
+    GroupState capture(long position) {
+        capturedPosition = position;
+        return new GroupState(number, List.of(), position, sequence, liveBytes.copy());
+    }
+
+    /**
+     * See {@link Storage#discard}. A dead segment is deleted once the manifest has reached the log's end, so a state at
+     * that position must not have been taken yet: it would still point into the segment.
+     */
+    Storage.Discard discard(byte[] indexKey, Key key, long committedEnd) {
+        if (index.isFlushing() && index.deltaEntries() >= MAX_DISCARDS_DURING_FLUSH) {
+            return Storage.Discard.LATER;
+        }
+        IndexLookup found = lookup(indexKey);
+        if (capturedPosition >= committedEnd
+                || pending(indexKey) != null
+                || terms.covers(key)
+                || !(found instanceof IndexLookup.Hit)) {
+            return Storage.Discard.NEEDS_FRAME;
+        }
+        // No segment has the number 0, so any merge that includes the oldest run drops this entry.
+        replace(indexKey, found, IndexEntry.removal(0, 0, 0));
+        return Storage.Discard.DONE;
+    }
+
+    void setGarbage(Predicate<Key> test) {
+        garbage = test;
+    }
+
+    /** Discards a frame's key if it is garbage. Hints are not, because their store counts them. */
+    boolean tryDiscardGarbage(byte[] indexKey, Frame frame, long committedEnd) {
+        return frame.keySpace() != KeySpace.HINT
+                && garbage.test(frame.key())
+                && discard(indexKey, frame.key(), committedEnd) == Storage.Discard.DONE;
     }
 
     /** Releases a removal whose key has no older frames, so that its frame need not outlive its segment. */

@@ -167,6 +167,9 @@ final class ShardCompactor {
             if (entry == null || !GroupStore.pointsTo(entry, frame.position())) {
                 return true;
             }
+            if (group.tryDiscardGarbage(indexKey, frame, log.committedEnd())) {
+                return true;
+            }
             // Wait for a newer write of this key: a copy appended after a removal would outlive that removal.
             boolean newerInFlight = group.pending(indexKey) != null;
             if (newerInFlight || log.refusalReason(WriteKind.COMPACTION, 0) != null) {

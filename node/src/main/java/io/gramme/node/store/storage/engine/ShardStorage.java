@@ -25,6 +25,7 @@ import io.gramme.ring.Partitions;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** One shard's {@link Storage}: its index groups over the shared log. Confined to the shard's event loop. */
@@ -126,11 +127,7 @@ final class ShardStorage implements Storage, MerkleTrees {
     /** The group of a partition, which must be this shard's. */
     GroupStore group(int partition) {
         Invariants.check(!closed, "the store is closed");
-        GroupStore group = groups[IndexGroups.ofPartition(partition)];
-        if (group == null) {
-            throw new Invariants.BrokenInvariant("partition " + partition + " belongs to another shard");
-        }
-        return group;
+        return Invariants.checkNotNull(groups[IndexGroups.ofPartition(partition)], "a partition of this shard");
     }
 
     @Override
@@ -162,10 +159,7 @@ final class ShardStorage implements Storage, MerkleTrees {
 
     @Override
     public ReadOutcome read(KeySpace space, Key key) {
-        if (closed) {
-            return CLOSED;
-        }
-        return read(group(key), IndexKey.of(partitions, space, key), space, key);
+        return closed ? CLOSED : read(group(key), IndexKey.of(partitions, space, key), space, key);
     }
 
     @Override
@@ -470,6 +464,16 @@ final class ShardStorage implements Storage, MerkleTrees {
         PendingWrite write =
                 new PendingWrite(group(key), indexKey, null, ShardLog.removeFrameBytes(key), guarded(key, onDurable));
         append(write, space, key, reservedBytes);
+    }
+
+    @Override
+    public void setGarbage(Predicate<Key> test) {
+        ownedGroups.forEach(group -> group.setGarbage(test));
+    }
+
+    @Override
+    public Discard discard(KeySpace space, Key key) {
+        return group(key).discard(IndexKey.of(partitions, space, key), key, log.committedEnd());
     }
 
     @Override
