@@ -2,7 +2,15 @@ import {randomId} from "./bytes.js";
 import {leastCertain, type GrammeError, type Outcome} from "./errors.js";
 
 /** With the outcome `none`, these prove that no attempt of a strong change was or will be applied. */
-const REFUSALS = new Set(["precondition-failed", "fenced", "not-a-number", "conflict", "lock-held", "lock-lost"]);
+const REFUSALS = new Set([
+  "precondition-failed",
+  "fenced",
+  "not-a-number",
+  "conflict",
+  "lock-held",
+  "lock-lost",
+  "quota-exceeded",
+]);
 const MAX_RESTARTS = 32;
 
 /** A change is not retried later than this after its first attempt, because its receipt may be gone. */

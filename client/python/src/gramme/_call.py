@@ -24,7 +24,7 @@ _MAX_RESTARTS = 32
 EXPIRED = 408
 _RECOVERY_SECONDS = 1
 """A node that has resumed from a pause refuses changes for this long."""
-_REFUSALS = {"precondition-failed", "fenced", "not-a-number", "conflict", "lock-held", "lock-lost"}
+_REFUSALS = {"precondition-failed", "fenced", "not-a-number", "conflict", "lock-held", "lock-lost", "quota-exceeded"}
 _NOT_SERVING = {"starting", "draining", "region-not-serving"}
 
 

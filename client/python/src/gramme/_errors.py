@@ -58,7 +58,7 @@ class AuthError(GrammeError):
 
 
 class InvalidRequestError(GrammeError):
-    """The node rejected the request as malformed or too large."""
+    """The node rejected the request as invalid or too large, or the bucket is full, closed, dropped or protected."""
 
 
 class KeyNotFoundError(GrammeError):
@@ -104,6 +104,7 @@ _BY_TYPE: dict[str, type[GrammeError]] = {
     "lock-held": LockHeldError,
     "lock-lost": LockLostError,
     "cursor-too-old": CursorTooOldError,
+    **dict.fromkeys(("quota-exceeded", "bucket-closed", "bucket-dropped", "bucket-protected"), InvalidRequestError),
 }
 _BY_STATUS: dict[int, type[GrammeError]] = {
     **dict.fromkeys((400, 413, 414, 415, 428, 431), InvalidRequestError),

@@ -96,11 +96,16 @@ final class ErrorMapper {
         }
         failure = failure.withOutcome(failure.outcome().leastCertain(earlierOutcome));
         return switch (response.status()) {
-            case 401, 403 -> new AuthException(failure);
+            case 401, 403 ->
+                switch (failure.type()) {
+                    // No other token would help.
+                    case "bucket-closed", "bucket-protected" -> new InvalidRequestException(failure);
+                    default -> new AuthException(failure);
+                };
             case 409 ->
                 switch (failure.type()) {
                     // Applications respond to a conflict by merging and writing again, which cannot resolve these.
-                    case "older-members", "strong-disabled", "not-a-number", "index-overflow" ->
+                    case "older-members", "strong-disabled", "not-a-number", "index-overflow", "quota-exceeded" ->
                         new InvalidRequestException(failure);
                     case "wrong-type" -> new WrongTypeException(failure);
                     case "counter-overflow" -> new CounterOverflowException(failure);

@@ -7,6 +7,9 @@ package io.gramme.client;
  * <p>Also thrown if the cluster is too old for collections, documents, change feeds, clear or count. The
  * {@linkplain Failure#type() type} is then {@code older-members}, or {@code no-such-route} or
  * {@code method-not-allowed} from a node of release 0.3.0 or older.
+ *
+ * <p>A bucket's policy causes the types {@code quota-exceeded}, {@code bucket-closed}, {@code bucket-dropped} and
+ * {@code bucket-protected}.
  */
 public sealed class InvalidRequestException extends GrammeException
         permits CounterOverflowException, CursorTooOldException, DocumentTooLargeException, WrongTypeException {

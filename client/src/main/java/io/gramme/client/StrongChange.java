@@ -24,8 +24,8 @@ final class StrongChange {
 
     static final String TOO_LATE = "too-late";
     /** The problem types that result from evaluating a change against the state of its key. */
-    private static final Set<String> REFUSALS =
-            Set.of("precondition-failed", "fenced", "not-a-number", "conflict", "lock-held", "lock-lost");
+    private static final Set<String> REFUSALS = Set.of(
+            "precondition-failed", "fenced", "not-a-number", "conflict", "lock-held", "lock-lost", "quota-exceeded");
 
     private final SinceVersions versions;
     private final String id;
