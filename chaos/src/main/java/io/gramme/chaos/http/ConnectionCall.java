@@ -6,27 +6,24 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The node's end of a connection with one complete request. Confined to the node's first event loop. */
 final class ConnectionCall implements Call {
-    private final HttpChange change;
-    private final String query;
+    private final HttpRequest request;
     private final byte[] body;
     private final Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-    private final IntConsumer onStatus;
+    private final HttpRequest.Listener listener;
     private Runnable onDisconnect = () -> {};
     private boolean finished;
 
-    ConnectionCall(HttpChange change, String query, IntConsumer onStatus) {
-        this.change = change;
-        this.query = query;
-        this.body = change.body().getBytes(StandardCharsets.UTF_8);
-        this.onStatus = onStatus;
+    ConnectionCall(HttpRequest request, HttpRequest.Listener listener) {
+        this.request = request;
+        this.body = request.body().getBytes(StandardCharsets.UTF_8);
+        this.listener = listener;
         headers.put("Host", "localhost");
         headers.put("Content-Type", "application/json");
-        headers.putAll(change.headers());
+        headers.putAll(request.headers());
     }
 
     /** The node reads the end of the connection. */
@@ -39,17 +36,17 @@ final class ConnectionCall implements Call {
 
     @Override
     public HttpMethod method() {
-        return HttpMethod.valueOf(change.method());
+        return HttpMethod.valueOf(request.method());
     }
 
     @Override
     public String path() {
-        return change.path();
+        return request.path();
     }
 
     @Override
     public @Nullable String query() {
-        return query.isEmpty() ? null : query;
+        return request.query().isEmpty() ? null : request.query();
     }
 
     @Override
@@ -92,7 +89,7 @@ final class ConnectionCall implements Call {
     public void respond(int status, byte @Nullable [] body) {
         if (!finished) {
             finished = true;
-            onStatus.accept(status);
+            listener.onResponse(status, body == null ? "" : new String(body, StandardCharsets.UTF_8));
         }
     }
 

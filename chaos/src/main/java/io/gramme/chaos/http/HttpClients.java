@@ -106,7 +106,9 @@ public final class HttpClients {
             List<HttpChange> rest = changes.subList(1, changes.size());
             int millis = change.waitsForPeers() ? Cluster.BUDGET_MILLIS : timeoutMillis;
             DeadlineOracle.Sent sent = oracle.onSent(change, node, millis);
-            ConnectionCall call = new ConnectionCall(change, query(change, millis), status -> {
+            HttpRequest request = new HttpRequest(
+                    change.method(), change.path(), query(change, millis), change.headers(), change.body());
+            ConnectionCall call = new ConnectionCall(request, (status, body) -> {
                 oracle.checkDefinitions();
                 if (!sent.isAbandoned) {
                     onResponse(sent, status);

@@ -14,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,7 @@ public final class SimNode<P> {
     private @Nullable P running;
     private final Set<String> blockedLoops = new LinkedHashSet<>();
     private int smallCachePages;
+    private Consumer<P> onStarted = node -> {};
     private int startCount;
     private long upSinceNanos;
     private long diskSinceNanos;
@@ -165,6 +167,11 @@ public final class SimNode<P> {
                         && frame.getMethodName().equals("inspect"));
     }
 
+    /** Sets the listener for each new process, which is called before any of its tasks has run. */
+    public void onStarted(Consumer<P> listener) {
+        onStarted = listener;
+    }
+
     /**
      * Starts the program on the current disk.
      *
@@ -183,8 +190,10 @@ public final class SimNode<P> {
                 this::onFatal);
         process = started;
         try {
-            running = started.start(program);
+            P node = started.start(program);
+            running = node;
             upSinceNanos = started.upSinceNanos();
+            onStarted.accept(node);
         } catch (IOException e) {
             endProcess();
             throw e;

@@ -57,6 +57,12 @@ public enum Action {
     FIND(false),
     /** Starts a client that sends changes by plain HTTP, one after another. */
     HTTP_CLIENT(false),
+    /** A request to a bucket that may have a quota, or be closed or dropped. */
+    TENANT_REQUEST(false),
+    /** An operator changes such a bucket's quota, share or state. */
+    TENANT_POLICY(false),
+    /** More reads, lists and feeds of such a bucket than a node's pools admit. */
+    TENANT_FLOOD(false),
 
     /** A power failure: any unsynced page or directory entry may be lost. */
     POWER_CUT(true),
@@ -165,6 +171,10 @@ public enum Action {
         return this == INDEX_CHANGE || this == FIND;
     }
 
+    boolean isTenantOperation() {
+        return this == TENANT_REQUEST || this == TENANT_POLICY || this == TENANT_FLOOD;
+    }
+
     /** Whether this drives all replicas to a limit together. */
     boolean reachesLimit() {
         return compareTo(WRITE_BURST) >= 0 && compareTo(KEY_FAULT) <= 0;
@@ -225,6 +235,7 @@ public enum Action {
                 && this != HTTP_CLIENT
                 && this != START_BACKUP
                 && this != DISTURB_BACKUP
+                && !isTenantOperation()
                 && !isIndexOperation()
                 && !isDocumentOperation();
     }

@@ -38,6 +38,7 @@ final class HealingPhase {
         run.backup.stopFaults();
         run.sdk.heal();
         run.http.stop();
+        run.tenants.stop();
         run.spares.withdraw();
 
         run.faults.heal(plan.deadMachine());

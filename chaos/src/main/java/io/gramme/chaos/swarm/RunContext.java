@@ -3,6 +3,7 @@ package io.gramme.chaos.swarm;
 import io.gramme.chaos.backup.BackupTraffic;
 import io.gramme.chaos.cluster.BootstrappedDisks;
 import io.gramme.chaos.cluster.Cluster;
+import io.gramme.chaos.cluster.MessageTap;
 import io.gramme.chaos.documents.DocumentClients;
 import io.gramme.chaos.feed.FeedConsumers;
 import io.gramme.chaos.http.HttpClients;
@@ -41,6 +42,8 @@ final class RunContext {
     final BackupTraffic backup;
     final SdkClients sdk;
     final HttpClients http;
+    final TenantChecks tenantChecks;
+    final TenantTraffic tenants;
     final InFlightCalls inFlightCalls;
     final RegionOracles regionOracles;
     final RegionOperator regionOperator;
@@ -108,12 +111,19 @@ final class RunContext {
         this.fullDisks = new FullDisks(this);
         this.spares = new Spares(this);
         this.http = new HttpClients(cluster, plan.clocksAgree(), oracle::reportProblem, coverage);
+        this.tenantChecks = new TenantChecks(this);
+        this.tenants = new TenantTraffic(this, tenantChecks);
         tapMessages();
     }
 
     private void tapMessages() {
-        RecordTap records = new RecordTap(oracle, key -> SdkClients.owns(key) || HttpClients.owns(key));
-        cluster.tapMessages(coverage.tap(documents.tap(records), cluster));
+        RecordTap records =
+                new RecordTap(oracle, key -> SdkClients.owns(key) || HttpClients.owns(key) || TenantTraffic.owns(key));
+        MessageTap next = (machine, message) -> {
+            tenantChecks.sample();
+            records.onMessage(machine, message);
+        };
+        cluster.tapMessages(coverage.tap(documents.tap(next), cluster));
     }
 
     private void addEmptyMachines(NodeMetrics metrics) {

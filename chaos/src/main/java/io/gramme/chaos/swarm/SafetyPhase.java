@@ -103,6 +103,8 @@ final class SafetyPhase {
             run.settingChanges.apply(step);
         } else if (step.action() == Action.HTTP_CLIENT) {
             run.http.start(step.machine(), plan.hasStrongKeys(), step.randomness());
+        } else if (step.action().isTenantOperation()) {
+            run.tenants.apply(step);
         } else if (step.action() == Action.COMPACT) {
             new PackedLogs(run).compact(step.machine(), () -> {});
         } else if (step.action() == Action.STRONG_OPERATION) {

@@ -73,7 +73,7 @@ public record SwarmPlan(
         plan = SettingSteps.maybeAddTo(plan);
         plan = plan.isShort() ? BackupSteps.maybeAddTo(plan) : plan;
         plan = PackedLogs.maybeAddTo(Spares.maybeAddTo(LimitSteps.maybeAddTo(IndexSteps.maybeAddTo(plan))));
-        return HttpSteps.maybeAddTo(plan);
+        return TenantSteps.maybeAddTo(HttpSteps.maybeAddTo(plan));
     }
 
     /** Consumers need a region that survives. */

@@ -79,6 +79,7 @@ final class SwarmRun {
         runIf(plan.losesNodes(), this::checkBackupRecovered);
         runIf(plan.hasRestorePhase() || plan.losesNodes(), run.indexes::checkRecovered);
         runStage(run.collectionChecks::auditAll);
+        runStage(run.tenantChecks::checkSettled);
         run.strong.checkHistory();
         runIf(!plan.hasRestorePhase() && !plan.losesNodes(), new HealthCheck(run, liveness)::run);
         runStage(run.limits::checkMemoryIsFree);

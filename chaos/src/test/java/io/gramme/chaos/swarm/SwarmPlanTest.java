@@ -20,6 +20,8 @@ class SwarmPlanTest {
             Map.entry("backups", hasAction(Action.START_BACKUP)),
             Map.entry("indexes", hasAction(Action.FIND)),
             Map.entry("plain HTTP", hasAction(Action.HTTP_CLIENT)),
+            Map.entry("quotas and drops", hasAction(Action.TENANT_POLICY)),
+            Map.entry("tiny pools", hasAction(Action.TENANT_FLOOD)),
             Map.entry("packing", hasAction(Action.COMPACT)),
             Map.entry("clears", hasAction(Action.CLEAR)),
             Map.entry("clock steps", hasAction(Action.CLOCK_STEP)),

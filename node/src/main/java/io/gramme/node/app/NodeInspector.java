@@ -1,6 +1,7 @@
 package io.gramme.node.app;
 
 import io.gramme.node.api.http.exchange.RequestGate;
+import io.gramme.node.base.admission.BucketShare;
 import io.gramme.node.base.admission.PauseDetector;
 import io.gramme.node.base.background.BackgroundBudget;
 import io.gramme.node.base.isolation.FailingKey;
@@ -25,8 +26,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -131,11 +134,14 @@ public final class NodeInspector {
     /** Returns {@code false} if the store is not open, or the scan met damage. */
     private boolean scan(KeySpace space, Consumer<Storage.Cursor> visitor) {
         Engine engine = node.engine();
-        Ring ring = node.views(0).current().ring();
-        if (engine == null || ring == null || engine.storage(0).isClosed()) {
+        if (engine == null || engine.storage(0).isClosed()) {
             return false;
         }
-        for (int partition = 0; partition < ring.shape().partitions().count(); partition++) {
+        Ring ring = node.views(0).current().ring();
+        int partitions = ring == null
+                ? node.config.replication().partitions()
+                : ring.shape().partitions().count();
+        for (int partition = 0; partition < partitions; partition++) {
             try (Storage.Cursor cursor = engine.storage(shards.of(partition)).scan(space, partition, null)) {
                 while (cursor.next()) {
                     visitor.accept(cursor);
@@ -146,6 +152,36 @@ public final class NodeInspector {
             }
         }
         return true;
+    }
+
+    /** Returns the pools of which some bucket holds a share. */
+    public Set<String> poolsInUse() {
+        Map<String, Integer> shares = new TreeMap<>(Map.of(
+                "memory", entry(0).memory().heldShares(), "feeds", node.feeds(0).heldShares()));
+        for (int shard = 0; shard < node.shardCount(); shard++) {
+            shares.put(
+                    "requests of shard " + shard,
+                    node.shards.get(shard).coordinator().heldShares());
+            shares.put("finds of shard " + shard, node.finds(shard).heldShares());
+        }
+        shares.values().removeIf(count -> count == 0);
+        return shares.keySet();
+    }
+
+    /** Returns the most request slots that a bucket holds on one shard. */
+    public long requestSlots(byte[] bucket) {
+        BucketShare share = BucketShare.of(bucket, 0);
+        return IntStream.range(0, node.shardCount())
+                .mapToLong(shard -> node.shards
+                        .get(shard)
+                        .coordinator()
+                        .shard()
+                        .ports
+                        .gate()
+                        .shares()
+                        .held(share))
+                .max()
+                .orElse(0);
     }
 
     /** The budget of the node's background work. */

@@ -82,6 +82,11 @@ public final class AdmissionGate {
         }
     }
 
+    /** The slots of client requests, for inspection only. */
+    public FairSlots shares() {
+        return byBucket;
+    }
+
     /** Whether a bucket without requests would be admitted. */
     public boolean hasClientSlot() {
         return !draining && clientRequests < clientLimit;

@@ -79,6 +79,11 @@ public final class Congestion {
         return meanWork == 0 ? 0 : (inFlight.used() + work) * meanNanos / meanWork;
     }
 
+    /** The number of buckets with work in flight. */
+    public int holders() {
+        return inFlight.holders();
+    }
+
     /** Returns the work that is now in flight. */
     public long onStarted(BucketShare share, int work) {
         inFlight.add(share, work);

@@ -39,12 +39,17 @@ public final class FairSlots {
         }
     }
 
-    long held(BucketShare share) {
+    public long held(BucketShare share) {
         return heldByBucket.getOrDefault(share.name(), 0L);
     }
 
     public long used() {
         return used;
+    }
+
+    /** The number of buckets that hold slots. */
+    public int holders() {
+        return heldByBucket.size();
     }
 
     /** Whether no bucket finds a slot. */

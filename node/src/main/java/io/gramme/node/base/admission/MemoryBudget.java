@@ -192,6 +192,13 @@ public final class MemoryBudget {
         return fits;
     }
 
+    /** The number of shares that buckets hold of the pools and their queues. */
+    public synchronized int heldShares() {
+        return pools.values().stream()
+                .mapToInt(state -> state.bytesByBucket.holders() + state.queues.size())
+                .sum();
+    }
+
     synchronized void countShare(BucketShare share, MemoryPool from, long oldBytes, MemoryPool to, long newBytes) {
         pool(from).bytesByBucket.add(share, -oldBytes);
         pool(to).bytesByBucket.add(share, newBytes);

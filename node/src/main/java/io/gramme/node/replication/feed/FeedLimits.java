@@ -45,6 +45,10 @@ final class FeedLimits {
         open.decrementAndGet();
     }
 
+    synchronized int holders() {
+        return bucketSlots.holders() + backupSlots.holders();
+    }
+
     /** The memory for one feed's {@link RecentStates}. */
     long stateBytes() {
         return totalStateBytes / feedCount();

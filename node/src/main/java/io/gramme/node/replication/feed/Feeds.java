@@ -140,6 +140,11 @@ public final class Feeds {
         return new RequestFailure(reason, 0, 0, List.of(), Outcome.NONE, detail, null, null, RETRY_MILLIS, Epoch.NONE);
     }
 
+    /** The number of shares that buckets hold of the node's slots for feeds. */
+    public int heldShares() {
+        return ports.limits().holders();
+    }
+
     private void onClosed(Feed feed) {
         if (open.remove(feed)) {
             ports.limits().onClosed(feed.selection(), shareOf(feed));

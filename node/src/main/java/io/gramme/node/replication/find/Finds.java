@@ -95,6 +95,11 @@ public final class Finds {
         }
     }
 
+    /** The number of shares that buckets hold of the slots for finds. */
+    public int heldShares() {
+        return admitted.holders() + running.holders();
+    }
+
     /** Gives a slot to the oldest find whose bucket has not used up its share. */
     private @Nullable FindOperation takeNext() {
         for (Map.Entry<FindOperation, BucketShare> entry : waiting.entrySet()) {

@@ -35,6 +35,10 @@ public final class Admission {
         this.shard = shard;
     }
 
+    int holders() {
+        return shard.ports.gate().shares().holders() + congestion.holders();
+    }
+
     /** Admits a request, and returns the callback for its result; or passes on its refusal, and returns {@code null}. */
     <R> @Nullable Consumer<R> admit(KeyRequest<R> request, Consumer<R> onResult, Consumer<RequestFailure> onRefused) {
         AdmissionGate gate = shard.ports.gate();

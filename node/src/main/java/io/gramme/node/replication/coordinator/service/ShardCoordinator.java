@@ -198,6 +198,11 @@ public final class ShardCoordinator {
         return shard.timer.size();
     }
 
+    /** The number of shares that buckets hold of the slots for requests and lists. */
+    public int heldShares() {
+        return admission.holders() + listings.holders();
+    }
+
     <R> void execute(KeyRequest<R> request, Consumer<R> onResult) {
         Consumer<R> onDone = admission.admit(request, onResult, refusal -> onResult.accept(request.failed(refusal)));
         if (onDone == null) {
