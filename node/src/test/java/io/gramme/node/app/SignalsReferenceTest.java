@@ -33,6 +33,8 @@ class SignalsReferenceTest {
             api/http/ServiceHealthTest shard-stuck removed all-drained
             api/http/BackupRouteTest backup-stalled backup-damaged
             api/http/FailingKeyRouteTest failing-key
+            api/http/BucketUsageTest too-many-buckets
+            cluster/buckets/FullSettingsMapTest settings-full
             api/http/OperateStrongKeysTest strong-rejoining strong-needs-recovery strong-no-majority
             api/http/RegionHealthTest region-unreachable region-lag region-filling region-leaving
             api/http/admin/StrongHealthTest strong-move-blocked

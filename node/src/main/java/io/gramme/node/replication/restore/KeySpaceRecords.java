@@ -28,8 +28,8 @@ record KeySpaceRecords(RecordStore records, KeySpace space) implements PurgedRec
 
     @Override
     public @Nullable KeyRecord record(Key key) {
-        return records.lookup(space, key) instanceof RecordStore.Present present
-                ? present.stored().record()
+        // A dropped bucket's records are garbage, and must not fill the quarantine.
+return !records.isDropped(key) && records.lookup(space, key) instanceof RecordStore.Present present ? present.stored().record()
                 : null;
     }
 

@@ -251,11 +251,7 @@ final class ShardStorage implements Storage, MerkleTrees {
     void close() {
         closed = true;
         prefetcher.close();
-        for (GroupStore group : groups) {
-            if (group != null) {
-                group.index().close();
-            }
-        }
+        ownedGroups.forEach(group -> group.index().close());
     }
 
     ReadOutcome read(GroupStore group, byte[] indexKey, KeySpace space, Key key) {
@@ -339,14 +335,8 @@ final class ShardStorage implements Storage, MerkleTrees {
     public ReserveOutcome reserve(WriteKind kind, int payloadBytes) {
         prefetcher.checkMayWrite();
         RefusalReason refusal = log.refusalReason(kind, payloadBytes);
-        if (refusal != null) {
-            countRefusal(refusal);
-            return new Refused(refusal);
-        }
-        if (kind == WriteKind.ORDINARY && terms != null && terms.isBehindWithFlushes()) {
-            countRefusal(RefusalReason.OVERLOADED);
-            return new Refused(RefusalReason.OVERLOADED);
-        }
+        if (refusal == null && kind == WriteKind.ORDINARY && terms != null && terms.isBehindWithFlushes()) { refusal = RefusalReason.OVERLOADED; }
+if (refusal != null) { countRefusal(refusal); return new Refused(refusal); }
         boolean waitsForCompaction = pressure.needsAllowance(kind)
                 ? !allowance.tryAcquire(payloadBytes + TYPICAL_FRAME_OVERHEAD_BYTES)
                 : log.diskSpace().yieldsToCompaction(pressure.kindOnDisk(kind, payloadBytes)) && pressure.reclaiming;
