@@ -122,7 +122,9 @@ public final class BucketCommand {
             @Mixin BucketRegionOptions regions) {
         ObjectNode document = regions.addTo(document(settings));
         for (JsonNode existing : execute(CliRequest.get(ROUTE)).json().path("buckets")) {
-            if (name(existing).equals(bucket)) {
+            // The node explains why a dropped name cannot be used.
+            if (name(existing).equals(bucket)
+                    && !existing.path("state").asText().equals("dropped")) {
                 throw new CommandFailure(
                         ExitCodes.CONFLICT,
                         "bucket " + bucket + " already has settings",

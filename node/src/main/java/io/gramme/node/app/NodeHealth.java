@@ -34,7 +34,7 @@ public final class NodeHealth {
                         .map(ClusterHealthGauges::sampleOf)
                         .toList())
                 .with(staleness(node), outage != null && outage.overdue())
-                .withUsage(node.shards.usage().buckets());
+                .withUsage(node.shards.usage().existingBuckets());
     }
 
     static HealthInputs inputs(Node node) {

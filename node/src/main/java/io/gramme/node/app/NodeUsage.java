@@ -69,6 +69,14 @@ final class NodeUsage implements UsageRoutes.Source {
         return usage;
     }
 
+    /** Omits the dropped buckets whose records are gone. */
+    List<BucketUsage> existingBuckets() {
+        return buckets().stream()
+                .filter(usage -> usage.keys() + usage.tombstones() > 0
+                        || !policy(usage.name()).isDropped())
+                .toList();
+    }
+
     @Override
     public BucketPolicy policy(byte[] bucket) {
         return node.buckets().views(0).policy(bucket);

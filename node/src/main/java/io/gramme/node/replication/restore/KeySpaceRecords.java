@@ -29,7 +29,8 @@ record KeySpaceRecords(RecordStore records, KeySpace space) implements PurgedRec
     @Override
     public @Nullable KeyRecord record(Key key) {
         // A dropped bucket's records are garbage, and must not fill the quarantine.
-return !records.isDropped(key) && records.lookup(space, key) instanceof RecordStore.Present present ? present.stored().record()
+        return !records.isDropped(key) && records.lookup(space, key) instanceof RecordStore.Present present
+                ? present.stored().record()
                 : null;
     }
 

@@ -234,9 +234,8 @@ final class KeyProposer {
         ProposalBatch batch = attempt(() -> {
             ProposalBatch applied =
                     new ProposalBatch(baseRecord, ballot, dependencies.versionClock(), nowMillis, remainingMillis);
-            if (dependencies.shard().quotas.isFull(key.bucket())) {
-                applied.onBucketFull();
-            }
+            applied.setQuota(
+                    (replaced, left) -> dependencies.shard().quotas.refuses(key.bucket(), () -> replaced, () -> left));
             batched.forEach(entry -> entry.result = apply(applied, entry, baseRecord, nowMillis));
             return applied;
         });

@@ -7,7 +7,6 @@ import io.gramme.node.replication.coordinator.Preconditions;
 import io.gramme.node.replication.coordinator.StrongCommand;
 import io.gramme.node.replication.coordinator.StrongResult;
 import io.gramme.node.replication.coordinator.StrongResult.Refusal;
-import io.gramme.node.replication.coordinator.shard.Quotas;
 import io.gramme.node.store.causality.Actor;
 import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.Dot;
@@ -24,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +47,7 @@ final class ProposalBatch {
     private long fence;
     private boolean changed;
     private boolean addsData;
-    private boolean isBucketFull;
+    private BiPredicate<List<Content>, List<Content>> quota = (replaced, left) -> false;
     /** The time until the lease ends, if the value is one. */
     private long leaseMillis;
 
@@ -77,9 +77,9 @@ final class ProposalBatch {
                 && Receipts.find(baseReceipts.list(), proposal.fingerprint()) == null;
     }
 
-    /** Makes the batch refuse the changes that would enlarge the key. */
-    void onBucketFull() {
-        isBucketFull = true;
+    /** Sets the test whether the quota refuses to replace some values with others. */
+    void setQuota(BiPredicate<List<Content>, List<Content>> refuses) {
+        quota = refuses;
     }
 
     /** Whether the record after this batch has a receipt for the change. */
@@ -110,7 +110,7 @@ final class ProposalBatch {
                     Math.max(timestamp, HybridClock.of(nowMillis)), Outcome.UNKNOWN);
         }
         Refusal refusal = checkRefusal(command);
-        if (refusal == null && isBucketFull && enlarges(command)) {
+        if (refusal == null && exceedsQuota(command)) {
             refusal = Refusal.QUOTA_EXCEEDED;
         }
         if (refusal != null && !proposal.repeat()) {
@@ -163,11 +163,13 @@ final class ProposalBatch {
         return highest;
     }
 
-    private boolean enlarges(StrongCommand command) {
+    /** A sum may gain a digit. */
+    private boolean exceedsQuota(StrongCommand command) {
         Sibling value = value();
+        List<Content> replaced = value == null ? List.of() : List.of(value.content());
         return switch (command.kind()) {
-            case PUT -> value == null || Quotas.sizeOf(command.content()) > Quotas.sizeOf(value.content());
-            case ADD, ACQUIRE -> value == null;
+            case PUT -> quota.test(replaced, List.of(command.content()));
+            case ADD, ACQUIRE -> quota.test(replaced, replaced);
             default -> false;
         };
     }

@@ -3,14 +3,13 @@ package io.gramme.node.store.storage;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@linkplain BucketSize sizes} of the buckets in one index group, which change with its index. One thread writes
- * them, and any may read.
+ * The {@linkplain BucketSize sizes} of the buckets in one index group, which change with its index. Thread-safe.
  *
  * <p>Names beyond the limit count together under {@link #OTHERS}. While that has records, no name is added, because it
  * may have some of them; so each name is counted either exactly or not at all.
@@ -20,13 +19,13 @@ public final class BucketCounts {
     /** No bucket has an empty name. */
     public static final ByteBuffer OTHERS = ByteBuffer.allocate(0);
 
-    private final Map<ByteBuffer, Cell> cells = new ConcurrentHashMap<>();
+    private final Map<ByteBuffer, Cell> cells = new HashMap<>();
     private final Cell others = new Cell(new byte[0]);
     private Cell last = others;
 
     private static final class Cell {
         final byte[] name;
-        volatile BucketSize size = BucketSize.EMPTY;
+        BucketSize size = BucketSize.EMPTY;
 
         Cell(byte[] name) {
             this.name = name;
@@ -34,7 +33,7 @@ public final class BucketCounts {
     }
 
     /** Updates the counts when an entry replaces the previous one of a live key. */
-    public void onReplaced(byte[] indexKey, IndexLookup old, IndexEntry entry) {
+    public synchronized void onReplaced(byte[] indexKey, IndexLookup old, IndexEntry entry) {
         IndexEntry before = old instanceof IndexLookup.Hit hit ? hit.entry() : null;
         Cell cell = cellOf(indexKey);
         BucketSize size = plus(plus(cell.size, before, -1), entry.removed() ? null : entry, 1);
@@ -71,34 +70,34 @@ public final class BucketCounts {
     }
 
     /** Whether some buckets count only as {@link #OTHERS}. */
-    public boolean isOverflowing() {
+    public synchronized boolean isOverflowing() {
         return others.size.records() != 0;
     }
 
     /** Forgets everything. From now on, the given buckets are counted exactly. */
-    public void reset(List<byte[]> preferred) {
+    public synchronized void reset(List<byte[]> preferred) {
         cells.clear();
         others.size = BucketSize.EMPTY;
         last = others;
         preferred.forEach(this::add);
     }
 
-    BucketSize of(ByteBuffer bucket) {
+    synchronized BucketSize of(ByteBuffer bucket) {
         Cell cell = cells.get(bucket);
         return cell == null ? BucketSize.EMPTY : cell.size;
     }
 
-    boolean mayHave(ByteBuffer bucket) {
+    synchronized boolean mayHave(ByteBuffer bucket) {
         return cells.containsKey(bucket) ? of(bucket).records() != 0 : isOverflowing();
     }
 
-    void addTo(Map<ByteBuffer, BucketSize> sizes) {
+    synchronized void addTo(Map<ByteBuffer, BucketSize> sizes) {
         cells.forEach((name, cell) -> sizes.merge(name, cell.size, BucketSize::plus));
         sizes.merge(OTHERS, others.size, BucketSize::plus);
     }
 
     /** Returns the number of buckets (4 bytes), and for each its name (1-byte length) and its counts (8 bytes each). */
-    public byte[] encode() {
+    public synchronized byte[] encode() {
         List<Cell> all = new ArrayList<>(cells.values());
         all.removeIf(cell -> cell.size.records() == 0);
         all.add(others);
@@ -119,7 +118,7 @@ public final class BucketCounts {
     }
 
     /** Reads the result of {@link #encode} into empty counts. */
-    public void load(ByteBuffer bytes) {
+    public synchronized void load(ByteBuffer bytes) {
         for (int remaining = bytes.getInt(); remaining > 0; remaining--) {
             byte[] name = new byte[bytes.get() & 0xff];
             bytes.get(name);

@@ -3011,7 +3011,7 @@ components:
         quota: {type: [integer, "null"], description: "The limit on one uncompressed copy of the bucket's records, in bytes. A request may also give a size such as `10GiB`."}
         share: {type: [integer, "null"], minimum: 1, maximum: 16, description: "The bucket's weight when several compete for a node's slots and memory. Unset means 4."}
         state: {type: [string, "null"], enum: [open, closed, dropped, null], description: "Unset means `open`. A closed bucket serves no clients until it is opened again; `dropped` is final."}
-        protected: {type: [boolean, "null"], description: "Whether a clear or drop of the bucket is refused. Keys and collections can still be deleted."}
+        protected: {type: [boolean, "null"], description: "Whether clears and a drop are refused, also the clear of a collection. Keys can still be deleted."}
     IndexStatus:
       type: object
       required: [name, fields, state, readyPartitions, partitions, pendingNodes]

@@ -84,6 +84,7 @@ class BucketPolicyRouteTest {
         assertThat(set(409, "'state':'dropped'").text()).contains("only a closed bucket");
         set(201, "'protected':true");
         http.expectRejected(403, "bucket-protected", "POST /v1/clear/b");
+        http.expectRejected(403, "bucket-protected", "POST /v1/clear/b/collection");
         set(200, "'state':'closed'");
         for (String line : List.of(
                 "GET /v1/kv/b/k",
@@ -127,7 +128,11 @@ class BucketPolicyRouteTest {
         assertThat(http.expect(429, "GET /v1/kv/b/k1", paying).header("Retry-After"))
                 .isEqualTo("20");
         cluster.run(Duration.ofSeconds(21));
-        http.expect(200, "POST /v1/clear/b", paying);
+        assertThat(http.expect(200, "POST /v1/clear/b", paying)
+                        .json()
+                        .path("deleted")
+                        .asInt())
+                .isEqualTo(2);
         http.expect(429, "GET /v1/kv/b/k1", paying);
     }
 
@@ -175,5 +180,22 @@ class BucketPolicyRouteTest {
                 .containsExactly(List.of("b", "1", "3", "2", "1"), List.of("c", "1", "1", "0", ""));
         assertThat(admin.expect(200, "GET /v1/admin/usage?bucket=c").json().path("buckets"))
                 .hasSize(1);
+    }
+
+    @Test
+    void aFullBucketRefusesAResolutionBeyondItsSiblingsAndAPatchOfAnAbsentDocument() {
+        start(SimHttpCluster.start(3));
+        http.expect(204, "PUT /v1/kv/b/k?w=3 1");
+        http.expect(204, "PUT /v1/kv/b/k?w=3 2");
+        http.expect(201, json("PATCH /v1/buckets/d {'siblings':'merge','quota':1}"));
+        String[] patch = {"Content-Type", "application/merge-patch+json"};
+        http.expect(204, json("PATCH /v1/kv/d/k?w=3 {'a':1,'b':2}"), patch);
+        set(201, "'quota':1");
+
+        String context = http.expect(300, "GET /v1/kv/b/k").header("Gramme-Context");
+        http.expectRejected(409, "quota-exceeded", "PUT /v1/kv/b/k " + "x".repeat(1_000), "Gramme-Context", context);
+        http.expect(204, "PUT /v1/kv/b/k 1,2", "Gramme-Context", context);
+        http.expectRejected(409, "quota-exceeded", json("PATCH /v1/kv/d/absent {'a':null}"), patch);
+        http.expect(204, json("PATCH /v1/kv/d/k {'a':null}"), patch);
     }
 }

@@ -141,7 +141,7 @@ class BucketQuotaTest {
             assertOverQuota(tenants.write(0, kind, 4, 1));
             boolean hasSiblings = kind == Kind.PLAIN || kind == Kind.ITEMS;
             tenants.client(0).expect(hasSiblings ? 300 : 200, "GET " + kind.path(0));
-            assertAccepted(tenants.overwrite(0, kind, 0, hasSiblings ? 3 * VALUE_BYTES : VALUE_BYTES));
+            assertAccepted(tenants.overwrite(0, kind, 0, hasSiblings ? 2 * VALUE_BYTES : VALUE_BYTES));
             assertAccepted(tenants.overwrite(1, kind, 1, 1));
             tenants.delete(2, kind, 2);
             tenants.client(0).expect(200, "GET " + kind.path(3));

@@ -93,8 +93,7 @@ public final class SweepRoutes {
                         exchange, Permission.WRITE, request.selection().bucket())) {
             return;
         }
-        if (path instanceof KvPath.OfBucket bucket
-                && services.buckets().policy(bucket.bucket()).isProtected()) {
+        if (services.buckets().policy(request.selection().bucket()).isProtected()) {
             exchange.problem(Problem.of(
                     403,
                     "bucket-protected",
@@ -140,7 +139,7 @@ public final class SweepRoutes {
             byte[] bucket = parameters.selection().bucket();
             return parameters.request(
                     exchange,
-                    PageParameters.MAX_LIMIT,
+                    (int) Math.min(PageParameters.MAX_LIMIT, exchange.caller().operationsPerSecond()),
                     detail,
                     exchange.timing().markDispatched(bucket, null));
         }

@@ -95,6 +95,12 @@ public final class AccessControl {
         }
 
         @Override
+        public long operationsPerSecond() {
+            long rate = token.spec().requestsPerSecond();
+            return token.spec().chargesWork() && rate > 0 ? rate : Long.MAX_VALUE;
+        }
+
+        @Override
         public long byteDelayNanos() {
             return token.byteDelayNanos(clock.monotonicNanos());
         }

@@ -35,6 +35,11 @@ public interface AuthenticatedCaller {
     /** Charges the work of a request beyond its message, if the token pays for that. Later requests wait for it. */
     default void chargeWork(long requests, long bytes) {}
 
+    /** The rate at which the token can pay for operations. A step of a clear does a second's worth by default. */
+    default long operationsPerSecond() {
+        return Long.MAX_VALUE;
+    }
+
     /** Returns the time until the byte rate limit allows more, or 0 if it does now. */
     default long byteDelayNanos() {
         return 0;

@@ -14,9 +14,17 @@ import java.util.function.ToLongFunction;
 
 /**
  * Publishes the buckets' usage, with as many series as the {@link ObjectiveRecorder}. The largest buckets get theirs
- * first, and those with a quota have further ones. A bucket keeps its series, so that the counters only grow.
+ * first, and those with a quota have further ones. A bucket keeps its series until it is gone, so that the counters only grow.
  */
 final class UsageRecorder {
+    private static final List<Family> FAMILIES = List.of(
+            Families.BUCKET_KEYS,
+            Families.BUCKET_BYTES,
+            Families.BUCKET_TOMBSTONE_BYTES,
+            Families.BUCKET_QUOTA_USED,
+            Families.BUCKET_REQUESTS,
+            Families.BUCKET_REFUSALS);
+
     private final Instruments instruments;
     private final Set<String> labels = new HashSet<>(Set.of(ObjectiveRecorder.OTHERS));
 
@@ -30,7 +38,12 @@ final class UsageRecorder {
                 .sorted(Comparator.comparingLong(BucketUsage::bytes).reversed())
                 .forEach(usage -> byLabel.computeIfAbsent(labelOf(usage), label -> new ArrayList<>())
                         .add(usage));
-        for (String label : labels) {
+        for (String label : List.copyOf(labels)) {
+            if (!byLabel.containsKey(label) && !label.equals(ObjectiveRecorder.OTHERS)) {
+                labels.remove(label);
+                FAMILIES.forEach(family -> instruments.remove(family, label));
+                continue;
+            }
             List<BucketUsage> members = byLabel.getOrDefault(label, List.of());
             instruments.settableGauge(Families.BUCKET_KEYS, label).set(sum(members, BucketUsage::keys));
             instruments.settableGauge(Families.BUCKET_BYTES, label).set(sum(members, BucketUsage::bytes));

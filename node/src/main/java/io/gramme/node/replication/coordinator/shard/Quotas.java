@@ -6,7 +6,8 @@ import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.storage.BucketSize;
 import io.gramme.node.store.storage.StoredUsage;
 import io.gramme.ring.Ring;
-import java.util.Map;
+import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * that corresponds to the partitions that it owns, receives or has yet to retire. Confined to one event loop.
  */
 public final class Quotas {
+    /** About what a version takes besides its content. */
+    private static final long VERSION_BYTES = 32;
+
     private final BucketViews buckets;
     private final ClusterViews views;
     private final StoredUsage usage;
@@ -27,9 +31,20 @@ public final class Quotas {
         this.usage = usage;
     }
 
-    /** Whether changes must not enlarge the bucket's keys. */
+    /**
+     * Whether the quota refuses a change other than a delete. A full bucket accepts one only if it replaces values that are
+     * at least as large as those that it leaves.
+     */
+    public boolean refuses(byte[] bucket, Supplier<List<Content>> replaced, Supplier<List<Content>> left) {
+        if (!isFull(bucket)) {
+            return false;
+        }
+        long replacedBytes = sizeOf(replaced.get());
+        return replacedBytes == 0 || sizeOf(left.get()) > replacedBytes;
+    }
+
     @SuppressWarnings("ReferenceEquality") // rings are shared snapshots
-    public boolean isFull(byte[] bucket) {
+    private boolean isFull(byte[] bucket) {
         long quotaBytes = buckets.policy(bucket).quotaBytes();
         Ring ring = quotaBytes == 0 ? null : views.current().ring();
         if (ring == null) {
@@ -74,11 +89,18 @@ public final class Quotas {
         return Math.max(size.bytes(), (size.bytes() + size.tombstoneBytes()) / 2.0);
     }
 
-    /** The size by which two values of a key are compared. */
-    public static long sizeOf(Content content) {
-        long bytes = (long) content.value().length() + content.contentType().length();
-        for (Map.Entry<String, String> entry : content.metadata().entrySet()) {
-            bytes += entry.getKey().length() + entry.getValue().length();
+    private static long sizeOf(List<Content> versions) {
+        long bytes = 0;
+        for (Content content : versions) {
+            if (!content.tombstone()) {
+                bytes += VERSION_BYTES
+                        + content.value().length()
+                        + content.contentType().length();
+                bytes += content.metadata().entrySet().stream()
+                        .mapToLong(entry -> (long) entry.getKey().length()
+                                + entry.getValue().length())
+                        .sum();
+            }
         }
         return bytes;
     }

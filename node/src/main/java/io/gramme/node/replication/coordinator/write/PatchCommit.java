@@ -13,16 +13,17 @@ import io.gramme.node.replication.coordinator.quorum.Route;
 import io.gramme.node.replication.coordinator.read.QuorumRead;
 import io.gramme.node.replication.coordinator.shard.Failures;
 import io.gramme.node.replication.coordinator.shard.LocalCopy;
-import io.gramme.node.replication.coordinator.shard.Quotas;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
 import io.gramme.node.store.causality.ActorMarker;
 import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.LocalWriteResult;
 import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.causality.Sibling;
 import io.gramme.node.store.causality.StoredRecord;
 import io.gramme.node.store.document.DocumentEditor;
 import io.gramme.node.store.document.DocumentRenderer;
@@ -260,8 +261,7 @@ final class PatchCommit {
             PendingPatch patch = patches.get(i);
             KeyRecord before = i >= checkFrom ? editor.buildRecord() : null;
             if (!patch.hasResponded() && edit(editor, patch, wallMillis)) {
-                RequestFailure excess =
-                        before == null ? null : checkLimits(before, editor, IndexLimits.applyTo(patch.request()));
+                RequestFailure excess = before == null ? null : checkLimits(before, editor, patch);
                 if (excess != null) {
                     patch.respond(excess);
                     apply(base, marker, i + 1);
@@ -274,7 +274,7 @@ final class PatchCommit {
             end();
             return;
         }
-        if (checkFrom == CHECK_RESULT_ONLY && checkLimits(base.record(), editor, true) != null) {
+        if (checkFrom == CHECK_RESULT_ONLY && checkLimits(base.record(), editor, null) != null) {
             apply(base, marker, 0);
             return;
         }
@@ -284,21 +284,25 @@ final class PatchCommit {
         replicate(editor, marker, included, new Replication.Round(route, copy, core));
     }
 
-    private @Nullable RequestFailure checkLimits(KeyRecord before, DocumentEditor editor, boolean withIndexes) {
+    /** @param patch the only one since {@code before}, or {@code null} for all */
+    private @Nullable RequestFailure checkLimits(
+            KeyRecord before, DocumentEditor editor, @Nullable PendingPatch patch) {
         Key key = leadPatch.write.key();
-        if (shard.quotas.isFull(key.bucket()) && renderedBytes(editor.buildRecord()) > renderedBytes(before)) {
+        boolean isExempt =
+                patch != null && (patch.isDuplicate || patch.request().mutation() instanceof Mutation.Delete);
+        if (!isExempt && shard.quotas.refuses(key.bucket(), () -> render(before), () -> render(editor.buildRecord()))) {
             return Failures.refused(Reason.QUOTA_EXCEEDED, BucketRefusals.QUOTA_DETAIL, 0, route);
         }
         var indexes = shard.indexesOf(key);
-        return indexes.isEmpty() || !withIndexes
+        return indexes.isEmpty() || (patch != null && !IndexLimits.applyTo(patch.request()))
                 ? null
                 : IndexLimits.checkDocument(indexes, before, editor.buildRecord(), route);
     }
 
-    private long renderedBytes(KeyRecord record) {
+    private List<Content> render(KeyRecord record) {
         return DocumentRenderer.view(record, shard.ports.clock().wallMillis()).siblings().stream()
-                .mapToLong(sibling -> Quotas.sizeOf(sibling.content()))
-                .sum();
+                .map(Sibling::content)
+                .toList();
     }
 
     /** Returns whether the record now contains the patch. Otherwise its client has a response. */

@@ -10,7 +10,6 @@ import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.quorum.Route;
 import io.gramme.node.replication.coordinator.shard.Failures;
 import io.gramme.node.replication.coordinator.shard.LocalCopy;
-import io.gramme.node.replication.coordinator.shard.Quotas;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
 import io.gramme.node.store.causality.CausalContext;
@@ -30,6 +29,7 @@ import io.gramme.node.store.causality.WriteApplier;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Reservation;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,7 +108,7 @@ final class VersionAssigner {
         if (refusal == null) {
             refusal = IndexLimits.checkPut(shard.indexesOf(request.key()), request, local, write, route);
         }
-        if (refusal == null && shard.quotas.isFull(request.key().bucket()) && enlarges(local, write)) {
+        if (refusal == null && exceedsQuota(local, write)) {
             refusal = refused(Reason.QUOTA_EXCEEDED, BucketRefusals.QUOTA_DETAIL, 0);
         }
         if (refusal != null) {
@@ -137,17 +137,13 @@ final class VersionAssigner {
                 : issue(reservation, base, write, wallMillis);
     }
 
-    /** Whether the write adds a value, or replaces one with a larger one. Resolving siblings does not count. */
-    private static boolean enlarges(KeyRecord record, Write write) {
-        List<Sibling> replaced = record.siblings().stream()
-                .filter(sibling -> !sibling.content().tombstone())
+    private boolean exceedsQuota(KeyRecord record, Write write) {
+        Supplier<List<Content>> replaced = () -> record.siblings().stream()
                 .filter(sibling -> write.mode() == SiblingsMode.LWW || sibling.isCoveredBy(write.context()))
+                .map(Sibling::content)
                 .toList();
         return !write.content().tombstone()
-                && replaced.size() < 2
-                && (replaced.isEmpty()
-                        || Quotas.sizeOf(write.content())
-                                > Quotas.sizeOf(replaced.get(0).content()));
+                && shard.quotas.refuses(request.key().bucket(), replaced, () -> List.of(write.content()));
     }
 
     private AssignResult issue(Reservation reservation, StoredRecord base, Write write, long wallMillis) {

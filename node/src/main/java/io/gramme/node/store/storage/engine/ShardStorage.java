@@ -335,8 +335,13 @@ final class ShardStorage implements Storage, MerkleTrees {
     public ReserveOutcome reserve(WriteKind kind, int payloadBytes) {
         prefetcher.checkMayWrite();
         RefusalReason refusal = log.refusalReason(kind, payloadBytes);
-        if (refusal == null && kind == WriteKind.ORDINARY && terms != null && terms.isBehindWithFlushes()) { refusal = RefusalReason.OVERLOADED; }
-if (refusal != null) { countRefusal(refusal); return new Refused(refusal); }
+        if (refusal == null && kind == WriteKind.ORDINARY && terms != null && terms.isBehindWithFlushes()) {
+            refusal = RefusalReason.OVERLOADED;
+        }
+        if (refusal != null) {
+            countRefusal(refusal);
+            return new Refused(refusal);
+        }
         boolean waitsForCompaction = pressure.needsAllowance(kind)
                 ? !allowance.tryAcquire(payloadBytes + TYPICAL_FRAME_OVERHEAD_BYTES)
                 : log.diskSpace().yieldsToCompaction(pressure.kindOnDisk(kind, payloadBytes)) && pressure.reclaiming;

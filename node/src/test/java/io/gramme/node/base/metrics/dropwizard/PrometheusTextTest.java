@@ -7,6 +7,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.gramme.node.base.metrics.AdmissionMetrics;
 import io.gramme.node.base.metrics.AntiEntropyMetrics;
 import io.gramme.node.base.metrics.BackgroundMetrics;
+import io.gramme.node.base.metrics.BucketUsage;
 import io.gramme.node.base.metrics.ClusterHealthSample;
 import io.gramme.node.base.metrics.CoordinatorMetrics;
 import io.gramme.node.base.metrics.HandoffMetrics;
@@ -16,6 +17,7 @@ import io.gramme.node.base.metrics.MemoryPool;
 import io.gramme.node.base.metrics.Staleness;
 import io.gramme.node.base.metrics.StorageMetrics;
 import io.gramme.node.base.metrics.TransportMetrics;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
@@ -194,5 +196,19 @@ class PrometheusTextTest {
         metrics.certificate(() -> 9);
         metrics.objectives().bucket("cart", false).objectives(0.999, 0.99, 0.1);
         metrics.traces().sent(1);
+    }
+
+    @Test
+    void aBucketHasSeriesOfItsUsageUntilItIsGone() {
+        BucketUsage cart = new BucketUsage("cart".getBytes(StandardCharsets.UTF_8), 3, 400, 0, 0, 7, 1, 500, 0.8);
+        metrics.setClusterHealthSource(() -> ClusterHealthSample.NONE.withUsage(List.of(cart)));
+        ExpositionParser parsed = ExpositionParser.parse(metrics.prometheusText());
+        assertThat(parsed.value("gramme_bucket_quota_used_ratio", Map.of("bucket", "cart")))
+                .isEqualTo(0.8);
+        assertThat(parsed.value("gramme_bucket_requests_total", Map.of("bucket", "cart")))
+                .isEqualTo(7);
+
+        metrics.setClusterHealthSource(() -> ClusterHealthSample.NONE);
+        assertThat(metrics.prometheusText()).doesNotContain("cart");
     }
 }
