@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * refuses nothing:
  *
  * <ul>
- *   <li>A request has recently been too late, and this one would be late too.
+ *   <li>A request has recently been too late, this one would be late too, and its bucket has at least the mean work.
  *   <li>The bucket has most of the work, and would delay a <em>neighbour</em>, another bucket with recent requests.
  * </ul>
  */
@@ -55,7 +55,7 @@ public final class Congestion {
     public boolean wouldBeLate(BucketShare share, int work, LongSupplier remainingMillis, long nowNanos) {
         congested &= nowNanos - congestedNanos < EXPIRY_NANOS;
         return congested
-                && inFlight.held(share) >= MIN_WORK
+                && inFlight.held(share) >= Math.max(MIN_WORK, inFlight.meanHeld())
                 && expectedNanos(work) > Math.max(MIN_DELAY_NANOS, remainingMillis.getAsLong() * 1e6 / 4);
     }
 

@@ -43,6 +43,11 @@ public final class FairSlots {
         return heldByBucket.getOrDefault(share.name(), 0L);
     }
 
+    /** The mean over the buckets that hold any slots. */
+    long meanHeld() {
+        return used / Math.max(1, heldByBucket.size());
+    }
+
     public long used() {
         return used;
     }

@@ -101,4 +101,15 @@ class BucketFloodTest {
             assertOverShare(flood);
         }
     }
+
+    @Test
+    void oneRequestsTimeoutDoesNotMakeThePeersUnreachableForTheNext() {
+        client.expect(204, "PUT /v1/kv/quiet/k v");
+        cluster.nodes().addLatency(0, Duration.ofMillis(50));
+        List<SimRequest> impatient = begin(1, "/v1/kv/quiet/k?timeout=5ms");
+        cluster.run(Duration.ofMillis(70));
+
+        assertThat(impatient.get(0).response().status()).isEqualTo(504);
+        client.expect(200, "GET /v1/kv/quiet/k");
+    }
 }

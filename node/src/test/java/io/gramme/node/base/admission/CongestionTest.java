@@ -63,8 +63,9 @@ class CongestionTest {
         measure(1_900);
         congestion.onLate(2_000 * MILLI, 0);
         assertThat(congestion.wouldBeLate(BUSY, 1, () -> 2_000, 0)).isTrue();
-        assertThat(congestion.wouldBeLate(BucketShare.of(new byte[] {2}, 0), 1, () -> 2_000, 0))
-                .isFalse();
+        BucketShare quiet = BucketShare.of(new byte[] {2}, 0);
+        congestion.onStarted(quiet, 40);
+        assertThat(congestion.wouldBeLate(quiet, 1, () -> 2_000, 0)).isFalse();
     }
 
     @Test

@@ -10,6 +10,7 @@ final class RecentFailures {
     private static final long NEVER = Long.MIN_VALUE;
 
     private long[] failedAtNanos = {};
+    private long[] responses = {};
 
     void recordFailure(int node, long nowNanos) {
         if (node >= failedAtNanos.length) {
@@ -20,7 +21,16 @@ final class RecentFailures {
         failedAtNanos[node] = nowNanos;
     }
 
+    /** The number of the node's responses so far. */
+    long responseCount(int node) {
+        return node < responses.length ? responses[node] : 0;
+    }
+
     void recordSuccess(int node) {
+        if (node >= responses.length) {
+            responses = Arrays.copyOf(responses, node + 1);
+        }
+        responses[node]++;
         if (node < failedAtNanos.length) {
             failedAtNanos[node] = NEVER;
         }

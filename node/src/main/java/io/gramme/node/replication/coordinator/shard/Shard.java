@@ -53,6 +53,8 @@ public final class Shard {
     private static final int MAX_REPAIRS = 64;
     /** Maximum requests that wait for a newer ring. */
     private static final int MAX_AWAITING_RING = 1024;
+    /** A peer that misses a shorter timeout may be healthy. */
+    private static final int MIN_FAILURE_TIMEOUT_MILLIS = 100;
 
     public final CoordinatorPorts ports;
     public final CoordinatorSettings settings;
@@ -332,15 +334,23 @@ public final class Shard {
         requestsInFlight[node]++;
         int clampedMillis = (int) Math.max(1, Math.min(budgetMillis, WireLimits.MAX_BUDGET_MILLIS));
         ports.transport()
-                .request(member.id(), request, clampedMillis, new OutcomeAdapter(member, request.key(), callback));
+                .request(
+                        member.id(),
+                        request,
+                        clampedMillis,
+                        new OutcomeAdapter(member, request.key(), clampedMillis, callback));
     }
 
     private final class OutcomeAdapter implements Transport.OnOutcome {
         private final Member member;
         private final @Nullable Key key;
         private final ReplyCallback callback;
+        private final long responsesBefore;
+        private final int budgetMillis;
 
-        OutcomeAdapter(Member member, @Nullable Key key, ReplyCallback callback) {
+        OutcomeAdapter(Member member, @Nullable Key key, int budgetMillis, ReplyCallback callback) {
+            this.responsesBefore = failures.responseCount(member.index());
+            this.budgetMillis = budgetMillis;
             this.key = key;
             this.member = member;
             this.callback = callback;
@@ -362,6 +372,13 @@ public final class Shard {
             return !(outcome instanceof Failure.TimedOut) && pauses.wasJustPaused();
         }
 
+        /** One impatient or slow request must not make a working peer unusable for the requests of all buckets. */
+        private boolean isCausedByRequest(PeerOutcome outcome) {
+            return outcome instanceof Failure.TimedOut
+                    && (budgetMillis < MIN_FAILURE_TIMEOUT_MILLIS
+                            || failures.responseCount(member.index()) != responsesBefore);
+        }
+
         private void observe(PeerOutcome outcome) {
             ClusterViews views = ports.views();
             NodeId id = member.id();
@@ -373,7 +390,9 @@ public final class Shard {
                     ports.metrics().staleRing();
                     views.offerRing(stale.epoch(), stale.delta(), id);
                 }
-            } else if (!(outcome instanceof Failure.Overloaded) && !isCausedByPause(outcome)) {
+            } else if (!(outcome instanceof Failure.Overloaded)
+                    && !isCausedByPause(outcome)
+                    && !isCausedByRequest(outcome)) {
                 failures.recordFailure(member.index(), nowNanos());
                 views.reportPeerDelivery(id, false);
             }
