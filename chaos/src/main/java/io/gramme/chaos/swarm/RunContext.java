@@ -61,11 +61,7 @@ final class RunContext {
         this.deadMachine = plan.deadMachine();
         this.simulation = new Simulation(plan.seed(), outputs.trace());
         this.loop = simulation.loop();
-        if (plan.hasTightLimits()) {
-            simulation.network().limitRecords(LimitFaults.MAX_RECORD_BYTES);
-            simulation.network().limitHeap(LimitFaults.HEAP_BYTES);
-            coverage.report(CoverageDimension.TIGHT_LIMITS);
-        }
+        tightenLimitsIfPlanned();
         this.oracle = new Oracle(
                 Set.of(Cluster.LWW_BUCKET), new Oracle.Conditions(plan.purges(), plan.clocksAgree()), loop::nowNanos);
         this.cluster = Cluster.bootstrapped(simulation, plan.shape(), bootstrapped, metrics);
@@ -124,6 +120,14 @@ final class RunContext {
             records.onMessage(machine, message);
         };
         cluster.tapMessages(coverage.tap(documents.tap(next), cluster));
+    }
+
+    private void tightenLimitsIfPlanned() {
+        if (plan.hasTightLimits()) {
+            simulation.network().limitRecords(LimitFaults.MAX_RECORD_BYTES);
+            simulation.network().limitHeap(LimitFaults.HEAP_BYTES);
+            coverage.report(CoverageDimension.TIGHT_LIMITS);
+        }
     }
 
     private void addEmptyMachines(NodeMetrics metrics) {

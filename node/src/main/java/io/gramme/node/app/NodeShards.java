@@ -125,11 +125,11 @@ final class NodeShards {
         this.termStart = new TermStart(
                 ports.clock(), NodeDisk.Cell.TERM_START.writer(ports), membership::announce, disk.termStart());
         this.feeds = connectFeeds(shardCoordinators, membership, node.budget());
-        announceFailingKeys(membership);
-        node.budget().onStallChanged(isStalled -> membership.onCondition(Condition.WORK_STALLED, isStalled));
+        announceConditions(membership, node.budget());
     }
 
-    private void announceFailingKeys(Membership membership) {
+    private void announceConditions(Membership membership, BackgroundBudget budget) {
+        budget.onStallChanged(isStalled -> membership.onCondition(Condition.WORK_STALLED, isStalled));
         Runnable announce = () ->
                 membership.onCondition(Condition.FAILING_KEYS, !failingKeys().isEmpty());
         all.forEach(shard ->

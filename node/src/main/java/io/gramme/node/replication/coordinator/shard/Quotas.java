@@ -86,7 +86,7 @@ public final class Quotas {
 
     /** Deletes must make room at once, but their tombstones may not grow without bound. */
     private static double chargedBytes(BucketSize size) {
-        return Math.max(size.bytes(), (size.bytes() + size.tombstoneBytes()) / 2.0);
+        return Math.max((double) size.bytes(), (double) (size.bytes() + size.tombstoneBytes()) / 2);
     }
 
     private static long sizeOf(List<Content> versions) {
