@@ -86,7 +86,7 @@ public final class RetryPolicy {
         return this;
     }
 
-    /** For a bulk load, which should outlast an overload: refusals for it do not count as failures at first. */
+    /** For a bulk load, which should outlast an overload or a rate limit: such refusals do not count as failures at first. */
     public RetryPolicy outlastingOverload() {
         excusableOverloads = MAX_EXCUSED_OVERLOADS;
         return this;
@@ -124,7 +124,7 @@ public final class RetryPolicy {
             } while (next == Next.RESTART);
             response = received;
             failures += received.isNotServing() ? 0 : 1;
-            if (excusableOverloads > 0 && received.isOverloaded()) {
+            if (excusableOverloads > 0 && received.isBusy()) {
                 excusableOverloads--;
                 maxFailures++;
             }

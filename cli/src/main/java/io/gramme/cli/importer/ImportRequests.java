@@ -212,7 +212,7 @@ final class ImportRequests {
             try {
                 return transmit(node, headers)
                         .whenComplete((response, failure) -> window.release(failure == null
-                                && CliResponse.of(node, response).isOverloaded()));
+                                && CliResponse.of(node, response).isBusy()));
             } catch (RuntimeException notSent) {
                 window.release(false);
                 throw notSent;

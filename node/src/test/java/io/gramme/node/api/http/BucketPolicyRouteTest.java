@@ -69,7 +69,7 @@ class BucketPolicyRouteTest {
     void aPolicyAndATokenThatPaysForWorkNeedTheUpgrade() {
         start(SimHttpCluster.startAt(FeatureLevel.SUPPORTED.atMost(6), 3, Map.of()));
         assertThat(set(409, "'state':'closed'").text()).contains("older-members", "state needs feature level 7");
-        set(201, "'r':1,'quota':null");
+        assertThat(set(201, "'r':1,'quota':null").text()).doesNotContain("quota");
         new SimHttpClient(cluster.admin(0))
                 .expectRejected(
                         409,
@@ -196,6 +196,10 @@ class BucketPolicyRouteTest {
         http.expectRejected(409, "quota-exceeded", "PUT /v1/kv/b/k " + "x".repeat(1_000), "Gramme-Context", context);
         http.expect(204, "PUT /v1/kv/b/k 1,2", "Gramme-Context", context);
         http.expectRejected(409, "quota-exceeded", json("PATCH /v1/kv/d/absent {'a':null}"), patch);
+        String stale = http.expect(200, "GET /v1/kv/d/k").header("Gramme-Context");
+        String[] put = {"Content-Type", "application/json", "Gramme-Context", stale};
+        http.expect(204, json("PUT /v1/kv/d/k {'a':3,'b':4}"), put);
+        http.expectRejected(409, "quota-exceeded", json("PUT /v1/kv/d/k {'a':5,'b':6}"), put);
         http.expect(204, json("PATCH /v1/kv/d/k {'a':null}"), patch);
     }
 }

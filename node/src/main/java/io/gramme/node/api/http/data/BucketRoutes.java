@@ -18,6 +18,7 @@ import io.gramme.node.replication.coordinator.BucketRefusals;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Ring;
 import io.vertx.core.http.HttpHeaders;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Map;
 
@@ -198,6 +199,13 @@ public final class BucketRoutes {
         Ring ring = services.views().current().ring();
         if (ring != null) {
             json.put("n", ring.shape().replicas());
+        }
+        if (ring == null || !ring.level().allows(FeatureLevel.TENANTS)) {
+            // A program may send this document to an older node, which refuses unknown members.
+            Arrays.stream(BucketPolicy.Setting.values())
+                    .map(BucketPolicy.Setting::text)
+                    .filter(name -> json.path(name).isNull())
+                    .forEach(json::remove);
         }
         return json;
     }

@@ -32,6 +32,7 @@ import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -290,7 +291,7 @@ final class PatchCommit {
         Key key = leadPatch.write.key();
         boolean isExempt =
                 patch != null && (patch.isDuplicate || patch.request().mutation() instanceof Mutation.Delete);
-        if (!isExempt && shard.quotas.refuses(key.bucket(), () -> render(before), () -> render(editor.buildRecord()))) {
+        if (!isExempt && exceedsQuota(before, editor, patch)) {
             return Failures.refused(Reason.QUOTA_EXCEEDED, BucketRefusals.QUOTA_DETAIL, 0, route);
         }
         var indexes = shard.indexesOf(key);
@@ -299,10 +300,36 @@ final class PatchCommit {
                 : IndexLimits.checkDocument(indexes, before, editor.buildRecord(), route);
     }
 
+    /** A change with an outdated context may leave hidden versions, so it is also judged by what it stores. */
+    private boolean exceedsQuota(KeyRecord before, DocumentEditor editor, @Nullable PendingPatch patch) {
+        byte[] bucket = leadPatch.write.key().bucket();
+        CausalContext context =
+                patch == null ? CausalContext.EMPTY : patch.request().context();
+        Supplier<List<Content>> visibleBefore = () -> render(before);
+        Supplier<List<Content>> visibleAfter = () -> render(editor.buildRecord());
+        if (shard.quotas.refuses(bucket, visibleBefore, visibleAfter)) {
+            return true;
+        }
+        // A patch that removes parts stores their exclusions, and must pass.
+        boolean isRemoval = patch != null
+                && patch.request().mutation() instanceof Mutation.Patch
+                && shard.quotas.refuses(bucket, visibleAfter, visibleBefore);
+        return context != null
+                && !isRemoval
+                && !context.covers(before.context())
+                && shard.quotas.refuses(
+                        bucket,
+                        () -> contentsOf(before.siblings()),
+                        () -> contentsOf(editor.buildRecord().siblings()));
+    }
+
+    private static List<Content> contentsOf(List<Sibling> versions) {
+        return versions.stream().map(Sibling::content).toList();
+    }
+
     private List<Content> render(KeyRecord record) {
-        return DocumentRenderer.view(record, shard.ports.clock().wallMillis()).siblings().stream()
-                .map(Sibling::content)
-                .toList();
+        return contentsOf(
+                DocumentRenderer.view(record, shard.ports.clock().wallMillis()).siblings());
     }
 
     /** Returns whether the record now contains the patch. Otherwise its client has a response. */
