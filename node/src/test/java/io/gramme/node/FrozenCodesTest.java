@@ -36,7 +36,7 @@ class FrozenCodesTest {
             alive, suspect, dead, left
             alive, suspect, dead, left, unknown
             client, replica, cross_region
-            counter-changed, old-sequence, changes-lost, other-region
+            counter-changed, old-sequence, changes-lost, other-region, bucket-share
             disk full, hints full, too large, overloaded, stopped, unreadable
             disk_full, queue_full, compaction_behind
             equal, repaired, failed, postponed
@@ -47,7 +47,7 @@ class FrozenCodesTest {
             value, deleted, expired, purged
             group, interval
             hints, repair, transfer, compaction, purge, scrub, feed, index
-            inflight, queue_delay, read_memory, deadline, draining, cross_region, memory, slow_client
+            inflight, queue_delay, read_memory, deadline, draining, cross_region, memory, slow_client, bucket_share, slots
             small, uploads, records, reads, peer_input, peer_output, relays
             keep, lww
             keep, lww, merge
@@ -65,7 +65,8 @@ class FrozenCodesTest {
             draining, disk-full, precondition-failed, context-required, conflict, too-many-siblings, stale, \
             invalid-context, invalid-parameter, value-too-large, older-members, strong-disabled, no-majority, \
             invalid-patch, wrong-type, counter-overflow, document-too-large, too-late, cursor-too-old, \
-            index-building, index-overflow, too-large-to-index, region-not-serving, attempt-expired
+            index-building, index-overflow, too-large-to-index, region-not-serving, attempt-expired, \
+            quota-exceeded, bucket-closed, bucket-dropped
             not_enough_replicas, quorum_failed, timeout, primaries_unavailable, stale
             ok, not_found, conflict, quorum_failed, timed_out, overloaded, refused
             outbid 0, no majority 1, not ready 2, disk full 3, overloaded 4, timed out 5
@@ -73,7 +74,9 @@ class FrozenCodesTest {
             owner_silent, owner_differs, owner_not_now, member_silent, hints_kept, data_unpushed
             on, optional, off
             off, on, stopped
-            precondition-failed 1, fenced 2, not-a-number 3, lock-held 4, lock-lost 5, conflict 6
+            precondition-failed 1, fenced 2, not-a-number 3, lock-held 4, lock-lost 5, conflict 6, quota-exceeded 7
+            open, closed, dropped
+            quota, share, state, protected
             read, read-hint, write, write-hint, forward, repair, relay, relay-read
             read, write, admin, backup
             read-only, disk-full, shard-stuck, draining, restored, clock-ahead, seatless-data, \

@@ -1,7 +1,6 @@
 package io.gramme.node.cluster.buckets;
 
 import io.gramme.node.base.admission.BucketShare;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 
@@ -18,33 +17,41 @@ public record BucketPolicy(long quotaBytes, int share, State state, boolean isPr
 
     /** Whether the bucket serves clients. The order is that of the stored codes, and must not change. */
     public enum State {
-        OPEN,
-        CLOSED,
+        OPEN("open"),
+        CLOSED("closed"),
         /** Final: every copy of the bucket's keys is garbage, whatever its age. */
-        DROPPED;
+        DROPPED("dropped");
+
+        private final String text;
+
+        State(String text) {
+            this.text = text;
+        }
 
         /** The name in the API. */
         public String text() {
-            return name().toLowerCase(Locale.ROOT);
+            return text;
         }
     }
 
     /** A setting of a policy, whose value is a number that is 0 by default. The order must not change. */
     public enum Setting {
-        QUOTA(Long.MAX_VALUE),
-        SHARE(BucketShare.MAX_WEIGHT),
-        STATE(State.DROPPED.ordinal()),
-        PROTECTED(1);
+        QUOTA("quota", Long.MAX_VALUE),
+        SHARE("share", BucketShare.MAX_WEIGHT),
+        STATE("state", State.DROPPED.ordinal()),
+        PROTECTED("protected", 1);
 
+        private final String text;
         final long max;
 
-        Setting(long max) {
+        Setting(String text, long max) {
+            this.text = text;
             this.max = max;
         }
 
         /** The name in the API. */
         public String text() {
-            return name().toLowerCase(Locale.ROOT);
+            return text;
         }
 
         public long valueIn(BucketPolicy policy) {

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * watch polls at intervals that grow to one second.
  */
 public final class Watches {
-    /** The maximum number of concurrent watches per event loop. Requests beyond their bucket's share of them are served as plain reads. */
-    static final int MAX_WATCHES = 1_024;
+    /** Per event loop; a bucket that is alone gets 1,024. Watches beyond a bucket's share are served as plain reads. */
+    static final int MAX_WATCHES = 1_280;
     /** The longest wait; shorter than the idle timeout of connections. */
     public static final int MAX_WAIT_SECONDS = 60;
 
@@ -35,8 +35,8 @@ public final class Watches {
 
     private static final int SLOW_POLL_MILLIS = 5_000;
     private static final Backoff POLL_BACKOFF = new Backoff(50, TICK_MILLIS);
-    /** Spreads the reads of many watches of one key, so that they do not overload its shard. */
-    private static final long WAKE_SPACING_NANOS = 50_000;
+    /** Spreads the reads of many watches of one key, so that they stay within its bucket's share of the shard. */
+    private static final long WAKE_SPACING_NANOS = 70_000;
     /** The wake-ups per tick that are served at once. Each owner reports a write, so a few are normal. */
     private static final int PROMPT_WAKES = 8;
 
