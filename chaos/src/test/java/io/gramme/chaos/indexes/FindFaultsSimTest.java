@@ -208,13 +208,14 @@ class FindFaultsSimTest {
     }
 
     @Test
-    void sixteenFindsRunAndFurtherOnesWaitUpToALimit() throws IOException {
+    void aBucketsShareOfFindsRunsAndFurtherOnesWaitUpToALimit() throws IOException {
         startWithRows(ClusterShape.of(3));
         cluster.machine(1).pause();
         cluster.machine(2).pause();
         List<FindMessage.ScanTerms> scans = fixture.sent(FindMessage.ScanTerms.class);
         List<Call<FindResult>> calls = new ArrayList<>();
-        IntStream.range(0, 16 + 255).forEach(i -> calls.add(fixture.send(fixture.equalTo("7"), null, 5)));
+        // A bucket gets four fifths of the 16 running and 256 waiting finds: 13 run, and 218 are admitted.
+        IntStream.range(0, 217).forEach(i -> calls.add(fixture.send(fixture.equalTo("7"), null, 5)));
         fixture.budgetMillis = 80;
         Call<FindResult> impatient = fixture.send(fixture.equalTo("7"), null, 5);
         Call<FindResult> surplus = fixture.send(fixture.equalTo("7"), null, 5);
@@ -223,7 +224,7 @@ class FindFaultsSimTest {
         assertThat(((RequestFailure) surplus.result()).reason()).isEqualTo(RequestFailure.Reason.OVERLOADED);
         assertThat(impatient.isDone()).isFalse();
         assertThat(((RequestFailure) cluster.await(impatient)).reason()).isEqualTo(RequestFailure.Reason.OVERLOADED);
-        assertThat(scans).hasSize(16);
+        assertThat(scans).hasSize(13);
 
         cluster.machine(1).resume();
         cluster.machine(2).resume();
