@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a restore does with quotas, shares, states and protection, against a fake node. */
+/** Tests the restore of quotas, shares, states and protection, against a fake node. */
 class RestorePoliciesIT {
     private static final long SAVED_MILLIS = 1_767_225_600_000L;
 

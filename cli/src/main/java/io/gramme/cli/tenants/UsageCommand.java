@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Shows what the buckets store and request. */
+/** Shows the size and the requests of each bucket. */
 @Command(
         name = "usage",
         description = {

@@ -1,4 +1,4 @@
-/** The commands that show what buckets use of a cluster, and drop them. They run on the command's thread. */
+/** The commands that show the usage of buckets, and drop them. They run on the command's thread. */
 @NullMarked
 package io.gramme.cli.tenants;
 

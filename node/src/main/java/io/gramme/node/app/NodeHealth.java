@@ -71,7 +71,7 @@ public final class NodeHealth {
                 .orElse(0);
     }
 
-    /** Returns what each bucket uses of the node. */
+    /** Returns each bucket's usage of the node. */
     public static List<BucketUsage> usage(Node node) {
         return node.shards.usage().buckets();
     }

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Collects what each bucket uses of a node. Confined to the control loop. */
+/** Collects each bucket's usage of a node. Confined to the control loop. */
 final class NodeUsage implements UsageRoutes.Source {
     private final NodeShard.Shared node;
     private final List<NodeShard> shards;

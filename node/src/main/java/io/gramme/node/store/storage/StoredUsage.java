@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What each bucket has committed to a node's store, over all of its index groups. Thread-safe. */
+/** The committed size of each bucket in a node's store, over all of its index groups. Thread-safe. */
 public final class StoredUsage {
     private final Map<Integer, BucketCounts> groups = new HashMap<>();
     private final Set<Integer> occupiedPartitions = new HashSet<>();

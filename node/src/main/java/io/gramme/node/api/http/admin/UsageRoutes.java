@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** {@code GET /v1/admin/usage}: what each bucket uses of this node, and how fast its disk fills. */
+/** {@code GET /v1/admin/usage}: each bucket's usage of this node, and how fast its disk fills. */
 public final class UsageRoutes implements AdminRoutes {
     private final Source source;
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * that corresponds to the partitions that it owns, receives or has yet to retire. Confined to one event loop.
  */
 public final class Quotas {
-    /** About what a version takes besides its content. */
+    /** The approximate size of a version without its content. */
     private static final long VERSION_BYTES = 32;
 
     private final BucketViews buckets;

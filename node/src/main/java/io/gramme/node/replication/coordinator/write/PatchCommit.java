@@ -300,7 +300,7 @@ final class PatchCommit {
                 : IndexLimits.checkDocument(indexes, before, editor.buildRecord(), route);
     }
 
-    /** A change with an outdated context may leave hidden versions, so it is also judged by what it stores. */
+    /** A change with an outdated context may leave hidden versions, so it is also judged by its stored size. */
     private boolean exceedsQuota(KeyRecord before, DocumentEditor editor, @Nullable PendingPatch patch) {
         byte[] bucket = leadPatch.write.key().bucket();
         CausalContext context =
