@@ -15,6 +15,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>A request has recently been too late, this one would be late too, and its bucket has at least the mean work.
  *   <li>The bucket has most of the work, and would delay a <em>neighbour</em>, another bucket with recent requests.
  * </ul>
+ *
+ * <p>After a stall, a quiet bucket can briefly have most of the work in flight, because the flooding one is being
+ * refused. So the <em>busiest</em> bucket is the one that has recently offered the most work, including refused work
+ * (a weighted Boyer-Moore majority vote), and any other bucket may have a burst.
  */
 public final class Congestion {
     /** A bucket with less work is never refused, and the latency of so little shows nothing about the capacity. */
@@ -26,8 +30,8 @@ public final class Congestion {
     /** The delay that a bucket with the default share may cause for its neighbours. */
     private static final long NEIGHBOUR_DELAY_NANOS = 200_000_000;
 
-    /** The work that a bucket with neighbours may have before anything is measured. */
-    private static final int INITIAL_WORK = 512;
+    /** The work that any bucket but the busiest may have, and that one before anything is measured. */
+    private static final int BURST_WORK = 512;
 
     private static final int BYTES_PER_WORK = 16 << 10;
     private static final long EXPIRY_NANOS = 30_000_000_000L;
@@ -42,7 +46,10 @@ public final class Congestion {
 
     private boolean congested;
     private long congestedNanos;
-    private @Nullable BucketShare lastBucket;
+    private @Nullable BucketShare busiest;
+    /** The work by which the busiest bucket's offers exceed all others, up to a burst. */
+    private int lead;
+
     private boolean isShared;
     private long sharedNanos;
 
@@ -55,24 +62,36 @@ public final class Congestion {
     public boolean wouldBeLate(BucketShare share, int work, LongSupplier remainingMillis, long nowNanos) {
         congested &= nowNanos - congestedNanos < EXPIRY_NANOS;
         return congested
-                && inFlight.held(share) >= Math.max(MIN_WORK, inFlight.meanHeld())
+                && inFlight.held(share) >= Math.max(allowedWork(share), inFlight.meanHeld())
                 && expectedNanos(work) > Math.max(MIN_DELAY_NANOS, remainingMillis.getAsLong() * 1e6 / 4);
     }
 
     /** Whether a request would make the other buckets wait too long. Must be called for every client request. */
     public boolean wouldDelayNeighbours(BucketShare share, int work, long nowNanos) {
-        if (lastBucket != null && !lastBucket.name().equals(share.name())) {
+        if (isBusiest(share)) {
+            busiest = share;
+            lead = Math.min(BURST_WORK, lead + work);
+        } else {
             isShared = true;
             sharedNanos = nowNanos;
+            busiest = work > lead ? share : busiest;
+            lead = Math.abs(lead - work);
         }
-        lastBucket = share;
         isShared &= nowNanos - sharedNanos < EXPIRY_NANOS;
         long held = isShared && inFlight.used() >= MIN_WORK ? inFlight.held(share) : 0;
-        if (held < MIN_WORK || held <= inFlight.used() / 2) {
+        if (held < allowedWork(share) || held <= inFlight.used() / 2) {
             return false;
         }
         double allowedNanos = (double) NEIGHBOUR_DELAY_NANOS * share.weight() / BucketShare.DEFAULT_WEIGHT;
-        return meanWork == 0 ? held >= INITIAL_WORK : expectedNanos(work) > allowedNanos + 2 * unloadedNanos;
+        return meanWork == 0 ? held >= BURST_WORK : expectedNanos(work) > allowedNanos + 2 * unloadedNanos;
+    }
+
+    private boolean isBusiest(BucketShare share) {
+        return busiest == null || busiest.name().equals(share.name());
+    }
+
+    private int allowedWork(BucketShare share) {
+        return isBusiest(share) ? MIN_WORK : BURST_WORK;
     }
 
     private double expectedNanos(int work) {

@@ -89,4 +89,21 @@ class CongestionTest {
         congestion.wouldDelayNeighbours(BucketShare.of(new byte[] {2}, 0), 1, 0);
         assertThat(congestion.wouldDelayNeighbours(BUSY, 1, 0)).isFalse();
     }
+
+    @Test
+    void admitsTheBurstOfAQuietBucketWhileTheBusyOneIsRefused() {
+        BucketShare quiet = BucketShare.of(new byte[] {2}, 0);
+        measure(1_900);
+        congestion.onLate(2_000 * MILLI, 0);
+        congestion.wouldDelayNeighbours(BUSY, 1_000, 0);
+        congestion.onEnded(BUSY, 99, 99, 0, false);
+        for (int i = 0; i < 300; i++) {
+            assertThat(congestion.wouldDelayNeighbours(quiet, 1, 0)).isFalse();
+            assertThat(congestion.wouldBeLate(quiet, 1, () -> 2_000, 0)).isFalse();
+            congestion.onStarted(quiet, 1);
+        }
+        assertThat(congestion.wouldDelayNeighbours(quiet, 300, 0))
+                .as("once it has offered the most work")
+                .isTrue();
+    }
 }
