@@ -70,22 +70,26 @@ class BucketQuotaTest {
     @Test
     void bothSidesOfACutFillTheQuotaAndHealingDeliversEverything() {
         TenantFixture tenants = withQuotas("eu:3,us:3");
-        List<Kind> kinds = List.of(Kind.PLAIN, Kind.ITEMS, Kind.DOCUMENTS);
         tenants.regions.cut("us");
         tenants.cluster.run(Duration.ofSeconds(10));
         Map<Kind, Integer> keys = new HashMap<>();
-        kinds.forEach(kind -> keys.put(kind, tenants.fill(3, kind, tenants.fill(0, kind, 0))));
+        // Only the home region serves strong keys.
+        forEachKind(kind -> {
+            int home = tenants.fill(0, kind, 0);
+            keys.put(kind, kind == Kind.STRONG ? home : tenants.fill(3, kind, home));
+        });
 
         tenants.regions.heal();
 
-        for (Kind kind : kinds) {
+        for (Kind kind : Kind.values()) {
             for (int node : new int[] {0, 1, 2, 3, 4, 5}) {
                 tenants.cluster.await(
                         "the node has the keys of both sides",
                         () -> tenants.usage(node, kind.bucket()),
                         usage -> usage.path("keys").asInt() == keys.get(kind));
             }
-            assertThat(tenants.usage(0, kind.bucket()).path("used").asDouble()).isGreaterThanOrEqualTo(2);
+            assertThat(tenants.usage(0, kind.bucket()).path("used").asDouble())
+                    .isGreaterThanOrEqualTo(kind == Kind.STRONG ? 1 : 2);
             assertOverQuota(tenants.write(0, kind, keys.get(kind), 1));
             assertAccepted(tenants.overwrite(3, kind, 0, VALUE_BYTES));
             tenants.delete(0, kind, keys.get(kind) - 1);
@@ -106,8 +110,11 @@ class BucketQuotaTest {
                 0,
                 "plain",
                 "{'quota':" + tenants.usage(0, "plain").path("bytes").asInt() * 10 / 9 + "}");
-        tenants.set(0, "items", "{'quota':" + QUOTA_BYTES + "}");
-        int items = tenants.fill(0, Kind.ITEMS, 0);
+        Map<Kind, Integer> fullBuckets = new HashMap<>();
+        for (Kind kind : List.of(Kind.ITEMS, Kind.DOCUMENTS, Kind.STRONG)) {
+            tenants.set(0, kind.bucket(), "{'quota':" + QUOTA_BYTES + "}");
+            fullBuckets.put(kind, tenants.fill(0, kind, 0));
+        }
         int added = tenants.regions.startNode("eu");
         int key = 1_000;
 
@@ -122,9 +129,10 @@ class BucketQuotaTest {
         }
 
         assertThat(tenants.usage(added, "plain").path("keys").asInt()).isEqualTo(partitions.count() + 40);
-        assertThat(tenants.usage(added, "items").path("keys").asInt())
-                .as("of the full bucket")
-                .isEqualTo(items);
+        fullBuckets.forEach((kind, keys) -> assertThat(
+                        tenants.usage(added, kind.bucket()).path("keys").asInt())
+                .as("of the full bucket %s", kind)
+                .isEqualTo(keys));
     }
 
     @Test
@@ -167,15 +175,15 @@ class BucketQuotaTest {
     @Test
     void expiredValuesCountUntilTheyAreEmptiedOrPurged() {
         TenantFixture tenants = new TenantFixture("eu:3", Map.of("repair.purgeAfter", "1m"));
-        List<Kind> kinds = List.of(Kind.PLAIN, Kind.ITEMS, Kind.DOCUMENTS);
+        List<Kind> kinds = List.of(Kind.values());
         kinds.forEach(kind -> tenants.set(0, kind.bucket(), "{'quota':" + QUOTA_BYTES + ",'ttl':'2s'}"));
         kinds.forEach(kind -> tenants.fill(0, kind, 0));
 
         tenants.cluster.run(Duration.ofSeconds(2));
 
         for (Kind kind : kinds) {
-            tenants.client(0).expect(404, "GET " + kind.path(0));
             assertOverQuota(tenants.write(0, kind, 100, 1));
+            tenants.client(0).expect(404, "GET " + kind.path(0));
         }
         tenants.cluster.run(Duration.ofMinutes(3));
         for (Kind kind : kinds) {
