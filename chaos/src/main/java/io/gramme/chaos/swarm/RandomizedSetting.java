@@ -1,6 +1,7 @@
 package io.gramme.chaos.swarm;
 
 import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.cluster.buckets.BucketPolicy;
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.cluster.buckets.RegionQuorum;
 import java.util.List;
@@ -80,7 +81,8 @@ enum RandomizedSetting {
                 (Integer) valueAfterChange(LATENCY, settings, value),
                 (Boolean) valueAfterChange(EXPIRY_EVENTS, settings, value),
                 (RegionQuorum) valueAfterChange(READ_REGIONS, settings, value),
-                (RegionQuorum) valueAfterChange(WRITE_REGIONS, settings, value));
+                (RegionQuorum) valueAfterChange(WRITE_REGIONS, settings, value),
+                BucketPolicy.NONE);
     }
 
     private @Nullable Object valueAfterChange(

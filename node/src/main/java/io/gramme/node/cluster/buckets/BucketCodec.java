@@ -199,7 +199,8 @@ final class BucketCodec {
                 latencyMillis,
                 expiryEvents,
                 readRegions,
-                writeRegions);
+                writeRegions,
+                BucketPolicy.NONE);
     }
 
     private static RegionQuorum regions(int code) {

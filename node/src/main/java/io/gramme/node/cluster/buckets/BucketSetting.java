@@ -58,7 +58,8 @@ public enum BucketSetting {
                 source.apply(LATENCY).latencyMillis(),
                 source.apply(EXPIRY_EVENTS).expiryEvents(),
                 source.apply(READ_REGIONS).readRegions(),
-                source.apply(WRITE_REGIONS).writeRegions());
+                source.apply(WRITE_REGIONS).writeRegions(),
+                BucketPolicy.NONE);
     }
 
     /** The name in the API. */

@@ -40,40 +40,6 @@ public record BucketSettings(
     /** All settings at their defaults. */
     public static final BucketSettings NONE = new BucketSettings(null, null, null, null, null, null, null, null, null);
 
-    /** Creates settings without a policy. */
-    public BucketSettings(
-            @Nullable Integer r,
-            @Nullable Integer w,
-            @Nullable Integer pr,
-            @Nullable Integer pw,
-            @Nullable Boolean sloppy,
-            @Nullable Siblings siblings,
-            @Nullable Long ttlMillis,
-            @Nullable Boolean requireContext,
-            @Nullable Integer maxValueBytes,
-            @Nullable Integer availability,
-            @Nullable Integer latencyMillis,
-            @Nullable Boolean expiryEvents,
-            @Nullable RegionQuorum readRegions,
-            @Nullable RegionQuorum writeRegions) {
-        this(
-                r,
-                w,
-                pr,
-                pw,
-                sloppy,
-                siblings,
-                ttlMillis,
-                requireContext,
-                maxValueBytes,
-                availability,
-                latencyMillis,
-                expiryEvents,
-                readRegions,
-                writeRegions,
-                BucketPolicy.NONE);
-    }
-
     /** Creates settings without objectives, expiry events and regions. */
     public BucketSettings(
             @Nullable Integer r,
@@ -85,7 +51,22 @@ public record BucketSettings(
             @Nullable Long ttlMillis,
             @Nullable Boolean requireContext,
             @Nullable Integer maxValueBytes) {
-        this(r, w, pr, pw, sloppy, siblings, ttlMillis, requireContext, maxValueBytes, null, null, null, null, null);
+        this(
+                r,
+                w,
+                pr,
+                pw,
+                sloppy,
+                siblings,
+                ttlMillis,
+                requireContext,
+                maxValueBytes,
+                null,
+                null,
+                null,
+                null,
+                null,
+                BucketPolicy.NONE);
     }
 
     /** Returns these settings with another value of {@code expiryEvents}. */
@@ -104,7 +85,8 @@ public record BucketSettings(
                 latencyMillis,
                 value,
                 readRegions,
-                writeRegions);
+                writeRegions,
+                policy);
     }
 
     /** Returns these settings with other values of {@code readRegions} and {@code writeRegions}. */
@@ -123,7 +105,8 @@ public record BucketSettings(
                 latencyMillis,
                 expiryEvents,
                 read,
-                write);
+                write,
+                policy);
     }
 
     /** Whether the bucket has its own availability or latency objective. */

@@ -28,7 +28,8 @@ class BucketEntryTest {
                     5,
                     true,
                     RegionQuorum.EACH,
-                    RegionQuorum.LOCAL),
+                    RegionQuorum.LOCAL,
+                    BucketPolicy.NONE),
             new BucketSettings(
                     3,
                     1,
@@ -43,7 +44,8 @@ class BucketEntryTest {
                     50,
                     false,
                     RegionQuorum.LOCAL,
-                    RegionQuorum.MAJORITY));
+                    RegionQuorum.MAJORITY,
+                    BucketPolicy.NONE));
 
     private final Random random = new Random(1);
 

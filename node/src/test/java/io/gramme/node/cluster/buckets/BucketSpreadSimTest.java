@@ -58,8 +58,8 @@ class BucketSpreadSimTest {
     /** Nodes of an older release could not read them. */
     @Test
     void objectivesWaitForTheFeatureLevel() throws Exception {
-        UnaryOperator<BucketSettings> change = before ->
-                new BucketSettings(null, null, null, null, null, null, null, null, null, 99_950, 50, null, null, null);
+        UnaryOperator<BucketSettings> change = before -> new BucketSettings(
+                null, null, null, null, null, null, null, null, null, 99_950, 50, null, null, null, BucketPolicy.NONE);
         for (int level = 2; level <= 3; level++) {
             SimCluster cluster = new SimCluster(level);
             SimCluster.Spec spec = new SimCluster.Spec("n1", 7072, List.of(7072));

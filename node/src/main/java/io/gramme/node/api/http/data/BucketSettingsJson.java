@@ -6,6 +6,7 @@ import io.gramme.common.text.Units;
 import io.gramme.node.api.http.exchange.Durations;
 import io.gramme.node.api.http.exchange.HttpSettings;
 import io.gramme.node.base.config.GrammeConfig.Objectives;
+import io.gramme.node.cluster.buckets.BucketPolicy;
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.cluster.buckets.BucketSettings.Siblings;
 import io.gramme.node.cluster.buckets.RegionQuorum;
@@ -117,7 +118,8 @@ public record BucketSettingsJson(
                     latencyMillis,
                     expiryEvents,
                     readRegions,
-                    writeRegions);
+                    writeRegions,
+                    BucketPolicy.NONE);
         }
     }
 
