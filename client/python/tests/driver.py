@@ -297,7 +297,7 @@ def main():
     logging.getLogger("gramme").setLevel(logging.ERROR)
     loop = asyncio.new_event_loop()
     threading.Thread(target=loop.run_forever, daemon=True).start()
-    capabilities = ["dot-names", "unsent", *(["cancel"] if ASYNCIO else [])]
+    capabilities = ["dot-names", "unsent", "discovery", *(["cancel"] if ASYNCIO else [])]
     respond({"name": "python-asyncio" if ASYNCIO else "python-blocking", "capabilities": capabilities})
     for line in sys.stdin.buffer:
         call = Call(json.loads(line, object_hook=lambda each: int(each["$int"]) if "$int" in each else each))

@@ -1,5 +1,6 @@
 import {positive} from "./arguments.js";
 import {RETRY_WINDOW_MS} from "./change.js";
+import type {Discovery} from "./discovery.js";
 import type {Endpoint, Endpoints} from "./endpoints.js";
 import {GrammeError, problemError, type Outcome} from "./errors.js";
 import {MAX_HEDGES, type Hedging, type Latency} from "./hedging.js";
@@ -48,6 +49,7 @@ export interface AttemptContext {
   readonly hasAttemptLimit: boolean;
   readonly budget: RetryBudget;
   readonly hedging: Hedging | undefined;
+  readonly discovery: Discovery | undefined;
   readonly closed: AbortSignal;
   probeStalledEndpoints(time: number): void;
   headers(own: Record<string, string>): Record<string, string>;
@@ -106,6 +108,7 @@ export class Attempts {
     cluster.checkActive(this.#signal);
     const time = now();
     cluster.probeStalledEndpoints(time);
+    cluster.discovery?.onAttempt(time);
     const endpoint = cluster.endpoints.choose(this.#tried, time);
     this.#tried.push(endpoint);
     this.#failsOver = false;
@@ -128,6 +131,7 @@ export class Attempts {
         forgetClose();
         const reply = result();
         if (reply instanceof GrammeError) {
+          this.#onFailure(endpoint);
           reject(reply);
         } else {
           resolve(reply);
@@ -154,10 +158,17 @@ export class Attempts {
         (cause: unknown) =>
           end(() => {
             this.#failsOver = !exchange.maybeSent;
+            cluster.discovery?.onFailure(endpoint, !exchange.maybeSent);
             return transportError(endpoint, describe(cause), abandon(exchange), cause);
           }),
       );
     });
+  }
+
+  #onFailure(endpoint: Endpoint): void {
+    if (endpoint.isFailing) {
+      this.#cluster.discovery?.onFailure(endpoint, false);
+    }
   }
 
   /** Returns the start time of a change on the node's clock, given the time at which this client gives up on it. */
@@ -267,6 +278,7 @@ export class Attempts {
       body: call.body,
       isStream: call.isStream ?? false,
       isDedicated: call.isDedicated ?? false,
+      host: endpoint.host,
     });
   }
 
@@ -286,6 +298,7 @@ export class Attempts {
     }
     this.since = headers["gramme-since"];
     this.#cluster.onSince(this.since);
+    this.#cluster.discovery?.onResponse(endpoint, response);
     endpoint.readClock(headers);
     const reply = {status, headers, body, chunks, endpoint, abort: () => exchange.abort()};
     if (status < 400 || call.method === "HEAD") {

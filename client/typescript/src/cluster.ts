@@ -2,17 +2,21 @@ import {only, positive} from "./arguments.js";
 import {Attempts, describe, RetryBudget, type AttemptContext} from "./attempts.js";
 import {checkName, isBytes, percentEncode, type Name} from "./bytes.js";
 import {Senders} from "./change.js";
+import {Discovery} from "./discovery.js";
 import {Endpoints, type Endpoint} from "./endpoints.js";
 import {expected, GrammeError, localError, type Outcome} from "./errors.js";
 import {Hedging} from "./hedging.js";
 import {isNode, nodeTransport} from "./node-transport.js";
 import type {CallOptions, GrammeOptions} from "./options.js";
 import {jsonOf, request, type Call, type Reply} from "./request.js";
-import {fetchTransport, type Transport} from "./transport.js";
-import {ioTimeout, now, onAbort, sleep} from "./waiting.js";
+import {fetchTransport, type RawResponse, type Transport} from "./transport.js";
+import {MAX_TIMER_MS, now, onAbort, sleep} from "./waiting.js";
 
 const SINCE_LIFETIME_MS = 5000;
-const checkOptions = only("endpoints token tls timeoutMs attemptTimeoutMs maxAttempts hedging behindProxy fetch");
+const checkOptions = only(
+  "endpoints token tls timeoutMs attemptTimeoutMs maxAttempts hedging behindProxy fetch",
+  "discovery logger",
+);
 const checkTls = only("ca cert key");
 
 /** The state that all handles of one client share, and the loop that sends a call. */
@@ -27,6 +31,9 @@ export class Cluster implements AttemptContext {
   readonly hedging: Hedging | undefined;
   /** Is undefined if requests may be resent without the client's knowledge (rule 12). */
   readonly senders: Senders | undefined;
+  /** Is undefined with `fetch`, unless the user asks for it: a browser may reject further headers and origins. */
+  readonly discovery: Discovery | undefined;
+  readonly #logger: NonNullable<GrammeOptions["logger"]>;
   readonly #token: GrammeOptions["token"];
   readonly #closing = new AbortController();
   readonly #closed = new AbortController();
@@ -49,6 +56,9 @@ export class Cluster implements AttemptContext {
     this.#token = typeof options.token === "string" ? checkToken(options.token) : options.token;
     this.transport = transportFor(options);
     this.senders = options.behindProxy || this.transport.isFetch ? undefined : new Senders();
+    this.#logger = options.logger ?? console;
+    const findsEndpoints = options.discovery ?? !(options.behindProxy || this.transport.isFetch);
+    this.discovery = findsEndpoints || !this.transport.isFetch ? new Discovery(this, findsEndpoints) : undefined;
   }
 
   /** Sends a call until it succeeds or may not be retried. Its error has the outcome of all attempts. */
@@ -76,8 +86,9 @@ export class Cluster implements AttemptContext {
 
   /** Probes in the background, so that no call waits for a node that may still be stalled. */
   probeStalledEndpoints(time: number): void {
-    for (const endpoint of this.endpoints.all) {
-      if (endpoint.isStalled && endpoint.restsUntil <= time && this.endpoints.all.length > 1) {
+    const {all} = this.endpoints;
+    for (const endpoint of all) {
+      if (endpoint.isStalled && endpoint.restsUntil <= time && all.length > 1) {
         // A time instead of a flag, because some runtimes drop the work that outlives a call.
         endpoint.restsUntil = time + 2 * this.attemptTimeoutMs;
         this.#probe(endpoint).catch(() => endpoint.onFailed());
@@ -86,27 +97,39 @@ export class Cluster implements AttemptContext {
   }
 
   async #probe(endpoint: Endpoint): Promise<void> {
-    const exchange = this.transport.send(endpoint.url, {
-      method: "HEAD",
-      target: `${endpoint.basePath}/v1/ring`,
-      headers: this.headers({}),
-      body: undefined,
-      isStream: false,
-      isDedicated: false,
-    });
-    const cancelTimeout = ioTimeout(this.attemptTimeoutMs, () => exchange.abort());
+    const {headers} = await this.askRing(endpoint, "HEAD", this.headers({}));
+    if (headers["gramme-request-id"] === undefined) {
+      endpoint.onFailed();
+    } else {
+      endpoint.isStalled = false;
+      endpoint.restsUntil = 0;
+    }
+  }
+
+  /** Sends one request for the ring, outside any call. It does not keep the process alive. */
+  async askRing(endpoint: Endpoint, method: string, headers: Record<string, string>): Promise<RawResponse> {
+    this.checkActive(undefined);
+    const target = `${endpoint.basePath}/v1/ring`;
+    const raw = {method, target, headers, body: undefined, isStream: false, isDedicated: true};
+    const limitMs = method === "HEAD" ? this.attemptTimeoutMs : this.timeoutMs;
+    const exchange = this.transport.send(endpoint.url, {...raw, host: endpoint.host, isBackground: true});
+    const timer = setTimeout(() => exchange.abort(), Math.min(limitMs, MAX_TIMER_MS));
+    (timer as {unref?(): void}).unref?.();
     const forgetClose = onAbort(this.closed, () => exchange.abort());
     try {
-      if ((await exchange.response).headers["gramme-request-id"] === undefined) {
-        endpoint.onFailed();
-      } else {
-        endpoint.isStalled = false;
-        endpoint.restsUntil = 0;
-      }
+      return await exchange.response;
     } finally {
-      cancelTimeout();
+      clearTimeout(timer);
       forgetClose();
     }
+  }
+
+  async resolve(name: string): Promise<string[]> {
+    return (await this.transport.resolve?.(name)) ?? [];
+  }
+
+  warn(message: string): void {
+    this.#logger.warn(`gramme: ${message}`);
   }
 
   /** Returns the `Gramme-Since` for a new strong change, within the deadline of its call (rule 9). */

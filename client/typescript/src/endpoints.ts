@@ -11,6 +11,10 @@ export class Endpoint {
   /** The path under which a proxy serves the API, if any. */
   readonly basePath: string;
   readonly name: string;
+  /** Is false for a configured endpoint that has left the ring, and for another until a probe has confirmed it. */
+  isUsable = true;
+  /** The name under which a ring has listed this configured endpoint. */
+  listedAs: string | undefined;
   restsUntil = 0;
   /** It gets no turns until it has responded to a probe. */
   isStalled = false;
@@ -22,7 +26,12 @@ export class Endpoint {
   #time = 0;
   #timeReceivedAt = -Infinity;
 
-  constructor(address: string, defaultScheme: string) {
+  /** @param host the configured name and port, if this is one of that name's addresses */
+  constructor(
+    address: string,
+    defaultScheme: string,
+    readonly host?: string,
+  ) {
     if (/[@?#]/.test(address)) {
       throw new TypeError("an endpoint must have no credentials, query or fragment; use the option token");
     }
@@ -40,6 +49,11 @@ export class Endpoint {
     }
     this.basePath = this.url.pathname.replace(/\/$/, "");
     this.name = this.url.origin + this.basePath;
+  }
+
+  /** Whether its last call has failed. */
+  get isFailing(): boolean {
+    return this.#restMs > 0;
   }
 
   isAvoided(time: number): boolean {
@@ -94,7 +108,9 @@ export class Endpoint {
 
 /** Spreads the attempts over the endpoints in turn. */
 export class Endpoints {
-  readonly all: readonly Endpoint[];
+  readonly configured: readonly Endpoint[];
+  /** The discovered endpoints, which get calls only while a configured one fails (rule 16). */
+  reserves: readonly Endpoint[] = [];
   #turn: number;
 
   constructor(addresses: string | readonly string[] | undefined, defaultScheme: string) {
@@ -106,8 +122,21 @@ export class Endpoints {
     if (list.length === 0) {
       throw new TypeError("no endpoints: set endpoints, or GRAMME_ENDPOINTS for fromEnv, such as to localhost:7070");
     }
-    this.all = list.map((address) => new Endpoint(address, defaultScheme));
+    this.configured = list.map((address) => new Endpoint(address, defaultScheme));
     this.#turn = Math.floor(Math.random() * list.length);
+  }
+
+  /** The usable endpoints, of which there is at least one. */
+  get all(): readonly Endpoint[] {
+    const usable = [...this.configured, ...this.reserves].filter(({isUsable}) => isUsable);
+    return usable.length > 0 ? usable : this.configured;
+  }
+
+  /** Returns the endpoints that take turns for an attempt. */
+  #group(tried: readonly Endpoint[]): readonly Endpoint[] {
+    const {configured} = this;
+    const areWell = configured.every(({isUsable, isFailing}) => isUsable && !isFailing);
+    return areWell && tried.length < configured.length ? configured : this.all;
   }
 
   /** Whether an endpoint is left for a hedge. */
@@ -117,8 +146,9 @@ export class Endpoints {
 
   /** Prefers an endpoint that the call has not tried, and among those one that does not rest. */
   choose(tried: readonly Endpoint[], time: number): Endpoint {
-    const untried = tried.length === 0 ? this.all : this.all.filter((endpoint) => !tried.includes(endpoint));
-    const candidates = untried.length > 0 ? untried : this.all;
+    const group = this.#group(tried);
+    const untried = tried.length === 0 ? group : group.filter((endpoint) => !tried.includes(endpoint));
+    const candidates = untried.length > 0 ? untried : group;
     const awake = candidates.filter((endpoint) => !endpoint.isAvoided(time));
     const best = awake.length > 0 ? awake : leastStalled(candidates);
     const chosen = best[this.#turn++ % best.length] as Endpoint;

@@ -23,6 +23,7 @@ export function optionsFromEnvironment(): Partial<GrammeOptions> {
     attemptTimeoutMs: durationMs("GRAMME_ATTEMPT_TIMEOUT"),
     maxAttempts: attempts === undefined ? undefined : Number(attempts),
     hedging: flag("GRAMME_HEDGING"),
+    discovery: flag("GRAMME_DISCOVERY"),
   };
 }
 

@@ -33,7 +33,7 @@ export function nodeTransport(tls: TlsOptions | undefined): Transport {
 
   return {
     isFetch: false,
-    send(endpoint, {method, target, headers, body, isStream, isDedicated}) {
+    send(endpoint, {method, target, headers, body, isStream, isDedicated, host, isBackground}) {
       const isSecure = endpoint.protocol === "https:";
       const pools = isDedicated ? dedicated : shared;
       const {hostname, port} = endpoint;
@@ -43,7 +43,7 @@ export function nodeTransport(tls: TlsOptions | undefined): Transport {
         port,
         method,
         path: target,
-        headers,
+        headers: host === undefined ? headers : {...headers, host},
         maxHeaderSize: MAX_HEADER_BYTES,
       });
       const exchange: Exchange = {
@@ -52,6 +52,9 @@ export function nodeTransport(tls: TlsOptions | undefined): Transport {
         abort: () => request.destroy(),
       };
       request.on("socket", (socket) => {
+        if (isBackground) {
+          socket.unref();
+        }
         if (socket.connecting) {
           socket.prependOnceListener(isSecure ? "secureConnect" : "connect", () => (exchange.maybeSent = true));
         } else {
@@ -64,6 +67,10 @@ export function nodeTransport(tls: TlsOptions | undefined): Transport {
       });
       request.end(body);
       return exchange;
+    },
+    async resolve(name) {
+      const found = await process.getBuiltinModule("node:dns").promises.lookup(name, {all: true});
+      return found.map(({address}) => address);
     },
     close() {
       [shared.plain, shared.secure, dedicated.plain, dedicated.secure].forEach((agent) => agent.destroy());

@@ -32,6 +32,10 @@ export interface GrammeOptions {
    * per second to one document. `fetch` implies it.
    */
   behindProxy?: boolean;
+  /** Whether other members take over while an endpoint fails; true by default, except with `fetch` or `behindProxy`. */
+  discovery?: boolean;
+  /** Receives warnings about endpoints; the console by default. */
+  logger?: {warn(message: string): void};
   /** Sends all requests with this function, also in Node.js. */
   fetch?: typeof fetch;
 }

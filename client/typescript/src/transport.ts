@@ -11,6 +11,10 @@ export interface RawRequest {
   isStream: boolean;
   /** Never waits behind other requests for a connection. */
   isDedicated: boolean;
+  /** Replaces the endpoint's host and port in the `Host` header and for TLS. */
+  host: string | undefined;
+  /** Does not keep the process alive. */
+  isBackground?: boolean;
 }
 
 export interface RawResponse {
@@ -34,6 +38,8 @@ export interface Transport {
   /** Whether the library normalises URLs (rule 1) and may resend requests (rule 12). */
   readonly isFetch: boolean;
   send(endpoint: URL, request: RawRequest): Exchange;
+  /** Returns the addresses of a name, if the library can connect to a chosen one. */
+  resolve?(name: string): Promise<string[]>;
   close(): void;
 }
 

@@ -166,7 +166,7 @@ async function respond(line) {
 write(
   usesFetch
     ? {name: "typescript-fetch", capabilities: ["cancel"]}
-    : {name: "typescript-node", capabilities: ["cancel", "dot-names", "unsent"]},
+    : {name: "typescript-node", capabilities: ["cancel", "dot-names", "unsent", "discovery"]},
 );
 createInterface({input: process.stdin})
   .on("line", respond)

@@ -6,16 +6,16 @@ import https from "node:https";
 export const PATIENT = {timeoutMs: 45_000, attemptTimeoutMs: 45_000};
 export const NODE_HEADERS = {"gramme-request-id": "r", "gramme-api": "1", "gramme-since": "1"};
 
-/** Starts a server with a node's headers. The handler returns a status and a JSON body. */
-export async function serve(t, handler, tls) {
+/** Starts a server with a node's headers. The handler returns a status, a JSON body and further headers. */
+export async function serve(t, handler, tls, [host, port] = ["127.0.0.1", 0]) {
   const listener = async (request, response) => {
-    const [status, body] = await handler(request, Buffer.concat(await request.toArray()).toString());
-    response.writeHead(status, NODE_HEADERS).end(JSON.stringify(body));
+    const [status, body, headers] = await handler(request, Buffer.concat(await request.toArray()).toString());
+    response.writeHead(status, {...NODE_HEADERS, ...headers}).end(JSON.stringify(body));
   };
-  const server = (tls ? https.createServer(tls, listener) : http.createServer(listener)).listen(0, "127.0.0.1");
+  const server = (tls ? https.createServer(tls, listener) : http.createServer(listener)).listen(port, host);
   await once(server, "listening");
   t.after(() => server.close().closeAllConnections());
-  return `127.0.0.1:${server.address().port}`;
+  return `${host}:${server.address().port}`;
 }
 
 export const never = () => new Promise(() => {});

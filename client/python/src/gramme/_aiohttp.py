@@ -23,6 +23,7 @@ from ._effects import (
     Op,
     Pool,
     Read,
+    Resolve,
     Response,
     Send,
     Source,
@@ -30,7 +31,7 @@ from ._effects import (
     explain_tls,
 )
 from ._settings import Settings
-from ._urllib3 import BlockingRuntime
+from ._urllib3 import BlockingRuntime, resolve
 
 _Sessions: TypeAlias = dict[Pool, aiohttp.ClientSession]
 _GRACE_SECONDS = 0.01
@@ -177,6 +178,11 @@ class AsyncioRuntime:
     def event(self) -> asyncio.Event:
         return asyncio.Event()
 
+    def forget(self, endpoint: str) -> None:
+        """aiohttp closes its own idle connections."""
+        if self._blocking:
+            self._blocking.forget(endpoint)
+
     async def close(self, last: Op[None]) -> None:
         """Runs the last operation and disconnects. A cancellation takes effect afterwards."""
         closing = asyncio.create_task(self._close(last), name="gramme-close")
@@ -252,6 +258,8 @@ class AsyncioRuntime:
             return await self._send(effect)
         if isinstance(effect, Read):
             return await cast("_Stream", effect.stream).read()
+        if isinstance(effect, Resolve):
+            return await asyncio.to_thread(resolve, effect)
         if effect.until is None:
             return await asyncio.sleep(effect.seconds)
         waiter = asyncio.create_task(cast("asyncio.Event", effect.until).wait())
@@ -278,7 +286,8 @@ class AsyncioRuntime:
                     request.method,
                     URL(request.endpoint + request.target, encoded=True),
                     data=request.body,
-                    headers=request.headers,
+                    headers=request.headers | {"Host": request.host} if request.host else request.headers,
+                    server_hostname=request.server_name if request.endpoint.startswith("https") else None,
                     allow_redirects=False,
                     timeout=timeout,
                 )

@@ -10,8 +10,9 @@ from functools import partial
 from time import monotonic
 from typing import Any
 
-from ._core import Core, Endpoint, Sender, new_id
+from ._core import Core, Sender, new_id
 from ._effects import NoResponse, Op, Pool, Response, Send, Sleep
+from ._endpoints import Endpoint
 from ._errors import GrammeError, Outcome, TransportError, from_problem, least_certain
 from ._hedging import MAX_HEDGES, Latency
 from ._wire import Duration, call_timeout, query
@@ -130,6 +131,7 @@ class Attempts:
             max(self._deadline, now + limit) + call.wait,
             call.silence,
             partial(core.should_leave, endpoint) if call.wait else None,
+            endpoint.host,
         )
         elapsed = monotonic() - now
         is_late = result.status == EXPIRED if isinstance(result, Response) else elapsed >= 0.9 * limit
@@ -157,6 +159,7 @@ class Attempts:
         if (self._fails_over or isinstance(error, TransportError)) and not (endpoint.is_stalled or is_only_late):
             endpoint.avoid(now + elapsed, at_least=elapsed)
             endpoint.is_stalled = is_late and len(core.endpoints) > 1
+            core.directory.on_failure(endpoint, is_gone=is_unsent and not is_late)
         if is_late and isinstance(result, Response) and self.on_expired():
             raise error
         if core.hedging and delay and is_late:
@@ -204,6 +207,7 @@ class Attempts:
         core.since = max(core.since, int(response.headers.get("Gramme-Since", 0)))
         core.since_received = now
         endpoint.responded = now
+        core.directory.on_response(endpoint, response, now)
         if endpoint.is_stalled:
             endpoint.end_stall()
         clock = response.headers.get("Gramme-Clock")
@@ -229,7 +233,7 @@ class Attempts:
         if not error.retryable or self._failures - self._excused >= core.settings.max_attempts:
             return False
         fails_over, self._fails_over = self._fails_over, False
-        at_once = fails_over and len(self._tried) < len(core.endpoints)
+        at_once = fails_over and any(each.url not in self._tried for each in core.endpoints)
         seconds = max(0 if at_once else backoff(self._failures) + retry_after(error), self._not_before - monotonic())
         end = self._deadline if kind is Kind.READ else min(self._deadline, self._started + _RETRY_WINDOW_SECONDS)
         if is_overloaded:

@@ -6,7 +6,6 @@ update of a number costs at most a retry.
 
 from __future__ import annotations
 
-import logging
 import math
 import os
 from collections import deque
@@ -15,53 +14,19 @@ from dataclasses import dataclass, field
 from time import monotonic
 from typing import Protocol
 
-from ._effects import Event, Op, Pool, Response, Runtime, Send
+from ._effects import Event, Op, Pool, Response, Runtime
+from ._endpoints import Endpoint, Endpoints
 from ._errors import AuthError
 from ._hedging import Hedging
 from ._settings import Settings
 
-LOG = logging.getLogger("gramme")
 _MAX_RETRY_TOKENS = 100.0
 _SENDER_STRIPES = 1024
 _MAX_IDLE_SENDERS = 1024
-_TIME_LIFETIME_SECONDS = 60
 
 
 def new_id() -> str:
     return os.urandom(16).hex()
-
-
-@dataclass(slots=True)
-class Endpoint:
-    url: str
-    rest: float = 0
-    rests_until: float = -math.inf
-    is_stalled: bool = False
-    """Whether it gets no turns until it has responded to a probe."""
-    responded: float = -math.inf
-    time: int = 0
-    """Its last `Gramme-Clock` or `Gramme-Time`."""
-    time_received: float = -math.inf
-    accepts_start_times: bool = False
-    """Whether any change may have a start time, and not only one that may be hedged."""
-
-    def is_avoided(self, now: float) -> bool:
-        return self.is_stalled or self.rests_until > now
-
-    def has_recent_time(self, now: float) -> bool:
-        """Whether the reading of the clock is precise enough for a hedge."""
-        return now - self.time_received < _TIME_LIFETIME_SECONDS
-
-    def time_at(self, now: float) -> int:
-        """Returns a time that the node's clock has certainly reached."""
-        return self.time + int((now - self.time_received) * 1000)
-
-    def end_stall(self) -> None:
-        self.is_stalled, self.rests_until = False, -math.inf
-
-    def avoid(self, now: float, at_least: float = 0) -> None:
-        self.rest = min(5, max(0.1, 2 * self.rest, at_least))
-        self.rests_until = now + self.rest
 
 
 @dataclass(slots=True)
@@ -94,8 +59,8 @@ class Core:
     def __init__(self, settings: Settings, runtime: Runtime) -> None:
         self.settings = settings
         self.runtime = runtime
-        self.endpoints = [Endpoint(url) for url in settings.endpoints]
-        self.hedging = Hedging() if settings.hedging and len(self.endpoints) > 1 else None
+        self.directory = Endpoints(settings, runtime)
+        self.hedging = Hedging() if settings.hedging and len(settings.endpoints) > 1 else None
         self.closed = False
         self.since = 0
         self.since_received = -math.inf
@@ -110,23 +75,27 @@ class Core:
             self._process = ProcessState()
         return self._process
 
+    @property
+    def endpoints(self) -> list[Endpoint]:
+        return self.directory.usable
+
     def choose(self, tried: Sequence[str], now: float) -> Endpoint:
         """Takes turns among the endpoints, preferring untried ones and then those that are not being avoided."""
         self._turn += 1
-        start = self._turn % len(self.endpoints)
-        endpoint = self.endpoints[start]
+        endpoints = self.directory.candidates(tried, now)
+        endpoint = endpoints[self._turn % len(endpoints)]
         if not tried and not endpoint.is_avoided(now):
             return endpoint
         if endpoint.is_stalled and endpoint.rests_until <= now and not self.closed:
             # A time instead of a flag, because a fork or a closed event loop can lose the probe.
             endpoint.rests_until = now + self.settings.attempt_timeout + endpoint.rest
             self.runtime.spawn(self._probe(endpoint))
-        untried = [each for each in self.endpoints if each.url not in tried] or self.endpoints
+        untried = [each for each in endpoints if each.url not in tried] or endpoints
         best = [each for each in untried if not each.is_avoided(now)] or [e for e in untried if not e.is_stalled]
-        best = best or [each for each in self.endpoints if not each.is_avoided(now)]
+        best = best or [each for each in endpoints if not each.is_avoided(now)]
         # The last to respond may only be late, as all are if one node is paused and a second collects garbage.
-        best = best or [max(self.endpoints, key=lambda each: (each.url not in tried[-1:], each.responded))]
-        return best[self._turn // len(self.endpoints) % len(best)]
+        best = best or [max(endpoints, key=lambda each: (each.url not in tried[-1:], each.responded))]
+        return best[self._turn // len(endpoints) % len(best)]
 
     def has_alternative(self, endpoint: Endpoint, now: float) -> bool:
         """Whether another endpoint can take over. A stalled one may only be late, unless this one is doing better."""
@@ -142,12 +111,11 @@ class Core:
         return endpoint.is_stalled and not all(each.is_avoided(monotonic()) for each in self.endpoints)
 
     def _probe(self, endpoint: Endpoint) -> Op[None]:
-        limit = self.settings.attempt_timeout
         try:
             headers = self.settings.authorization()
         except AuthError:
             return
-        result = yield Send(endpoint.url, "HEAD", "/v1/ring", headers, None, Pool.CALLS, limit, monotonic() + limit)
+        result = yield endpoint.send("HEAD", "/v1/ring", headers, Pool.CALLS, self.settings.attempt_timeout)
         if isinstance(result, Response) and "Gramme-Request-Id" in result.headers:
             endpoint.end_stall()
         else:

@@ -81,6 +81,12 @@ class Send:
     """If set, the body of a 200 is streamed, and may pause for this long."""
     should_abandon: Callable[[], bool] | None = None
     """If set, it is called every `ABANDON_CHECK_SECONDS` without a response, and can end the exchange early."""
+    host: str | None = None
+    """Replaces the endpoint's host and port in the `Host` header and for TLS."""
+
+    @property
+    def server_name(self) -> str | None:
+        return self.host and self.host.partition(":")[0]
 
     def remaining(self) -> float:
         """Returns the time for an exchange that starts now."""
@@ -99,6 +105,14 @@ class Read:
 
 
 @dataclass(slots=True)
+class Resolve:
+    """Results in the addresses of a name, or in none if the lookup fails."""
+
+    name: str
+    port: int
+
+
+@dataclass(slots=True)
 class Sleep:
     seconds: float
     until: Event | None = None
@@ -111,7 +125,7 @@ class Emit(Generic[T_co]):
     elements: Iterable[T_co]
 
 
-Effect: TypeAlias = Send | Read | Sleep
+Effect: TypeAlias = Send | Read | Resolve | Sleep
 Op: TypeAlias = Generator[Effect, Any, T]
 Source: TypeAlias = Generator[Effect | Emit[T], Any, None]
 
@@ -121,3 +135,4 @@ class Runtime(Protocol):
     def iterate(self, source: Source[Any]) -> Any: ...
     def spawn(self, op: Op[None]) -> None: ...
     def event(self) -> Event: ...
+    def forget(self, endpoint: str) -> None: ...

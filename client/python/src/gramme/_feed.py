@@ -10,8 +10,9 @@ from typing import Any, Generic
 
 from ._call import Attempts, Call, administer, backoff, retry_after
 from ._codecs import V
-from ._core import LOG, Core
+from ._core import Core
 from ._effects import Body, Effect, Emit, Op, Read, Sleep, Source
+from ._endpoints import LOG
 from ._entry import Entry
 from ._errors import GrammeError, TransportError, UnavailableError, from_problem
 from ._keys import BucketOptions

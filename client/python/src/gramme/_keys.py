@@ -10,8 +10,9 @@ from typing import TYPE_CHECKING, ClassVar, Generic
 
 from ._call import Attempts, Call, Kind, send_patch
 from ._codecs import Codec, V
-from ._core import LOG, Core
+from ._core import Core
 from ._effects import Emit, Op, Response, Sleep, Source
+from ._endpoints import LOG
 from ._entry import Entry, Resolver, Written
 from ._errors import GrammeError
 from ._modes import Bound, M

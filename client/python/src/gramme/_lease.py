@@ -6,8 +6,9 @@ import math
 from time import monotonic
 
 from ._call import Attempts, Call, Kind, backoff, retry_after
-from ._core import LOG, Core
+from ._core import Core
 from ._effects import Op, Pool, Sleep
+from ._endpoints import LOG
 from ._errors import ConflictError, GrammeError, LockLostError
 from ._modes import Asyncio, Blocking, Bound, M, operation
 from ._wire import Duration, millis, seconds

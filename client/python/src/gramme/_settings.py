@@ -44,6 +44,8 @@ class Options(TypedDict, total=False):
     """Whether a late attempt is repeated on another endpoint, for at most 5 % of the calls; true by default."""
     behind_proxy: bool
     """Set it if a proxy may resend requests. Patches then use request ids in place of senders."""
+    discovery: bool
+    """Whether other members take over while an endpoint fails; true by default, unless `behind_proxy` is set."""
 
 
 class Settings:
@@ -63,23 +65,31 @@ class Settings:
         self.connections_per_endpoint = {Pool.CALLS: share, Pool.LEASES: _LEASE_CONNECTIONS}
         self.hedging = options.get("hedging", True)
         self.behind_proxy = options.get("behind_proxy", False)
+        self.discovery = options.get("discovery", not self.behind_proxy)
         self.headers = {"Accept": "*/*", "Accept-Encoding": "identity", "User-Agent": "gramme-python"}
         token = options.get("token")
         self._token = token if callable(token) else None
-        if token and not callable(token):
-            self.headers |= _bearer(token)
+        self._fixed_authorization = _bearer(token) if token and not callable(token) else {}
         self.tls = _tls_context(options) if any(url.startswith("https:") for url in self.endpoints) else None
 
     def authorization(self) -> dict[str, str]:
-        """Returns the header for a token that can change."""
+        """Returns the header with the current token."""
         try:
-            return _bearer(self._token()) if self._token else {}
+            return _bearer(self._token()) if self._token else self._fixed_authorization
         except Exception as error:
             raise AuthError(f"the function in the option `token` failed: {error!r}", "unauthorized") from error
 
 
+class _Secret(str):
+    """Hides its text from error reports that show local variables."""
+
+    def __repr__(self) -> str:
+        return "'***'"
+
+
 def _bearer(token: str) -> dict[str, str]:
-    return {"Authorization": "Bearer " + header_value(token.strip() if isinstance(token, str) else token, "the token")}
+    text = header_value(token.strip() if isinstance(token, str) else token, "the token")
+    return {"Authorization": _Secret("Bearer " + text)}
 
 
 def _parse_endpoint(address: str, default_scheme: str) -> str:
@@ -159,8 +169,9 @@ def read_environment(endpoints: str | Sequence[str] | None, overrides: Options) 
         if not attempts.strip().isdecimal():
             raise ValueError(f"GRAMME_MAX_ATTEMPTS is {attempts!r}; it must be a whole number")
         options["max_attempts"] = int(attempts)
-    if hedging := variables.get("hedging", "").strip().lower():
-        if hedging not in ("true", "yes", "on", "1", "false", "no", "off", "0"):
-            raise ValueError(f"GRAMME_HEDGING is {hedging!r}; it must be true or false")
-        options["hedging"] = hedging in ("true", "yes", "on", "1")
+    for name in ("hedging", "discovery"):
+        if flag := variables.get(name, "").strip().lower():
+            if flag not in ("true", "yes", "on", "1", "false", "no", "off", "0"):
+                raise ValueError(f"GRAMME_{name.upper()} is {flag!r}; it must be true or false")
+            options[name] = flag in ("true", "yes", "on", "1")
     return variables["endpoints"] if endpoints is None else endpoints, options | overrides

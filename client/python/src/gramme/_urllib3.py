@@ -18,7 +18,20 @@ import urllib3
 from urllib3.connection import HTTPConnection, HTTPSConnection
 from urllib3.exceptions import ConnectTimeoutError, HTTPError, NewConnectionError
 
-from ._effects import ABANDON_CHECK_SECONDS, Effect, Emit, NoResponse, Op, Read, Response, Send, Source, T, explain_tls
+from ._effects import (
+    ABANDON_CHECK_SECONDS,
+    Effect,
+    Emit,
+    NoResponse,
+    Op,
+    Read,
+    Resolve,
+    Response,
+    Send,
+    Source,
+    T,
+    explain_tls,
+)
 from ._settings import Settings
 
 _MAX_IDLE_CONNECTIONS = 256
@@ -126,9 +139,34 @@ class _Stream:
         self._response.close()
 
 
+class _Peer:
+    """The connections to one endpoint."""
+
+    pool: urllib3.HTTPConnectionPool
+
+    def __init__(self, request: Send, settings: Settings) -> None:
+        url = urllib3.util.parse_url(request.endpoint)
+        host, size = url.host or "", _MAX_IDLE_CONNECTIONS
+        if url.scheme == "https":
+            name = request.server_name
+            self.pool = _HttpsPool(host, url.port, maxsize=size, ssl_context=settings.tls, server_hostname=name)
+        else:
+            self.pool = _HttpPool(host, url.port, maxsize=size)
+        self.base_path = url.path or ""
+        self.headers = settings.headers | ({"Host": request.host} if request.host else {})
+        self.permits = {kind: threading.Semaphore(limit) for kind, limit in settings.connections_per_endpoint.items()}
+
+
+def resolve(lookup: Resolve) -> list[str]:
+    try:
+        return [str(each[4][0]) for each in socket.getaddrinfo(lookup.name, lookup.port, type=socket.SOCK_STREAM)]
+    except (OSError, UnicodeError):
+        return []
+
+
 class BlockingRuntime:
     def __init__(self, settings: Settings) -> None:
-        self._settings = settings
+        self._settings, self._is_closed = settings, False
         self._open()
 
     def run(self, op: Op[T]) -> T:
@@ -167,60 +205,58 @@ class BlockingRuntime:
         return threading.Event()
 
     def close(self) -> None:
-        for pool, _ in self._pools.values():
-            pool.close()
+        self._is_closed = True
+        for endpoint in list(self._peers):
+            self.forget(endpoint)
+
+    def forget(self, endpoint: str) -> None:
+        if peer := self._peers.pop(endpoint, None):
+            peer.pool.close()
 
     def _open(self) -> None:
-        pools: dict[str, tuple[urllib3.HTTPConnectionPool, str]] = {}
-        for endpoint in self._settings.endpoints:
-            url = urllib3.util.parse_url(endpoint)
-            pool: urllib3.HTTPConnectionPool
-            if url.scheme == "https":
-                pool = _HttpsPool(
-                    url.host or "", url.port, maxsize=_MAX_IDLE_CONNECTIONS, ssl_context=self._settings.tls
-                )
-            else:
-                pool = _HttpPool(url.host or "", url.port, maxsize=_MAX_IDLE_CONNECTIONS)
-            pools[endpoint] = pool, url.path or ""
-        limits = self._settings.connections_per_endpoint.items()
-        self._permits = {(endpoint, kind): threading.Semaphore(limit) for endpoint in pools for kind, limit in limits}
-        self._pools, self._pid = pools, os.getpid()
+        self._peers: dict[str, _Peer] = {}
+        self._pid = os.getpid()
 
     def _execute(self, effect: Effect) -> Any:
         if isinstance(effect, Send):
             return self.send(effect)
         if isinstance(effect, Read):
             return cast("_Stream", effect.stream).read()
+        if isinstance(effect, Resolve):
+            return resolve(effect)
         seconds = min(max(0, effect.seconds), threading.TIMEOUT_MAX)
         return cast("threading.Event", effect.until).wait(seconds) if effect.until else time.sleep(seconds)
 
     def send(self, request: Send) -> Response | NoResponse:
         if self._pid != os.getpid():
             self._open()
-        permits = self._permits.get((request.endpoint, request.pool))
+        peer = self._peers.get(request.endpoint)
+        peer = peer or self._peers.setdefault(request.endpoint, _Peer(request, self._settings))
+        if self._is_closed:
+            peer.pool.close()
+        permits = peer.permits.get(request.pool)
         if permits and not permits.acquire(timeout=request.timeout):
             return request.no_connection()
         outer = _SHOULD_ABANDON.set(request.should_abandon)
         try:
-            return self._exchange(request)
+            return self._exchange(peer, request)
         finally:
             _SHOULD_ABANDON.reset(outer)
             if permits:
                 permits.release()
 
-    def _exchange(self, request: Send) -> Response | NoResponse:
-        pool, base_path = self._pools[request.endpoint]
+    def _exchange(self, peer: _Peer, request: Send) -> Response | NoResponse:
         streams = request.silence is not None
         if streams:
             timeout = urllib3.Timeout(connect=request.timeout, read=request.silence)
         else:
             timeout = urllib3.Timeout(total=request.remaining())
         try:
-            response = pool.urlopen(
+            response = peer.pool.urlopen(
                 request.method,
-                base_path + request.target,
+                peer.base_path + request.target,
                 request.body,
-                self._settings.headers | request.headers,
+                peer.headers | request.headers,
                 retries=_NO_RETRIES,
                 redirect=False,
                 assert_same_host=False,

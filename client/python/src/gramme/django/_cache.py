@@ -16,7 +16,7 @@ from django.utils.functional import cached_property
 from .._bucket import Bucket
 from .._client import Client
 from .._codecs import Codec
-from .._core import LOG
+from .._endpoints import LOG
 from .._errors import GrammeError, KeyNotFoundError, PreconditionFailedError
 from .._strong import StrongBucket
 from ._connection import MAX_TTL_SECONDS, connect, options_in

@@ -97,7 +97,9 @@ final class CaseRun {
                 ? proxy.nodes.addresses().stream().map(URI::getAuthority).toList()
                 : proxy.authorities();
         ArrayNode endpoints = settings.putArray("endpoints");
-        authorities.forEach(authority -> endpoints.add((hasTls ? "https://" : "http://") + authority));
+        authorities
+                .subList(0, testCase.definition().path("endpoints").asInt(authorities.size()))
+                .forEach(authority -> endpoints.add((hasTls ? "https://" : "http://") + authority));
         if (testCase.definition().get("client") instanceof ObjectNode overrides) {
             settings.setAll(overrides);
         }

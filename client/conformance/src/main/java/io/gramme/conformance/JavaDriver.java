@@ -47,7 +47,7 @@ public final class JavaDriver {
         PrintStream output = System.out;
         System.setOut(System.err);
         output.println("{\"name\":\"java\",\"capabilities\":"
-                + "[\"cancel\",\"dot-names\",\"unsent\",\"streams\",\"old-nodes\",\"simple-batches\"]}");
+                + "[\"cancel\",\"dot-names\",\"unsent\",\"discovery\",\"streams\",\"old-nodes\",\"simple-batches\"]}");
         JavaDriver driver = new JavaDriver();
         ExecutorService threads = Executors.newCachedThreadPool();
         BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8));

@@ -131,6 +131,9 @@ public final class DataApi {
     /** Serves one request. */
     public void handle(Call call) {
         HttpExchange exchange = newExchange(call);
+        if (ClusterCheck.responds(exchange, services.views().current().ring())) {
+            return;
+        }
         String path = exchange.path();
         String adminPrefix = path.startsWith(BucketRoutes.PATH + "/")
                 ? BucketRoutes.PATH + "/"

@@ -62,6 +62,7 @@ public final class RingRoutes {
             return;
         }
         exchange.setEpoch(ring.epoch());
+        exchange.setHeader(Headers.CLUSTER, ring.shape().cluster().toString());
         if (view.selfIndex() != ClusterView.NOT_JOINED) {
             exchange.setHeader(Headers.NODE, view.name(view.selfIndex()));
         }

@@ -13,6 +13,9 @@ public final class Headers {
     /** The name of the responding node. */
     public static final CharSequence NODE = HttpHeaders.createOptimized("Gramme-Node");
 
+    /** The cluster's id: in the ring's response, and in a request that is meant for this cluster only. */
+    public static final CharSequence CLUSTER = HttpHeaders.createOptimized("Gramme-Cluster");
+
     static final CharSequence RING_EPOCH = HttpHeaders.createOptimized("Gramme-Ring-Epoch");
     /** The cluster time in milliseconds, in the response to a change that a client may hedge. */
     public static final CharSequence TIME = HttpHeaders.createOptimized("Gramme-Time");
