@@ -17,7 +17,7 @@ const SLOW_ATTEMPT_MS = 10_000;
 const GRACE_MS = 50;
 /** A node that has resumed from a pause refuses changes for this long. */
 const RECOVERY_MS = 1000;
-const NOT_SERVING = new Set(["starting", "draining", "region-not-serving"]);
+const NOT_SERVING = new Set(["starting", "draining", "region-not-serving", "wrong-cluster"]);
 const NOT_TLS = new Set<unknown>(["EPROTO", "ERR_SSL_WRONG_VERSION_NUMBER", "ERR_SSL_PACKET_LENGTH_TOO_LONG"]);
 const MAX_SAVED_RETRIES = 100;
 /** A long poll checks its endpoint this often, and leaves one that has been stalled for twice as long. */
@@ -131,7 +131,7 @@ export class Attempts {
         forgetClose();
         const reply = result();
         if (reply instanceof GrammeError) {
-          this.#onFailure(endpoint);
+          this.#onFailure(endpoint, reply);
           reject(reply);
         } else {
           resolve(reply);
@@ -165,9 +165,9 @@ export class Attempts {
     });
   }
 
-  #onFailure(endpoint: Endpoint): void {
+  #onFailure(endpoint: Endpoint, error: GrammeError): void {
     if (endpoint.isFailing) {
-      this.#cluster.discovery?.onFailure(endpoint, false);
+      this.#cluster.discovery?.onFailure(endpoint, error.type === "wrong-cluster");
     }
   }
 

@@ -166,7 +166,7 @@ export class Cluster implements AttemptContext {
 
   /** Returns the headers for one attempt. */
   headers(own: Record<string, string>): Record<string, string> {
-    const headers: Record<string, string> = {accept: "*/*", ...own};
+    const headers: Record<string, string> = {accept: "*/*", ...this.discovery?.identity, ...own};
     const token = this.token();
     if (token !== undefined) {
       headers.authorization = `Bearer ${token}`;

@@ -67,14 +67,14 @@ export class Discovery {
     }
   }
 
-  /** Brings the next check forward. If nothing listens at a reserve's address, anything may do so next. */
+  /** Brings the next check forward. A reserve whose node is gone must be confirmed again. */
   onFailure(endpoint: Endpoint, isGone: boolean): void {
     endpoint.isUsable &&= !(isGone && this.#client.endpoints.reserves.includes(endpoint));
     this.#checkDueAt = Math.min(this.#checkDueAt, this.#checkedAt + MIN_INTERVAL_MS);
   }
 
   async #fetchRing(source: Endpoint): Promise<void> {
-    const {status, headers, body} = await this.#client.askRing(source, "GET", this.#client.headers(this.identity));
+    const {status, headers, body} = await this.#client.askRing(source, "GET", this.#client.headers({}));
     const cluster = headers["gramme-cluster"];
     if (status !== 200) {
       return;

@@ -26,7 +26,7 @@ EXPIRED = 408
 _RECOVERY_SECONDS = 1
 """A node that has resumed from a pause refuses changes for this long."""
 _REFUSALS = {"precondition-failed", "fenced", "not-a-number", "conflict", "lock-held", "lock-lost", "quota-exceeded"}
-_NOT_SERVING = {"starting", "draining", "region-not-serving"}
+_NOT_SERVING = {"starting", "draining", "region-not-serving", "wrong-cluster"}
 
 
 class Kind(Enum):
@@ -112,7 +112,7 @@ class Attempts:
         target = call.target
         target = f"{target}timeout={int(min(limit, 60) * 1000)}ms" if call.takes_timeout else target.rstrip("?&")
         self._authorization = core.settings.authorization()
-        headers = call.headers | self._authorization
+        headers = call.headers | self._authorization | core.directory.identity
         latency = self._latency_of(call)
         delay = self._hedge_delay(call, latency, now, limit) if latency else None
         limit = delay or limit
@@ -159,7 +159,7 @@ class Attempts:
         if (self._fails_over or isinstance(error, TransportError)) and not (endpoint.is_stalled or is_only_late):
             endpoint.avoid(now + elapsed, at_least=elapsed)
             endpoint.is_stalled = is_late and len(core.endpoints) > 1
-            core.directory.on_failure(endpoint, is_gone=is_unsent and not is_late)
+            core.directory.on_failure(endpoint, is_gone=(is_unsent and not is_late) or error.status == 421)
         if is_late and isinstance(result, Response) and self.on_expired():
             raise error
         if core.hedging and delay and is_late:

@@ -112,7 +112,7 @@ class Core:
 
     def _probe(self, endpoint: Endpoint) -> Op[None]:
         try:
-            headers = self.settings.authorization()
+            headers = self.settings.authorization() | self.directory.identity
         except AuthError:
             return
         result = yield endpoint.send("HEAD", "/v1/ring", headers, Pool.CALLS, self.settings.attempt_timeout)

@@ -104,7 +104,7 @@ class Endpoints:
             self._runtime.spawn(self._fetch_ring(endpoint))
 
     def on_failure(self, endpoint: Endpoint, is_gone: bool) -> None:
-        """Brings the next check forward. If nothing listens at a reserve's address, anything may do so next."""
+        """Brings the next check forward. A reserve whose node is gone must be confirmed again."""
         if is_gone and self._reserves.get(endpoint.url) is endpoint:
             endpoint.is_usable = False
         if self._addresses or self._reserves:

@@ -109,7 +109,7 @@ _BY_TYPE: dict[str, type[GrammeError]] = {
 _BY_STATUS: dict[int, type[GrammeError]] = {
     **dict.fromkeys((400, 413, 414, 415, 428, 431), InvalidRequestError),
     **dict.fromkeys((401, 403), AuthError),
-    **dict.fromkeys((408, 429, 503, 504, 507), UnavailableError),
+    **dict.fromkeys((408, 421, 429, 503, 504, 507), UnavailableError),
 }
 
 

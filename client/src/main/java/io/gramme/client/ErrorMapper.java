@@ -20,6 +20,7 @@ final class ErrorMapper {
     /** The status for an attempt that the node could not start by its {@code Gramme-Start-By}. */
     static final int ATTEMPT_EXPIRED = 408;
 
+    private static final int WRONG_CLUSTER = 421;
     private static final String REGION_NOT_SERVING = "region-not-serving";
 
     private ErrorMapper() {}
@@ -28,6 +29,7 @@ final class ErrorMapper {
     static boolean isRetryable(int status) {
         return status == RATE_LIMITED
                 || status == ATTEMPT_EXPIRED
+                || status == WRONG_CLUSTER
                 || status == 502
                 || status == 503
                 || status == 504
@@ -39,9 +41,9 @@ final class ErrorMapper {
         return status == 503 || status == 504;
     }
 
-    /** Whether the response reports that the node is stopping, drained or not ready yet, or that its region is. */
+    /** Whether the response reports that the node or its region is not serving, or is in another cluster. */
     static boolean isUnavailable(RawAnswer response) {
-        return response.status() == 503 && isUnavailable(parseFailure(response));
+        return response.status() == WRONG_CLUSTER || (response.status() == 503 && isUnavailable(parseFailure(response)));
     }
 
     /** Like {@link #isUnavailable(RawAnswer)}, for a parsed failure. */
@@ -55,7 +57,7 @@ final class ErrorMapper {
     }
 
     static boolean isNotServing(String type) {
-        return type.equals("draining") || type.equals("starting") || type.equals(REGION_NOT_SERVING);
+        return type.equals("draining") || type.equals("starting") || type.equals(REGION_NOT_SERVING) || type.equals("wrong-cluster");
     }
 
     /**
@@ -124,6 +126,7 @@ final class ErrorMapper {
                         : new PreconditionFailedException(failure);
             case 428 -> new ContextRequiredException(failure);
             case RATE_LIMITED -> new OverloadedException(failure);
+            case WRONG_CLUSTER -> new UnavailableException(failure);
             case 504, ATTEMPT_EXPIRED -> new QuorumTimeoutException(failure);
             case 503 ->
                 switch (failure.type()) {

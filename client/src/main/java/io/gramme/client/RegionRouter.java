@@ -1,6 +1,7 @@
 package io.gramme.client;
 
 import io.gramme.client.RingView.RingRegion;
+import io.gramme.client.json.Json;
 import io.gramme.client.transport.NodeNews;
 import io.gramme.client.transport.RawAnswer;
 import io.gramme.client.transport.RawRequest;
@@ -33,6 +34,7 @@ final class RegionRouter implements NodeNews {
 
     private final ClientSettings settings;
     private final Wire wire;
+    private final ClusterIdentity identity;
     private final List<RegionNodes> regions = new ArrayList<>();
     private final EndpointRegions endpoints;
     private final @Nullable Failover failover;
@@ -46,7 +48,8 @@ final class RegionRouter implements NodeNews {
     private long lastQueryNanos;
     private volatile RegionNodes active;
 
-    RegionRouter(ClientSettings settings, Wire wire) {
+    RegionRouter(ClientSettings settings, Wire wire, ClusterIdentity identity) {
+        this.identity = identity;
         this.settings = settings;
         this.wire = wire;
         this.endpoints = new EndpointRegions(settings.endpoints());
@@ -144,13 +147,19 @@ final class RegionRouter implements NodeNews {
         return ring;
     }
 
-    private static RingView parse(FinalResponse response) {
+    private RingView parse(FinalResponse response) {
         RawAnswer raw = response.raw();
         if (raw.status() != 200) {
             throw response.exception();
         }
         try {
-            return RingView.parse(raw.body(), ValueDecoder.header(raw, "etag"));
+            Json json = Json.of(raw.body());
+            RingView ring = RingView.parse(json, ValueDecoder.header(raw, "etag"));
+            // A node before release 0.7.0 does not refuse a request for another cluster.
+            if (!identity.accepts(json.at("cluster").text(""))) {
+                throw new IOException(response.node() + " belongs to another cluster");
+            }
+            return ring;
         } catch (IOException e) {
             throw new TransportException(
                     Failure.local("bad-ring", "the ring cannot be read: " + e.getMessage(), Outcome.NONE, true));

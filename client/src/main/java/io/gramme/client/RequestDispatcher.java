@@ -37,7 +37,8 @@ final class RequestDispatcher {
 
     /** @param tracer {@code null} if requests are not traced */
     RequestDispatcher(ClientSettings settings, Wire wire, ClientListener listener, @Nullable ClientTracer tracer) {
-        this.settings = settings;
+        ClusterIdentity identity = new ClusterIdentity(settings.headerSource());
+        this.settings = settings.with(identity);
         this.wire = wire;
         this.sinceVersions = new SinceVersions(wire::wallMillis);
         this.senders = new SenderPool(wire::newId);
@@ -46,7 +47,7 @@ final class RequestDispatcher {
         // Large enough to retry every request that was in flight on a failed node.
         this.retryBudget = new RetryBudget(RETRY_RATIO, Math.max(MAX_TOKENS, settings.maxInFlightPerNode()));
         this.hedging = new Hedging(settings);
-        this.regions = new RegionRouter(settings, wire);
+        this.regions = new RegionRouter(this.settings, wire, identity);
         this.queue = new PendingRequestQueue(regions, wire);
         regions.setCapacityListener(queue);
         wire.hear(regions);

@@ -110,8 +110,7 @@ public record RingView(
      *
      * @throws IOException if the document is not a valid ring
      */
-    static RingView parse(byte[] body, String etag) throws IOException {
-        Json json = Json.of(body);
+    static RingView parse(Json json, String etag) throws IOException {
         List<RingMember> members = new ArrayList<>();
         Map<Integer, Integer> positionByIndex = new HashMap<>();
         for (Json member : json.at("members").items()) {

@@ -124,7 +124,7 @@ final class CaseRun {
             }
         }
         for (Fault fault : proxy.faults) {
-            require(fault.firedCount() > 0, "the fault never fired: " + fault.step);
+            require(fault.firedCount() > 0 || fault.step.has("optional"), "the fault never fired: " + fault.step);
         }
     }
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MutationsTest {
     private static final Path ROOT = Path.of("../..");
     private static final List<Integer> RULES =
-            IntStream.rangeClosed(1, 15).boxed().toList();
+            IntStream.rangeClosed(1, 16).boxed().toList();
 
     @Test
     void everyPatchAppliesAndNamesACaseOfItsRule() throws IOException {

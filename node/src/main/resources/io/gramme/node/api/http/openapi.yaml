@@ -43,6 +43,9 @@ info:
     It may also have a `Gramme-Start-By`, if responses carry the node's time in `Gramme-Clock`, as they do from feature level
     7 on. Below that level, older nodes accept a start time only on a single write of a plain key, item or document.
 
+    `/v1/ring` returns the cluster's id in `Gramme-Cluster`. Before authentication, a data request with another id in that
+    header fails with 421 `wrong-cluster`, and `OPTIONS /v1/ring` with the right one returns it.
+
     If a request has a `Gramme-Timing` header with any value, the response's `Server-Timing` header breaks down the latency
     by replica. Nodes that export traces honour `traceparent` (W3C Trace Context).
 

@@ -2,6 +2,7 @@ package io.gramme.node.api.http.data;
 
 import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.HttpExchange;
+import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.ring.Ring;
 import io.vertx.core.http.HttpMethod;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,12 @@ final class ClusterCheck {
             return false;
         }
         if (!expected.equals(ring.shape().cluster().toString())) {
-            return false;
+            exchange.problem(Problem.of(
+                    421,
+                    "wrong-cluster",
+                    "this node belongs to another cluster than the one that the client first reached; correct the"
+                            + " endpoints, or restart the application if the cluster was rebuilt on purpose"));
+            return true;
         }
         boolean isProbe =
                 exchange.method().equals(HttpMethod.OPTIONS) && exchange.path().equals(RingRoutes.RING);

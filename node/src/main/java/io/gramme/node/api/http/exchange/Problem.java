@@ -162,7 +162,7 @@ public record Problem(
     /** Whether the request can be retried unchanged. */
     boolean retryable() {
         return switch (status) {
-            case 408, 429, 504, 507 -> true;
+            case 408, 421, 429, 504, 507 -> true;
             default -> status == 503 && !VERSIONS_LOST.equals(code);
         };
     }
