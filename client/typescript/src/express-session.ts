@@ -7,6 +7,7 @@ import {expected, localError} from "./errors.js";
 import {siblingsCheck} from "./siblings-check.js";
 import {attributesOf, changesBetween, EMPTY, merge, withChanges} from "./stored-session.js";
 import type {Attributes, StoredSession} from "./stored-session.js";
+import {Turns} from "./turns.js";
 import {backoffMs, sleep} from "./waiting.js";
 
 /** The options of a session store. */
@@ -70,7 +71,8 @@ export class GrammeStore extends Store {
   readonly #ttlMs: number;
   readonly #requireSiblings: () => Promise<void>;
   readonly #baselines = new WeakMap<object, Baseline>();
-  readonly #lastSaves = new WeakMap<object, Promise<void>>();
+  /** express-session sends a redirect while it saves, so the browser's next request must wait for that save. */
+  readonly #turns = new Turns();
 
   constructor(client: Gramme, options: GrammeStoreOptions = {}) {
     super();
@@ -83,7 +85,10 @@ export class GrammeStore extends Store {
 
   /** Finds a session that has neither ended nor expired. */
   get(id: string, callback: (error: unknown, session?: SessionData | null) => void): void {
-    respond(this.#load(id), callback);
+    respond(
+      this.#turns.run({reads: [id]}, () => this.#load(id)),
+      callback,
+    );
   }
 
   /** Stores the attributes that the request has changed. They are dropped if the session has ended meanwhile. */
@@ -101,7 +106,10 @@ export class GrammeStore extends Store {
     // The end is stored even if no session is found, because its first write may be in flight.
     const end = (stored = {...EMPTY, longestMs: this.#timeoutMs(new Map())}) =>
       merge([stored, {...EMPTY, isEnded: true}]);
-    respond(this.#change(id, end, true), callback);
+    respond(
+      this.#turns.run({writes: [id]}, () => this.#change(id, end, true)),
+      callback,
+    );
   }
 
   /** express-session calls this with the result of `get`, to create `request.session`. */
@@ -141,9 +149,7 @@ export class GrammeStore extends Store {
         ? this.#save(id, session, json, undefined)
         : this.#save(id, {}, json, {id, attributes: encode(json, undefined), accessedAt: 0, readAt: 0});
     };
-    const saved = this.#lastSaves.get(session)?.then(save, save) ?? save();
-    this.#lastSaves.set(session, saved);
-    await saved;
+    await this.#turns.run({writes: [id]}, save);
   }
 
   /** Without a baseline, the session is new or was not read through this store, and replaces what is stored. */

@@ -5,12 +5,15 @@ import type {Gramme} from "./client.js";
 import {codecs} from "./codecs.js";
 import {GrammeError} from "./errors.js";
 import {siblingsCheck} from "./siblings-check.js";
+import {Turns} from "./turns.js";
 
 const MAX_KEY_BYTES = 1024;
 const MAX_TTL_MS = 20 * 365 * 86_400_000;
 const MAX_STALE_KEYS = 10_000;
 /** Precedes the hash in a name. UTF-8 never has this byte, so no other key has that name. */
 const HASHED = 0xff;
+/** Every call takes a turn on this key, which no id equals, so that a clear keeps its place among them. */
+const NAMESPACE = "";
 
 /** The place of one of Keyv's keys. */
 interface Slot {
@@ -36,6 +39,7 @@ export class KeyvGramme {
   readonly #requireLastWriteWins: () => Promise<void>;
   /** The ids of the keys that may have an outdated value, because their deletion has failed. */
   readonly #stale = new Set<string>();
+  readonly #turns = new Turns();
   readonly #errorListeners: ((error: unknown) => void)[] = [];
 
   constructor(client: Gramme, bucket = "keyv") {
@@ -46,15 +50,18 @@ export class KeyvGramme {
 
   /** Returns the serialised value. */
   async get<Value>(key: string): Promise<Value | undefined> {
-    const [slot] = (await this.#readable([key])) as [Slot];
-    return (await this.#bucket.get(slot.name)).value?.slice(slot.header.length) as Value | undefined;
+    return this.#read([key], async (slots) => {
+      const [{name, header}] = slots as [Slot];
+      return (await this.#bucket.get(name)).value?.slice(header.length) as Value | undefined;
+    });
   }
 
   /** Reads the keys in one batch. */
   async getMany<Value>(keys: string[]): Promise<(Value | undefined)[]> {
-    const slots = await this.#readable(keys);
-    const entries = await this.#all(slots.map(({name}) => this.#bucket.op.get(name)));
-    return slots.map(({header}, i) => entries[i]?.value?.slice(header.length) as Value | undefined);
+    return this.#read(keys, async (slots) => {
+      const entries = await this.#all(slots.map(({name}) => this.#bucket.op.get(name)));
+      return slots.map(({header}, i) => entries[i]?.value?.slice(header.length) as Value | undefined);
+    });
   }
 
   /** Returns whether the key has a value. */
@@ -78,20 +85,20 @@ export class KeyvGramme {
 
   /** Stores a serialised value, which the cluster removes after `ttl` milliseconds. A failure deletes the old value. */
   async set(key: string, value: string, ttl?: number): Promise<boolean> {
-    const [slot] = (await this.#slots([key])) as [Slot];
-    await this.#replace([slot], () => this.#bucket.put(slot.name, withHeader(slot, value), {ttlMs: ttlOf(ttl)}));
+    const put = (slot: Slot) => this.#bucket.put(slot.name, withHeader(slot, value), {ttlMs: ttlOf(ttl)});
+    await this.#write([key], (slots) => this.#replace(slots, () => put(slots[0] as Slot)));
     return true;
   }
 
   /** Stores the values in one batch, and returns `true` for each. A failure deletes all of its keys. */
   // eslint-disable-next-line @typescript-eslint/no-explicit-any -- Keyv 5 declares void here, but returns it as boolean[]
   async setMany(entries: {key: string; value: string; ttl?: number}[]): Promise<any> {
-    const slots = await this.#slots(entries.map(({key}) => key));
-    const put = ({value, ttl}: (typeof entries)[number], i: number) => {
-      const slot = slots[i] as Slot;
+    const keys = entries.map(({key}) => key);
+    const put = (slot: Slot, i: number) => {
+      const {value, ttl} = entries[i] as (typeof entries)[number];
       return this.#bucket.op.put(slot.name, withHeader(slot, value), {ttlMs: ttlOf(ttl)});
     };
-    await this.#replace(slots, () => this.#all(entries.map(put)));
+    await this.#write(keys, (slots) => this.#replace(slots, () => this.#all(slots.map(put))));
     return entries.map(() => true);
   }
 
@@ -102,12 +109,13 @@ export class KeyvGramme {
 
   /** Deletes the keys, and returns whether any of them existed. */
   async deleteMany(keys: string[]): Promise<boolean> {
-    return this.#delete(await this.#slots(keys));
+    return this.#write(keys, (slots) => this.#delete(slots));
   }
 
   /** Deletes the keys of this namespace. */
   async clear(): Promise<void> {
-    await this.#bucket.clear({prefix: this.#prefix()});
+    const prefix = this.#prefix();
+    await this.#turns.run({writes: [NAMESPACE]}, () => this.#bucket.clear({prefix}));
   }
 
   /** Iterates over the keys of this namespace with their serialised values, in no order. */
@@ -148,14 +156,21 @@ export class KeyvGramme {
     );
   }
 
-  /** Completes the failed deletions among the keys of a read. */
-  async #readable(keys: string[]): Promise<Slot[]> {
-    const slots = await this.#slots(keys);
-    const stale = slots.filter(({id}) => this.#stale.has(id));
-    if (stale.length > 0) {
-      await this.#delete(stale);
-    }
-    return slots;
+  #write<R>(keys: string[], write: (slots: Slot[]) => Promise<R>): Promise<R> {
+    const claim = {reads: [NAMESPACE], writes: keys.map((key) => this.#prefix() + key)};
+    return this.#turns.run(claim, async () => write(await this.#slots(keys)));
+  }
+
+  /** First completes the failed deletions among the keys. */
+  #read<R>(keys: string[], read: (slots: Slot[]) => Promise<R>): Promise<R> {
+    return this.#turns.run({reads: [NAMESPACE, ...keys.map((key) => this.#prefix() + key)]}, async () => {
+      const slots = await this.#slots(keys);
+      const stale = slots.filter(({id}) => this.#stale.has(id));
+      if (stale.length > 0) {
+        await this.#delete(stale);
+      }
+      return read(slots);
+    });
   }
 
   async #replace(slots: Slot[], write: () => Promise<unknown>): Promise<void> {

@@ -32,6 +32,12 @@ async function setUp(t, options) {
   const store = new GrammeStore(Gramme.fromEnv({fetch: send, maxAttempts: 1}), {bucket});
   const app = await startApplication(store, options);
   t.after(app.close);
+  // One process keeps the order of its calls, so a request that is held runs in a second one.
+  const other = await startApplication(
+    new GrammeStore(Gramme.fromEnv({fetch: send, maxAttempts: 1}), {bucket}),
+    options,
+  );
+  t.after(other.close);
   // The clock stands still unless the test moves it. The cluster's own clock keeps every version stored.
   const clock = {now: Date.now()};
   t.mock.method(Date, "now", () => clock.now);
@@ -54,7 +60,7 @@ async function setUp(t, options) {
       const {reached, open, pass} = gate();
       let puts = 0;
       cluster.intercept = ({method}) => method === "PUT" && ++puts === nth && pass();
-      const response = app.visit({...user}, action);
+      const response = other.visit({...user}, action);
       await reached;
       return () => (open(), response);
     },
@@ -291,4 +297,16 @@ test("refuses a bucket in which a request in flight could undo a logout", async 
   const bucket = randomUUID();
   await db.bucket(bucket).configure({siblings: "lww"});
   await assert.rejects(call(new GrammeStore(db, {bucket}), "set", "id", {cookie: {}}), /does not keep siblings/);
+});
+
+test("300 logins with a redirect lose none", async (t) => {
+  const app = await startApplication(new GrammeStore(db, {bucket: randomUUID()}));
+  t.after(app.close);
+  const lost = [];
+  for (let i = 0; i < 300; i++) {
+    if ((await app.logIn(`user${i}`)) !== `user${i}`) {
+      lost.push(i);
+    }
+  }
+  assert.equal(lost.length, 0);
 });

@@ -98,3 +98,19 @@ async function entriesOf(cache) {
   }
   return entries.sort();
 }
+
+test("calls that are not awaited take effect in their order", async () => {
+  const store = Object.assign(new KeyvGramme(db, bucket), {namespace: randomUUID()});
+  // The long key needs a hash, which takes longer.
+  const keys = ["k", "k".repeat(1100)];
+  const series = (key) => [
+    ...[store.set(key, "old"), store.delete(key), store.get(key)],
+    ...[store.set(key, "1"), store.setMany([{key, value: "2"}]), store.get(key), store.set(key, "3")],
+  ];
+  const [first, second] = keys.map((key) => Promise.all(series(key)));
+  const rest = Promise.all([store.getMany(keys), store.clear(), store.set("k", "4"), store.getMany(keys)]);
+  for (const results of [await first, await second]) {
+    assert.deepEqual(results, [true, true, undefined, true, [true], "2", true]);
+  }
+  assert.deepEqual(await rest, [["3", "3"], undefined, true, ["4", undefined]]);
+});

@@ -20,7 +20,9 @@ export async function startApplication(store, options = {}) {
   );
   app.get("/:id", async (request, response) => {
     await actions.get(request.params.id)(request.session, request);
-    response.json({...request.session, cookie: undefined});
+    if (!response.headersSent) {
+      response.json({...request.session, cookie: undefined});
+    }
   });
   app.use((error, _request, response, next) =>
     response.headersSent ? next() : response.status(500).json(error.type ?? error.message),
@@ -38,6 +40,16 @@ export async function startApplication(store, options = {}) {
       const body = await response.json();
       actions.delete(id);
       return [response.status, body];
+    },
+    /** Logs in, follows the redirect as soon as its headers arrive, and returns the user that the next page finds. */
+    async logIn(name) {
+      const id = String(++lastId);
+      actions.set(id, (session, request) => ((session.user = name), request.res.redirect("/home")));
+      const response = await fetch(`http://127.0.0.1:${server.address().port}/${id}`, {redirect: "manual"});
+      const user = {cookie: response.headers.get("set-cookie").split(";")[0]};
+      const [, page] = await this.visit(user, (session) => (session.hasVisited = true));
+      await response.arrayBuffer();
+      return page.user;
     },
     close: () => server.close().closeAllConnections(),
   };
