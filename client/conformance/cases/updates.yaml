@@ -1,23 +1,33 @@
-# A client whose library may resend requests can start again only while the key remembers all competing writes.
 - name: concurrent-updates
   rule: 7
   steps:
-    - {start: update, key: k, append: x, as: updates, times: 8}
-    - {if: unsent, start: update, key: k, append: x, as: updates, times: 12}
+    - {start: update, key: k, append: x, as: updates, times: 300}
     - {await: updates}
-    - {if: unsent, http: "GET /v1/kv/<id>/k", expect: {status: 200, body: {$repeat: x, times: 20}}}
-    - {unless: unsent, http: "GET /v1/kv/<id>/k", expect: {status: 200, body: {$repeat: x, times: 8}}}
+    - {http: "GET /v1/kv/<id>/k", expect: {status: 200, body: {$repeat: x, times: 300}}}
+    # Updates that raced each other would read thousands of times.
+    - {requests: ^GET, atMost: 450}
 
-- name: concurrent-updates-in-lww
+- name: overtaken-update-in-lww
   rule: 7
   steps:
     - {http: "PUT /v1/buckets/<id>", json: {siblings: lww}}
-    - {http: "PUT /v1/kv/<id>/k", body: x}
-    - {start: update, key: k, append: x, as: updates, times: 8}
-    - {if: unsent, start: update, key: k, append: x, as: updates, times: 12}
-    - {await: updates}
-    - {if: unsent, http: "GET /v1/kv/<id>/k", expect: {status: 200, body: {$repeat: x, times: 21}}}
-    - {unless: unsent, http: "GET /v1/kv/<id>/k", expect: {status: 200, body: {$repeat: x, times: 9}}}
+    - {http: "PUT /v1/kv/<id>/k", body: first}
+    - {fault: hold-request, to: ^PUT, as: write}
+    - {start: update, key: k, append: "!", as: update}
+    - {fired: write}
+    - {http: "PUT /v1/kv/<id>/k?w=3", body: other}
+    - {release: write}
+    - {await: update, expect: other!}
+
+- name: overtaken-creation
+  rule: 7
+  steps:
+    - {fault: hold-request, to: ^PUT, as: write}
+    - {start: update, key: k, append: "!", as: update}
+    - {fired: write}
+    - {http: "PUT /v1/kv/<id>/k?w=3", body: other}
+    - {release: write}
+    - {await: update, expect: other!}
 
 # The key forgets the ids of so many writes, and its refusal has the outcome unknown.
 - name: update-of-a-busy-key

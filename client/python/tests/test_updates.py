@@ -8,6 +8,7 @@ import pydantic
 import pytest
 
 import gramme
+from gramme import _update
 
 every_kind = pytest.mark.parametrize("kind", ["plain", "strong", "document"])
 
@@ -142,3 +143,22 @@ def test_pydantic_model_keeps_lone_surrogates(db, name, kind):
     keys_of(db, name, kind).put(name, {"preview": "\ud83d", "unknown": "\ude00", "views": 0})
     keys_of(db, name, kind, gramme.model_codec(Post)).update(name, lambda post: post.model_copy(update={"views": 1}))
     assert keys_of(db, name, kind).get(name).value == {"preview": "\ud83d", "unknown": "\ude00", "views": 1}
+
+
+@pytest.mark.parametrize(("seconds", "tries"), [(0, 100), (25, 2)])
+def test_update_that_is_always_overtaken_fails_without_a_sibling(node, monkeypatch, seconds, tries):
+    calls = []
+    refusal = 412, {}, {"type": "precondition-failed", "outcome": "unknown"}
+    node.respond = lambda request: refusal if "If-Match" in request.headers else (200, {"ETag": '"1"'}, {})
+    monkeypatch.setattr(_update, "monotonic", lambda: seconds * len(calls))
+    monkeypatch.setattr(_update, "backoff", lambda *_, **__: 0)
+    with node.client() as db, pytest.raises(gramme.PreconditionFailedError) as failure:
+        db.bucket("b").update("k", lambda _: calls.append(1) or 1)
+    assert (failure.value.outcome, len(calls)) == ("none", tries)
+
+
+def test_update_does_not_wait_for_one_that_makes_no_progress(node):
+    with node.client() as db:
+        bucket = db.bucket("b")
+        assert bucket.update("k", lambda _: bucket.update("k", lambda _: 1, timeout=2)) == 1
+        assert not db._core.process.updates

@@ -10,6 +10,7 @@ import {isNode, nodeTransport} from "./node-transport.js";
 import type {CallOptions, GrammeOptions} from "./options.js";
 import {jsonOf, request, type Call, type Reply} from "./request.js";
 import {fetchTransport, type RawResponse, type Transport} from "./transport.js";
+import {Turns} from "./turns.js";
 import {MAX_TIMER_MS, now, onAbort, sleep} from "./waiting.js";
 
 const SINCE_LIFETIME_MS = 5000;
@@ -28,6 +29,7 @@ export class Cluster implements AttemptContext {
   readonly maxAttempts: number;
   readonly hasAttemptLimit: boolean;
   readonly budget = new RetryBudget();
+  readonly updates = new Turns();
   readonly hedging: Hedging | undefined;
   /** Is undefined if requests may be resent without the client's knowledge (rule 12). */
   readonly senders: Senders | undefined;

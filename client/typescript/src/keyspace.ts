@@ -161,7 +161,7 @@ export class Keyspace<T, K> {
   async update(key: K, updater: Updater<T>, options: UpdateOptions = {}): Promise<T> {
     check.update(options);
     const address = this.#address(key);
-    return update(this.#scope.cluster, () => this.#readForUpdate(address, options), updater, options.signal);
+    return update(this.#scope.cluster, address.path, () => this.#readForUpdate(address, options), updater, options);
   }
 
   /** Yields the current state, and then the state after each change. Quick changes may coalesce. */

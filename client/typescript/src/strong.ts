@@ -111,7 +111,7 @@ export class StrongBucket<T> {
         this.put(key, exact(changed), {...options, ...kept, ttlMs: options.ttlMs ?? ttlMs()});
       return {value, write};
     };
-    return update(this.#scope.cluster, read, updater, options.signal);
+    return update(this.#scope.cluster, this.#readCall(key).target, read, updater, options);
   }
 
   /** Yields the current state, and then the state after each change. Quick changes may coalesce. */

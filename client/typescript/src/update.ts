@@ -1,5 +1,6 @@
 import type {Cluster} from "./cluster.js";
 import {expected, type GrammeError} from "./errors.js";
+import type {CallOptions} from "./options.js";
 import type {Reply} from "./request.js";
 import {backoffMs, now} from "./waiting.js";
 
@@ -16,35 +17,43 @@ export interface UpdateStep<T> {
 }
 
 const MAX_TRIES = 100;
+const DEADLINE_MS = 30_000;
 const FIRST_PAUSE_MS = 4;
 const MAX_PAUSE_MS = 200;
 
-/** Reads, changes and writes. It starts again only if the write certainly had no effect (rule 7). */
-export async function update<T>(
+/**
+ * Reads, changes and writes, after this client's earlier updates of the key. It starts again only if the write
+ * certainly had no effect (rule 7).
+ */
+export function update<T>(
   cluster: Cluster,
+  path: string,
   read: () => Promise<UpdateStep<T>>,
   updater: Updater<T>,
-  signal: AbortSignal | undefined,
+  {signal, timeoutMs = cluster.timeoutMs}: CallOptions,
 ): Promise<T> {
-  for (let tries = 1; ; tries++) {
-    const step = await read();
-    const changed = await updater(step.value);
-    try {
-      await step.write(changed);
-      return changed;
-    } catch (thrown) {
-      const error = expected(thrown);
-      const isOvertaken = error.type === "conflict" || error.type === "precondition-failed";
-      if (!isOvertaken || error.outcome !== "none" || tries >= MAX_TRIES) {
-        if (error.type !== "precondition-failed" || !step.writeSibling) {
+  const deadline = now() + Math.max(DEADLINE_MS, timeoutMs);
+  return cluster.updates.run({writes: [path], patienceMs: timeoutMs, signals: [signal, cluster.closed]}, async () => {
+    for (let tries = 1; ; tries++) {
+      const step = await read();
+      const changed = await updater(step.value);
+      try {
+        await step.write(changed);
+        return changed;
+      } catch (thrown) {
+        const error = expected(thrown);
+        if (error.type === "precondition-failed" && error.outcome !== "none" && step.writeSibling) {
+          await step.writeSibling(error);
+          return changed;
+        }
+        const isOvertaken = error.type === "conflict" || error.type === "precondition-failed";
+        if (!isOvertaken || error.outcome !== "none" || tries >= MAX_TRIES || now() >= deadline) {
           throw error;
         }
-        await step.writeSibling(error);
-        return changed;
       }
+      await cluster.sleep(backoffMs(tries, MAX_PAUSE_MS, FIRST_PAUSE_MS), signal);
     }
-    await cluster.sleep(backoffMs(tries, MAX_PAUSE_MS, FIRST_PAUSE_MS), signal);
-  }
+  });
 }
 
 /** Returns a function for the TTL with which a later write keeps the expiry time of a value that was just read. */

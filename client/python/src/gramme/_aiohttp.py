@@ -178,6 +178,9 @@ class AsyncioRuntime:
     def event(self) -> asyncio.Event:
         return asyncio.Event()
 
+    def scope(self) -> asyncio.AbstractEventLoop:
+        return asyncio.get_running_loop()
+
     def forget(self, endpoint: str) -> None:
         """aiohttp closes its own idle connections."""
         if self._blocking:

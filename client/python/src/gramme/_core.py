@@ -9,7 +9,7 @@ from __future__ import annotations
 import math
 import os
 from collections import deque
-from collections.abc import Sequence
+from collections.abc import Hashable, Sequence
 from dataclasses import dataclass, field
 from time import monotonic
 from typing import Protocol
@@ -35,6 +35,15 @@ class Sender:
     number: int = 0
 
 
+@dataclass(slots=True)
+class UpdateQueue:
+    """The unfinished updates of one key."""
+
+    last: Event
+    """Is set when the latest has ended."""
+    successes: int = 0
+
+
 class Held(Protocol):
     """A lease, which closing the client releases."""
 
@@ -48,6 +57,7 @@ class ProcessState:
         self.pid = os.getpid()
         self.leases: set[Held] = set()
         self.cleanups: set[Event] = set()
+        self.updates: dict[Hashable, UpdateQueue] = {}
         self._senders: dict[int, deque[Sender]] = {}
 
     def idle_senders(self, path: str) -> deque[Sender]:

@@ -7,7 +7,7 @@ runtime executes the effects with threads or with asyncio. The runtime throws an
 from __future__ import annotations
 
 import ssl
-from collections.abc import Callable, Generator, Iterable, Mapping
+from collections.abc import Callable, Generator, Hashable, Iterable, Mapping
 from dataclasses import dataclass, field
 from enum import Enum, auto
 from time import monotonic
@@ -135,4 +135,7 @@ class Runtime(Protocol):
     def iterate(self, source: Source[Any]) -> Any: ...
     def spawn(self, op: Op[None]) -> None: ...
     def event(self) -> Event: ...
+    def scope(self) -> Hashable:
+        """Identifies the callers that can wait for each other's events."""
+
     def forget(self, endpoint: str) -> None: ...

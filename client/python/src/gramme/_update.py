@@ -9,6 +9,7 @@ from typing import Any, Generic
 
 from ._call import Call, Kind, administer, backoff
 from ._codecs import JSON, Codec, V
+from ._core import UpdateQueue
 from ._effects import Op, Sleep
 from ._entry import Entry
 from ._errors import ConflictError, GrammeError, KeyNotFoundError, PreconditionFailedError
@@ -20,6 +21,7 @@ from ._unknown import UnknownFields
 from ._wire import METADATA_TEXT, Duration, Name, escape
 
 _TRIES = 100
+_DEADLINE_SECONDS = 30
 
 
 def update(
@@ -30,24 +32,56 @@ def update(
     ttl: Duration | None,
     fence: int | None = None,
 ) -> Op[V]:
+    """Waits for the client's earlier updates of the key, for as long as they keep succeeding.
+
+    The queue has no lock. If threads race for it, their updates compete like those of two processes.
+    """
+    core, patience = keys._core, keys._timeout or keys._core.settings.timeout
+    deadline = monotonic() + max(_DEADLINE_SECONDS, patience)
+    queues, name, ended = core.process.updates, (core.runtime.scope(), keys._path(key)), core.runtime.event()
+    queue = queues.setdefault(name, UpdateQueue(ended))
+    previous, queue.last = queue.last, ended
+    try:
+        successes = None
+        while previous is not ended and not previous.is_set() and successes != queue.successes:
+            successes = queue.successes
+            yield Sleep(min(patience, deadline - monotonic()), previous)
+        value = yield from _repeat(keys, key, lambda write: change(write.current(default)), (ttl, fence), deadline)
+        queue.successes += 1
+        return value
+    finally:
+        ended.set()
+        if queue.last is ended:
+            queues.pop(name, None)
+
+
+def _repeat(
+    keys: Keyspace[Any, V],
+    key: Name,
+    change: Callable[[_Write[V]], V],
+    options: tuple[Duration | None, int | None],
+    deadline: float,
+) -> Op[V]:
     tries = 0
     while True:
         tries += 1
         write = _Write(keys, key, (yield from keys._get(key)))
-        value = change(write.current(default))
+        value = change(write)
         if value is None:
             raise TypeError("the function of an update returned None; it must return the new value")
         try:
-            yield from write.send(value, ttl, fence)
+            yield from write.send(value, *options)
             return value
         except (ConflictError, PreconditionFailedError) as error:
             refusal = error
         # After many other writes, a node cannot rule out that it has applied a copy of this one. The client can.
         if refusal.type == "precondition-failed" and refusal._is_only_attempt and not keys._core.settings.behind_proxy:
             refusal.outcome = "none"
-        if refusal.outcome != "none" or tries >= _TRIES:
+        if refusal.outcome != "none":
             yield from write.keep_as_sibling(refusal)
             return value
+        if tries >= _TRIES or monotonic() >= deadline:
+            raise refusal
         yield Sleep(backoff(tries, first=0.004, longest=0.2))
 
 

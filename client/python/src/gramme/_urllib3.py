@@ -204,6 +204,9 @@ class BlockingRuntime:
     def event(self) -> threading.Event:
         return threading.Event()
 
+    def scope(self) -> None:
+        return None
+
     def close(self) -> None:
         self._is_closed = True
         for endpoint in list(self._peers):

@@ -270,11 +270,12 @@ public final class AsyncBucket<K, V> {
 
     /**
      * Performs a read-modify-write: reads the key, resolves its siblings, applies {@code change} and writes the result
-     * if the key is unchanged. Otherwise it starts again after a random pause, up to 100 tries, so that a healthy
-     * cluster applies all concurrent updates. The request timeout applies separately to each read and each write.
+     * if the key is unchanged. Otherwise it starts again after a random pause, and fails with the outcome
+     * {@code NONE} after 100 tries or 30 seconds. One client's updates of a key take turns. The request timeout applies
+     * separately to each read and each write.
      *
      * <p>During a failure, concurrent updates may become siblings. So does an update that cannot start again, because
-     * it has no tries left or an attempt of its write got no response; in a last-writer-wins bucket, it fails with
+     * an attempt of its write got no response; in a last-writer-wins bucket, it fails with
      * {@link PreconditionFailedException}. For a counter that stays exact through failures, use {@link Counters}.
      *
      * <p>The update keeps the parts of the stored value that {@code change} cannot see: its metadata, the JSON fields

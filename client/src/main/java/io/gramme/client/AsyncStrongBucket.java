@@ -226,6 +226,7 @@ public final class AsyncStrongBucket<K, V> {
         Update update = new Update(fullKey(key), initial, change, options);
         return UpdateLoop.run(
                 calls,
+                update.key,
                 update,
                 failure -> Bucket.cause(failure) instanceof PreconditionFailedException refusal
                         && refusal.outcome() == Outcome.NONE);
@@ -250,7 +251,7 @@ public final class AsyncStrongBucket<K, V> {
         }
 
         @Override
-        public CompletableFuture<CompletableFuture<V>> start(boolean isLast) {
+        public CompletableFuture<CompletableFuture<V>> start() {
             return read(
                             key,
                             response -> new Read<>(

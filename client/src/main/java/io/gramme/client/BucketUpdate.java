@@ -39,14 +39,14 @@ final class BucketUpdate<K, V> {
 
     /** Returns the value that was written. */
     CompletableFuture<V> start() {
-        return UpdateLoop.run(bucket.callExecutor(), this::attempt, UpdateLoop::isDefiniteRefusal);
+        return UpdateLoop.run(bucket.callExecutor(), bucket.fullKey(key), this::attempt, UpdateLoop::isDefiniteRefusal);
     }
 
-    private CompletableFuture<CompletableFuture<V>> attempt(boolean isLast) {
+    private CompletableFuture<CompletableFuture<V>> attempt() {
         return bucket.read(
                         key, UpdateLoop.readOptionsFor(options), (siblings, response) -> new Read<>(siblings, response))
                 .thenApply(read -> read.response.raw().header("gramme-document") == null
-                        ? replace(read.siblings, read.response, isLast)
+                        ? replace(read.siblings, read.response)
                         : updateDocument(read.siblings, read.response));
     }
 
@@ -58,7 +58,7 @@ final class BucketUpdate<K, V> {
                 .thenApply(Optional::orElseThrow);
     }
 
-    private CompletableFuture<V> replace(Siblings<V> siblings, FinalResponse response, boolean isLast) {
+    private CompletableFuture<V> replace(Siblings<V> siblings, FinalResponse response) {
         ReplacedVersions replaced = ReplacedVersions.of(response, bucket.nowNanos());
         V oldValue = bucket.resolve(siblings).map(Versioned::value).orElseGet(initial);
         V newValue = requireNonNull(
@@ -69,21 +69,20 @@ final class BucketUpdate<K, V> {
                 : siblings.etag().isEmpty() ? put : put.withHeader("If-Match", siblings.etag());
         return send(conditionalPut)
                 .exceptionallyCompose(failure -> Bucket.cause(failure) instanceof PreconditionFailedException refusal
-                                && (isLast || !UpdateLoop.isDefiniteRefusal(refusal))
+                                && !UpdateLoop.isDefiniteRefusal(refusal)
                         ? putAsSibling(put, refusal)
                         : CompletableFuture.failedFuture(failure))
                 .thenApply(written -> newValue);
     }
 
-    /** Sends a write that cannot start again without its condition, unless it would overwrite a concurrent value. */
+    /** Sends a write that may have been applied without its condition, unless it would overwrite a concurrent value. */
     private CompletableFuture<WriteResult> putAsSibling(Call put, PreconditionFailedException refusal) {
-        Outcome earlier = UpdateLoop.isDefiniteRefusal(refusal) ? Outcome.NONE : refusal.outcome();
         return keepsSiblings().thenCompose(keepsSiblings -> {
             if (!keepsSiblings) {
                 throw refusal;
             }
-            return send(earlier == Outcome.NONE ? put : put.asRepeat("true"))
-                    .exceptionallyCompose(failure -> CompletableFuture.failedFuture(atLeast(earlier, failure)));
+            return send(put.asRepeat("true"))
+                    .exceptionallyCompose(failure -> CompletableFuture.failedFuture(atLeast(refusal.outcome(), failure)));
         });
     }
 

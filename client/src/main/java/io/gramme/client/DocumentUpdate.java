@@ -47,7 +47,8 @@ final class DocumentUpdate<K, V> {
         AsyncBucket<K, V> bucket = documents.bucket();
         return UpdateLoop.run(
                 bucket.callExecutor(),
-                isLast -> bucket.read(key, UpdateLoop.readOptionsFor(options), this::readOf)
+                bucket.fullKey(key),
+                () -> bucket.read(key, UpdateLoop.readOptionsFor(options), this::readOf)
                         .thenApply(read -> write(read, false)),
                 UpdateLoop::isDefiniteRefusal);
     }

@@ -33,6 +33,7 @@ final class RequestDispatcher {
     private final SenderPool senders;
     private final SentPatches sentPatches = new SentPatches();
     private final PatchFallbacks patchFallbacks = new PatchFallbacks();
+    private final UpdateTurns updateTurns = new UpdateTurns(this);
     private volatile boolean closed;
 
     /** @param tracer {@code null} if requests are not traced */
@@ -227,6 +228,10 @@ final class RequestDispatcher {
 
     SenderPool senders() {
         return senders;
+    }
+
+    UpdateTurns updateTurns() {
+        return updateTurns;
     }
 
     Backoff backoff() {

@@ -20,7 +20,6 @@ class ConcurrentUpdateTest {
     private static final ScriptedResult REFUSED = failed(412, "precondition-failed", "none");
     private static final ScriptedResult MAYBE_REFUSED = failed(412, "precondition-failed", "unknown");
     private static final ScriptedResult KEEP = ok("{\"siblings\":null}");
-    private static final ScriptedResult LWW = ok("{\"siblings\":\"lww\"}");
 
     private final ScriptedCluster cluster = new ScriptedCluster(builder -> builder.maxAttempts(2));
 
@@ -35,7 +34,7 @@ class ConcurrentUpdateTest {
 
     private void loseEveryTry() {
         for (int i = 0; i < UpdateLoop.MAX_TRIES; i++) {
-            cluster.responses.addAll(List.of(stored("a"), REFUSED));
+            cluster.responses.addAll(List.of(stored("a"), MAYBE_REFUSED));
         }
     }
 
@@ -54,21 +53,44 @@ class ConcurrentUpdateTest {
     }
 
     @Test
-    void becomesASiblingAfterItsLastTry() {
+    void failsWithoutASiblingAfterItsLastTry() {
         loseEveryTry();
-        assertThat(result(cluster, update(KEEP, WRITTEN))).isEqualTo("a!");
-        assertThat(cluster.request(2 * UpdateLoop.MAX_TRIES).target()).isEqualTo("/v1/buckets/chat");
-        assertThat(cluster.request(2 * UpdateLoop.MAX_TRIES + 1).headers())
-                .containsEntry("Gramme-Context", "ca")
-                .doesNotContainKeys("If-Match", "Gramme-Repeat");
+        assertThat(failure(cluster, update(KEEP, WRITTEN)))
+                .isInstanceOf(PreconditionFailedException.class)
+                .hasMessageContaining("outcome NONE");
+        assertThat(cluster.requests()).hasSize(2 * UpdateLoop.MAX_TRIES);
     }
 
     @Test
-    void failsAfterItsLastTryInALastWriterWinsBucket() {
-        loseEveryTry();
-        assertThat(failure(cluster, update(LWW)))
-                .isInstanceOf(PreconditionFailedException.class)
-                .hasMessageContaining("outcome NONE");
+    void failsWithoutASiblingAtItsDeadline() {
+        for (int i = 0; i < UpdateLoop.MAX_TRIES; i++) {
+            cluster.responses.addAll(List.of(ScriptedResult.response(900, 200, Map.of("etag", "e"), "a"), REFUSED));
+        }
+        assertThat(failure(cluster, update())).hasMessageContaining("outcome NONE");
+        assertThat(cluster.requests()).hasSizeBetween(50, 68);
+    }
+
+    @Test
+    void updatesOfOneKeyTakeTurnsAlsoAfterOneIsCancelled() {
+        CompletableFuture<String> first = update(stored("a"), WRITTEN);
+        update().cancel(false);
+        assertThat(result(cluster, update(stored("a!"), WRITTEN))).isEqualTo("a!!");
+        assertThat(first).isCompletedWithValue("a!");
+        assertThat(cluster.requests()).map(request -> request.substring(0, 3)).containsExactly("GET", "PUT", "GET", "PUT");
+    }
+
+    @Test
+    void doesNotWaitForAnUpdateThatMakesNoProgress() {
+        ScriptedResult slow = ScriptedResult.response(900, 200, Map.of("etag", "e"), "a");
+        for (int i = 0; i < 20; i++) {
+            cluster.responses.addAll(List.of(slow, REFUSED));
+        }
+        CompletableFuture<String> first = update();
+        CompletableFuture<String> second = update();
+        advance(cluster, 2500);
+        // Its read has received the next response of the script, which is a refusal.
+        assertThat(second).isCompletedExceptionally();
+        assertThat(first).isNotDone();
     }
 
     @Test
