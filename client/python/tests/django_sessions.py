@@ -1,17 +1,19 @@
 """The tests of the session engine, which django_suite.py runs."""
 
+import json
 import os
 import pickle
 import time
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
+from pathlib import Path
 from unittest import mock
 
 from django.contrib.sessions.backends.base import UpdateError
 from django.contrib.sessions.middleware import SessionMiddleware
 from django.core.exceptions import ImproperlyConfigured
 from django.core.handlers.exception import convert_exception_to_response
-from django.http import HttpResponse
+from django.http import HttpResponse, HttpResponseRedirect
 from django.test import RequestFactory, TestCase, override_settings
 from sessions_tests.tests import SessionTestsMixin
 
@@ -73,11 +75,70 @@ def recorded_ttls():
         yield ttls
 
 
+class Scenario:
+    """The steps in sessions.json. Each scenario begins with a session that has the attribute `user`."""
+
+    def __init__(self):
+        self.key, self.requests = stored(user="ann"), {}
+
+    def open(self, request):
+        self.requests[request] = loaded(self.key)
+
+    def set(self, request, attribute, length):
+        self.requests[request][attribute] = "x" * length
+
+    def remove(self, request, attribute):
+        del self.requests[request][attribute]
+
+    def save(self, request):
+        # This is how Django's engines report a session that has ended.
+        with suppress(UpdateError):
+            self.requests[request].save()
+
+    def logout(self, request):
+        self.requests[request].flush()
+
+    def saveAtOnce(self, *names):  # noqa: N802
+        for name in names:
+            self.open(name)
+            self.set(name, name, 1)
+        with ThreadPoolExecutor(len(names)) as threads:
+            list(threads.map(self.save, names))
+
+    def expect(self, *names):
+        assert tuple(sorted(loaded(self.key).keys())) == names
+
+    def length(self, attribute, length):
+        assert len(loaded(self.key)[attribute]) == length
+
+    def copies(self, count):
+        assert len(_Key(self.key).read().values) == count
+
+
 @override_settings(
     GRAMME_SESSIONS={"OPTIONS": {"bucket": BUCKET}}, SESSION_ENGINE="gramme.django.sessions", ROOT_URLCONF=__name__
 )
 class EngineTests(SessionTestsMixin, TestCase):
     backend = SessionStore
+
+    def test_shared_scenarios(self):
+        for name, steps in json.loads((Path(__file__).parents[2] / "conformance/sessions.json").read_text()).items():
+            with self.subTest(name):
+                scenario = Scenario()
+                for action, *values in steps:
+                    getattr(scenario, action)(*values)
+
+    def test_300_logins_with_a_redirect_lose_none(self):
+        def log_in(request):
+            request.session["user"] = request.GET["user"]
+            return HttpResponseRedirect("/home")
+
+        home = SessionMiddleware(lambda request: HttpResponse(request.session.get("user")))
+        for number in range(300):
+            redirect = SessionMiddleware(log_in)(RequestFactory().get("/", {"user": number}))
+            request = RequestFactory().get(redirect.url)
+            request.COOKIES["sessionid"] = redirect.cookies["sessionid"].value
+            self.assertEqual(home(request).text, str(number))
 
     def test_outage_is_an_error_and_keeps_the_cookie(self):
         request = RequestFactory().get("/")

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import {createHash, randomUUID} from "node:crypto";
+import {readFileSync} from "node:fs";
 import {after, test} from "node:test";
 import {Gramme} from "gramme-client";
 import {GrammeStore} from "gramme-client/express-session";
@@ -310,3 +311,42 @@ test("300 logins with a redirect lose none", async (t) => {
   }
   assert.equal(lost.length, 0);
 });
+
+// Each scenario begins with a session that has the attribute `user`. Every request runs in a process of its own.
+const scenarios = JSON.parse(readFileSync(process.env.SESSION_SCENARIOS, "utf8"));
+for (const [name, steps] of Object.entries(scenarios)) {
+  test(name, async () => {
+    const [bucket, id, requests] = [randomUUID(), randomUUID(), {}];
+    const open = async () => {
+      const store = new GrammeStore(db, {bucket});
+      return {store, data: await call(store, "get", id)};
+    };
+    const actions = {
+      open: async (request) => (requests[request] = await open()),
+      set: (request, attribute, length) => (requests[request].data[attribute] = "x".repeat(length)),
+      remove: (request, attribute) => delete requests[request].data[attribute],
+      save: (request) => call(requests[request].store, "set", id, requests[request].data),
+      logout: (request) => call(requests[request].store, "destroy", id),
+      async saveAtOnce(...names) {
+        await Promise.all(names.map(actions.open));
+        await Promise.all(names.map((each) => (actions.set(each, each, 1), actions.save(each))));
+      },
+      expect: async (...names) =>
+        assert.deepEqual(
+          Object.keys((await open()).data ?? {})
+            .filter((each) => each !== "cookie")
+            .sort(),
+          names,
+        ),
+      length: async (attribute, length) => assert.equal((await open()).data[attribute].length, length),
+      async copies(count) {
+        const key = createHash("sha256").update(id).digest("hex");
+        assert.equal((await db.bucket(bucket).siblings(key)).values.length, count);
+      },
+    };
+    await call(new GrammeStore(db, {bucket}), "set", id, {user: "ann", cookie: {}});
+    for (const [action, ...values] of steps) {
+      await actions[action](...values);
+    }
+  });
+}

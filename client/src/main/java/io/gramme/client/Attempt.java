@@ -31,16 +31,23 @@ final class Attempt implements BiConsumer<@Nullable RawAnswer, @Nullable Throwab
 
     boolean mayHedge;
     boolean wasExtended;
-    /** Whether the timer stands for the attempt timeout, and no longer for the hedge delay. */
-    boolean awaitsTimeout;
 
     @Nullable
     Runnable cancelTimeout;
 
-    /** Whether the attempt timeout has expired. */
-    boolean isLate;
-    /** Whether it has a result, or another attempt has replaced it. */
-    boolean hasEnded;
+    Phase phase = Phase.BEFORE_HEDGE;
+
+    /** An attempt passes through these in order, and may skip any but the last. */
+    enum Phase {
+        /** Its timer stands for the hedge delay. */
+        BEFORE_HEDGE,
+        /** Its timer stands for the attempt timeout. */
+        BEFORE_TIMEOUT,
+        /** The attempt timeout has expired, but a response still counts. */
+        LATE,
+        /** It has a result, or another attempt has replaced it. */
+        ENDED
+    }
 
     Attempt(RequestExecution request, RegionNodes nodes, Node node, int number, Duration timeout) {
         this.request = request;
@@ -49,6 +56,22 @@ final class Attempt implements BiConsumer<@Nullable RawAnswer, @Nullable Throwab
         this.startNanos = request.nowNanos();
         this.number = number;
         this.timeout = timeout;
+    }
+
+    boolean hasEnded() {
+        return phase == Phase.ENDED;
+    }
+
+    boolean isOnTime() {
+        return phase == Phase.BEFORE_HEDGE || phase == Phase.BEFORE_TIMEOUT;
+    }
+
+    /** Ends the attempt and its timer. */
+    void end() {
+        phase = Phase.ENDED;
+        if (cancelTimeout != null) {
+            cancelTimeout.run();
+        }
     }
 
     @Override

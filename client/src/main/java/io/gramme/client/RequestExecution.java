@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -58,25 +59,32 @@ final class RequestExecution {
     private final List<Attempt> inFlight = new ArrayList<>();
     private SenderPool.@Nullable Sender sender;
     private int sentCount;
-    /** The number of attempts in flight that are within the attempt timeout. */
-    private int onTimeCount;
-    /** The number of attempts in flight that have exceeded the attempt timeout. */
-    private int lateCount;
-
     private int retries;
     private int hedges;
     private int doublings;
     private int maxAttempts;
-    private boolean isPaused;
+    private State state = State.ATTEMPTING;
 
     /** An attempt whose connection failed, and which a node may still start until its due time. */
     private @Nullable Attempt abandoned;
 
-    private boolean isQueued;
     private @Nullable Runnable cancelWait;
     private Outcome worstOutcome = Outcome.NONE;
     private @Nullable GrammeException lastFailure;
     private @Nullable FinalResponse finalResponse;
+
+    /** Late attempts may be in flight in every state. A request never returns from the last two. */
+    private enum State {
+        /** Waits for the results or the timers of its attempts. */
+        ATTEMPTING,
+        /** Waits for a free slot. */
+        QUEUED,
+        /** Waits for the end of a backoff, or for the nodes of its region. */
+        PAUSED,
+        /** Has its final response, and waits for the attempts that a node may still start. */
+        SETTLING,
+        ENDED
+    }
 
     /** See {@link RequestDispatcher#run} for the parameters. */
     RequestExecution(
@@ -114,15 +122,15 @@ final class RequestExecution {
      * the queue just before its deadline, and none would succeed.
      */
     private synchronized void enqueue() {
-        isQueued = true;
+        state = State.QUEUED;
         requests.queue().add(this);
         Duration maxWait = Duration.ofMillis(Math.max(1, remainingMillis() - remainingMillis() / 4));
         cancelWait = requests.wire().after(maxWait, this::onQueueTimeout);
     }
 
     private synchronized void onQueueTimeout() {
-        if (isQueued) {
-            isQueued = false;
+        if (state == State.QUEUED) {
+            state = State.ATTEMPTING;
             lastFailure = new OverloadedException(
                     Failure.local("overloaded", "timed out waiting for a free request slot", Outcome.NONE, true));
             giveUp();
@@ -131,8 +139,8 @@ final class RequestExecution {
 
     /** Resumes a queued request because a slot is free. */
     synchronized void onDequeued() {
-        if (isQueued && remainingMillis() > 0) {
-            isQueued = false;
+        if (state == State.QUEUED && remainingMillis() > 0) {
+            state = State.ATTEMPTING;
             cancelTimer(cancelWait);
             startNextAttempt();
         }
@@ -147,7 +155,7 @@ final class RequestExecution {
     }
 
     private synchronized void startNextAttempt() {
-        if (result.isDone() || finalResponse != null) {
+        if (result.isDone()) {
             return;
         }
         long remainingMillis = remainingMillis();
@@ -174,7 +182,7 @@ final class RequestExecution {
      */
     private void onRefused(RegionNodes nodes, GrammeException refusal, long remainingMillis) {
         if (refusal.retryable() && remainingMillis > DISCOVERY_PAUSE.toMillis()) {
-            isPaused = true;
+            state = State.PAUSED;
             cancelWait = requests.wire().after(DISCOVERY_PAUSE, () -> {
                 nodes.refresh();
                 onPauseEnded();
@@ -213,7 +221,7 @@ final class RequestExecution {
     /** Sends an attempt to a node on which a slot is already reserved. */
     private void send(RegionNodes nodes, Node node, long remainingMillis) {
         for (Attempt earlier : inFlight) {
-            if (earlier.isReplaceable && !earlier.hasEnded) {
+            if (earlier.isReplaceable && !earlier.hasEnded()) {
                 replace(earlier);
                 doublings++;
             }
@@ -234,7 +242,6 @@ final class RequestExecution {
         }
         triedNodes.add(node);
         sentCount++;
-        onTimeCount++;
         inFlight.add(attempt);
         Map<String, String> headers = attempt.span == null ? Map.of() : attempt.span.headers();
         long delayNanos = kind == null ? 0 : kind.delayNanos() << hedges;
@@ -260,7 +267,7 @@ final class RequestExecution {
     }
 
     private void startTimeout(Attempt attempt, Duration timeout, long remainingMillis) {
-        attempt.awaitsTimeout = true;
+        attempt.phase = Attempt.Phase.BEFORE_TIMEOUT;
         if (timeout.toMillis() < remainingMillis && !call.isClearOrCount()) {
             attempt.cancelTimeout = requests.wire().after(timeout, attempt);
         }
@@ -278,11 +285,11 @@ final class RequestExecution {
     }
 
     synchronized void onTimer(Attempt attempt) {
-        if (attempt.hasEnded || result.isDone() || finalResponse != null) {
+        if (attempt.hasEnded() || result.isDone() || state != State.ATTEMPTING) {
             return;
         }
         long nowNanos = requests.wire().nanos();
-        if (attempt.awaitsTimeout) {
+        if (attempt.phase == Attempt.Phase.BEFORE_TIMEOUT) {
             onAttemptTimeout(attempt);
         } else if (nowNanos - attempt.dueNanos > MAX_TIMER_LAG.toNanos() && !attempt.wasExtended) {
             // This process was paused, and has yet to read the responses that arrived meanwhile.
@@ -317,17 +324,15 @@ final class RequestExecution {
     }
 
     private void replace(Attempt attempt) {
-        endAttempt(attempt);
+        attempt.end();
         worstOutcome = Outcome.UNKNOWN;
     }
 
     private void onAttemptTimeout(Attempt attempt) {
-        attempt.isLate = true;
-        onTimeCount--;
-        lateCount++;
+        attempt.phase = Attempt.Phase.LATE;
         attempt.node.onSlowAttempt(attempt.startNanos, requests.wire().nanos());
         attempt.nodes.onUnavailable();
-        if (onTimeCount == 0 && !isPaused && !isQueued) {
+        if (needsRetry()) {
             retry(ATTEMPT_TIMEOUT, false);
         }
     }
@@ -352,30 +357,21 @@ final class RequestExecution {
         requests.queue().onCapacity();
     }
 
-    private void endAttempt(Attempt attempt) {
-        attempt.hasEnded = true;
-        cancelTimer(attempt.cancelTimeout);
-        if (attempt.isLate) {
-            lateCount--;
-        } else {
-            onTimeCount--;
-        }
-    }
-
     private synchronized void handleResult(Attempt attempt, @Nullable RawAnswer response, @Nullable Throwable failure) {
-        if (attempt.hasEnded) {
+        if (attempt.hasEnded()) {
             return;
         }
-        endAttempt(attempt);
+        attempt.end();
         if (result.isDone()) {
             return;
         }
         if (finalResponse == null && response != null && !ErrorMapper.isRetryable(response.status())) {
             finalResponse = new FinalResponse(
                     response, earlierOutcome(), attempt.node.address(), call.path(), attempt.isRepeat);
+            state = State.SETTLING;
         }
         if (finalResponse != null) {
-            if (inFlight.stream().noneMatch(other -> other.isFenced && !other.hasEnded)) {
+            if (!hasAttempt(other -> other.isFenced && !other.hasEnded())) {
                 end(sender == null ? Outcome.NONE : finalResponse.unconfirmedOutcome());
                 result.complete(finalResponse);
             }
@@ -394,9 +390,22 @@ final class RequestExecution {
             worstOutcome = worstOutcome.leastCertain(exception.outcome());
             abandoned = attempt.mayHedge && exception.outcome() != Outcome.NONE ? attempt : abandoned;
         }
-        if (onTimeCount == 0 && !isPaused && !isQueued) {
+        if (needsRetry()) {
             retry(exception.failure(), hasExpired);
         }
+    }
+
+    private boolean needsRetry() {
+        return state == State.ATTEMPTING && !hasAttempt(Attempt::isOnTime);
+    }
+
+    private boolean hasAttempt(Predicate<Attempt> condition) {
+        for (Attempt attempt : inFlight) {
+            if (condition.test(attempt)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Schedules a retry after backoff, or fails the request unless a slow attempt may still respond. */
@@ -443,25 +452,27 @@ final class RequestExecution {
         if (pause.isZero()) {
             startNextAttempt();
         } else {
-            isPaused = true;
+            state = State.PAUSED;
             cancelWait = requests.wire().after(pause, this::onPauseEnded);
         }
     }
 
     private synchronized void onPauseEnded() {
-        isPaused = false;
-        startNextAttempt();
+        if (state == State.PAUSED) {
+            state = State.ATTEMPTING;
+            startNextAttempt();
+        }
     }
 
     private void giveUp() {
-        if (lateCount == 0) {
+        if (!hasAttempt(attempt -> attempt.phase == Attempt.Phase.LATE)) {
             fail(lastFailure);
         }
     }
 
     /** Returns the possible effect of all attempts other than the last. */
     private Outcome earlierOutcome() {
-        return !call.isRead() && onTimeCount + lateCount > 0 ? Outcome.UNKNOWN : worstOutcome;
+        return !call.isRead() && hasAttempt(attempt -> !attempt.hasEnded()) ? Outcome.UNKNOWN : worstOutcome;
     }
 
     private long remainingMillis() {
@@ -482,6 +493,7 @@ final class RequestExecution {
 
     /** Cancels the timers, which retain the value. Attempts in flight still update their node's statistics. */
     private void end(Outcome unconfirmedOutcome) {
+        state = State.ENDED;
         for (Attempt attempt : inFlight) {
             cancelTimer(attempt.cancelTimeout);
         }

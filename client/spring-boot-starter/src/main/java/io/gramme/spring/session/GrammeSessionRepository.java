@@ -48,6 +48,10 @@ public final class GrammeSessionRepository implements FindByIndexNameSessionRepo
     private static final long MAX_TTL_SECONDS = Duration.ofDays(19 * 365).toSeconds();
 
     private static final int MAX_ATTEMPTS = 8;
+    /** A node rewrites all siblings with each write, so saves of a large session first try to avoid creating one. */
+    private static final int CONDITIONAL_ATTEMPTS = 10;
+
+    private static final int LARGE_SESSION_BYTES = 32_768;
     private static final Logger LOG = LoggerFactory.getLogger(GrammeSessionRepository.class);
 
     private final SessionStore store;
@@ -177,10 +181,13 @@ public final class GrammeSessionRepository implements FindByIndexNameSessionRepo
             return;
         }
         boolean modified = session.isModified() && !session.isNew();
-        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+        int conditionalAttempts = 0;
+        for (int attempt = 0; attempt < MAX_ATTEMPTS + conditionalAttempts; attempt++) {
             StoredSession announcement = session.timeoutAnnouncement();
             StoredSession next = ensureIndexed(session.key(), announcement != null ? announcement : session.changed());
-            Optional<Context> written = store.write(session.key(), next, session.context(), ttl(next));
+            Optional<Context> written = !session.isNew() && attempt < CONDITIONAL_ATTEMPTS && isLarge(next)
+                    ? store.writeAlone(session.key(), next, session.context(), ttl(next), conditionalAttempts++)
+                    : store.write(session.key(), next, session.context(), ttl(next));
             if (written.isPresent() && announcement == null) {
                 session.onWritten(next, written.get());
                 if (modified) {
@@ -193,6 +200,10 @@ public final class GrammeSessionRepository implements FindByIndexNameSessionRepo
             }
         }
         throw contentionFailure("save");
+    }
+
+    private static boolean isLarge(StoredSession session) {
+        return session.attributes().values().stream().mapToLong(attribute -> attribute.size()).sum() > LARGE_SESSION_BYTES;
     }
 
     private StoredSession ensureIndexed(String key, StoredSession session) {

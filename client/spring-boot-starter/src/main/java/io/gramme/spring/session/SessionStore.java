@@ -11,6 +11,8 @@ import io.gramme.client.WriteOptions;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** The storage operations that the session repository needs. */
@@ -25,6 +27,16 @@ interface SessionStore {
      */
     Optional<Context> write(String key, StoredSession session, Context context, @Nullable Duration ttl);
 
+    /**
+     * Like {@link #write}, but also returns empty, after a random pause, if the write would leave a sibling.
+     *
+     * @param failures the number of this save's earlier attempts
+     */
+    default Optional<Context> writeAlone(
+            String key, StoredSession session, Context context, @Nullable Duration ttl, int failures) {
+        return write(key, session, context, ttl);
+    }
+
     /** Returns a store backed by the bucket of the given name. */
     static SessionStore of(String name, Bucket<String, StoredSession> bucket) {
         return new SessionStore() {
@@ -35,11 +47,24 @@ interface SessionStore {
 
             @Override
             public Optional<Context> write(String key, StoredSession session, Context context, @Nullable Duration ttl) {
-                WriteOptions options = WriteOptions.defaults();
+                return put(key, session, context, options(ttl));
+            }
+
+            @Override
+            public Optional<Context> writeAlone(
+                    String key, StoredSession session, Context context, @Nullable Duration ttl, int failures) {
+                Optional<Context> written = put(key, session, context, options(ttl).rejectingSiblings());
+                if (written.isEmpty()) {
+                    long maxMillis = Math.min(500, 50L << failures);
+                    LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(maxMillis * 1_000_000));
+                }
+                return written;
+            }
+
+            private Optional<Context> put(String key, StoredSession session, Context context, WriteOptions options) {
                 try {
-                    return Optional.of(bucket.put(key, session, context, ttl == null ? options : options.withTtl(ttl))
-                            .context());
-                } catch (ConflictException tooManySiblings) {
+                    return Optional.of(bucket.put(key, session, context, options).context());
+                } catch (ConflictException overtaken) {
                     return Optional.empty();
                 } catch (InvalidRequestException e) {
                     throw e.failure().status() == 413 ? tooLarge(name, session, e) : e;
@@ -65,6 +90,10 @@ interface SessionStore {
                 }
             }
         };
+    }
+
+    private static WriteOptions options(@Nullable Duration ttl) {
+        return ttl == null ? WriteOptions.defaults() : WriteOptions.defaults().withTtl(ttl);
     }
 
     private static RuntimeException tooLarge(String bucket, StoredSession session, InvalidRequestException cause) {

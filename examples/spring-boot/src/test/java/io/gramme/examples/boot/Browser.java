@@ -82,6 +82,10 @@ final class Browser {
         return response.body().startsWith("{\"orders\"");
     }
 
+    void forgetCookies() {
+        cookies.getCookieStore().removeAll();
+    }
+
     /** Returns the value of the session cookie. */
     String cookie() {
         return cookies.getCookieStore().getCookies().get(0).getValue();

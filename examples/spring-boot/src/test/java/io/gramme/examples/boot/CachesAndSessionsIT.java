@@ -35,9 +35,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.cache.Cache;
@@ -95,6 +98,11 @@ class CachesAndSessionsIT {
     @AfterAll
     static void close() {
         client.close();
+    }
+
+    @TestFactory
+    Stream<DynamicTest> sharedSessionScenarios() throws Exception {
+        return SessionScenario.all(client);
     }
 
     /** Each manager stands for one process. */

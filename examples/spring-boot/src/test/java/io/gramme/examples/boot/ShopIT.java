@@ -13,7 +13,9 @@ import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.RealNode;
 import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.sdk.trace.ReadableSpan;
+import jakarta.servlet.http.HttpServletResponse;
 import jakarta.servlet.http.HttpSession;
+import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -66,6 +68,12 @@ class ShopIT {
             session.setAttribute("test." + name, name);
         }
 
+        @PutMapping("/attributes/{name}/redirect")
+        void putAndRedirect(@PathVariable String name, HttpSession session, HttpServletResponse response) throws IOException {
+            put(name, session);
+            response.sendRedirect("/attributes");
+        }
+
         @GetMapping("/attributes")
         long count(HttpSession session) {
             return Collections.list(session.getAttributeNames()).stream()
@@ -103,6 +111,15 @@ class ShopIT {
         assertThat(new Browser(SHOPS).register(0, name, Browser.PASSWORD).join().statusCode())
                 .isEqualTo(201);
         return name;
+    }
+
+    @Test
+    void threeHundredLoginsWithARedirectLoseNone() {
+        for (int login = 0; login < 300; login++) {
+            browser.forgetCookies();
+            assertThat(browser.exchange(0, "PUT", "/attributes/user/redirect").statusCode()).isEqualTo(302);
+            assertThat(browser.get(1, "/attributes")).isEqualTo("1");
+        }
     }
 
     /** Runs last, so that neither the killed node nor the clients' record of its failure affects another test. */
