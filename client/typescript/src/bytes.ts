@@ -79,7 +79,6 @@ export function percentEncode(name: Name): string {
 
 /** Returns 128 or 122 random bits as text. Browsers offer `randomUUID` only to pages with HTTPS. */
 export function randomId(): string {
-  return typeof crypto.randomUUID === "function"
-    ? crypto.randomUUID()
-    : crypto.getRandomValues(new Uint32Array(4)).join("-");
+  // Node.js computes its UUIDs in advance, so the copies of a snapshot would share them.
+  return crypto.getRandomValues(new Uint32Array(4)).join("-");
 }

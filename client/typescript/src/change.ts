@@ -78,6 +78,8 @@ export class Change {
 
 const STRIPES = 1024;
 const MAX_IDLE_PER_STRIPE = 1024;
+/** After a longer pause, this process may be one of several copies of a snapshot. Only the wall clock shows that. */
+const MAX_IDLE_MS = 10_000;
 
 /**
  * The idle senders of a client (rule 8). A sender's next patch releases the receipt of its previous one, so it has one
@@ -85,7 +87,7 @@ const MAX_IDLE_PER_STRIPE = 1024;
  * one receipt per concurrent caller.
  */
 export class Senders {
-  readonly #stripes: {name: string; number: number}[][] = [];
+  readonly #stripes: {name: string; number: number; usedAt: number}[][] = [];
 
   async use<R>(path: string, send: (change: Change) => Promise<R>): Promise<R> {
     let hash = 0;
@@ -93,7 +95,11 @@ export class Senders {
       hash = (Math.imul(hash, 31) + path.charCodeAt(i)) >>> 0;
     }
     const idle = (this.#stripes[hash % STRIPES] ??= []);
-    const sender = idle.pop() ?? {name: randomId(), number: 0};
+    while (idle.length > 0 && Math.abs(Date.now() - (idle.at(-1)?.usedAt ?? 0)) > MAX_IDLE_MS) {
+      idle.pop();
+    }
+    const sender = idle.pop() ?? {name: randomId(), number: 0, usedAt: 0};
+    sender.usedAt = Date.now();
     const change = new Change("plain", `${sender.name}:${++sender.number}`);
     try {
       return await send(change);

@@ -1,11 +1,17 @@
 // Node's modules come from process.getBuiltinModule, so bundlers and browsers see no import of them.
-import type {ClientRequest, IncomingMessage} from "node:http";
+import type {Agent, ClientRequest, IncomingMessage} from "node:http";
+import type {Socket} from "node:net";
 import type {TlsOptions} from "./options.js";
 import {NO_BYTES, type Exchange, type HeaderMap, type RawResponse, type Transport} from "./transport.js";
+import {now} from "./waiting.js";
 
 const MAX_CONNECTIONS_PER_NODE = 256;
 /** Leaves room for 8 KiB of metadata in many small headers. */
 const MAX_HEADER_BYTES = 128 * 1024;
+
+/** Gateways forget idle connections, often without closing them. */
+const MAX_IDLE_MS = 15_000;
+const SUSPICIOUS_IDLE_MS = 1000;
 
 /** Is false in runtimes that imitate `node:http` with `fetch`, and so may resend requests. */
 export function isNode(): boolean {
@@ -25,8 +31,8 @@ export function nodeTransport(tls: TlsOptions | undefined): Transport {
     });
   // Private agents, which ignore the proxy variables of the environment.
   const agents = (maxSockets: number) => ({
-    plain: new http.Agent({keepAlive: true, maxSockets}),
-    secure: new https.Agent({keepAlive: true, maxSockets, secureContext}),
+    plain: new http.Agent({keepAlive: true, timeout: MAX_IDLE_MS, maxSockets}).on("free", onIdle),
+    secure: new https.Agent({keepAlive: true, timeout: MAX_IDLE_MS, maxSockets, secureContext}).on("free", onIdle),
   });
   const shared = agents(MAX_CONNECTIONS_PER_NODE);
   const dedicated = agents(Infinity);
@@ -36,9 +42,10 @@ export function nodeTransport(tls: TlsOptions | undefined): Transport {
     send(endpoint, {method, target, headers, body, isStream, isDedicated, host, isBackground}) {
       const isSecure = endpoint.protocol === "https:";
       const pools = isDedicated ? dedicated : shared;
+      const agent = isSecure ? pools.secure : pools.plain;
       const {hostname, port} = endpoint;
       const request = (isSecure ? https : http).request({
-        agent: isSecure ? pools.secure : pools.plain,
+        agent,
         host: hostname.startsWith("[") ? hostname.slice(1, -1) : hostname,
         port,
         method,
@@ -46,12 +53,21 @@ export function nodeTransport(tls: TlsOptions | undefined): Transport {
         headers: host === undefined ? headers : {...headers, host},
         maxHeaderSize: MAX_HEADER_BYTES,
       });
+      let onFailure = (): void => undefined;
       const exchange: Exchange = {
         response: responseTo(request, isStream),
         maybeSent: false,
-        abort: () => request.destroy(),
+        abort() {
+          onFailure();
+          request.destroy();
+        },
       };
       request.on("socket", (socket) => {
+        const since = idleSince.get(socket);
+        if (since !== undefined && now() - since > SUSPICIOUS_IDLE_MS) {
+          onFailure = () => closeIdle(agent, socket);
+          request.once("response", () => (onFailure = () => undefined));
+        }
         if (isBackground) {
           socket.unref();
         }
@@ -76,6 +92,21 @@ export function nodeTransport(tls: TlsOptions | undefined): Transport {
       [shared.plain, shared.secure, dedicated.plain, dedicated.secure].forEach((agent) => agent.destroy());
     },
   };
+}
+
+const idleSince = new WeakMap<Socket, number>();
+
+function onIdle(socket: Socket): void {
+  idleSince.set(socket, now());
+}
+
+/** After an idle connection has failed, those that have been idle for as long would each cost another attempt. */
+function closeIdle(agent: Agent, failed: Socket): void {
+  for (const socket of Object.values(agent.freeSockets).flat()) {
+    if (socket && (idleSince.get(socket) ?? 0) <= (idleSince.get(failed) ?? 0)) {
+      socket.destroy();
+    }
+  }
 }
 
 function responseTo(request: ClientRequest, isStream: boolean): Promise<RawResponse> {

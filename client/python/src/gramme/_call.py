@@ -7,7 +7,7 @@ import math
 import random
 from enum import Enum, auto
 from functools import partial
-from time import monotonic
+from time import monotonic, time
 from typing import Any
 
 from ._core import Core, Sender, new_id
@@ -22,6 +22,8 @@ SLOW = 10
 _RETRY_WINDOW_SECONDS = 50
 _SINCE_MAX_AGE_SECONDS = 5
 _MAX_RESTARTS = 32
+_MAX_SENDER_IDLE_SECONDS = 10
+"""After a longer pause, this process may be one of several copies of a snapshot. Only the wall clock shows that."""
 EXPIRED = 408
 _RECOVERY_SECONDS = 1
 """A node that has resumed from a pause refuses changes for this long."""
@@ -203,7 +205,7 @@ class Attempts:
         return delay
 
     def _on_response(self, call: Call, response: Response, latency: Latency | None, now: float, elapsed: float) -> None:
-        core, endpoint, time = self._core, self.endpoint, response.headers.get("Gramme-Time")
+        core, endpoint, hedge_time = self._core, self.endpoint, response.headers.get("Gramme-Time")
         core.since = max(core.since, int(response.headers.get("Gramme-Since", 0)))
         core.since_received = now
         endpoint.responded = now
@@ -211,11 +213,11 @@ class Attempts:
         if endpoint.is_stalled:
             endpoint.end_stall()
         clock = response.headers.get("Gramme-Clock")
-        if reading := clock or time:
+        if reading := clock or hedge_time:
             endpoint.time, endpoint.time_received = int(reading), now
         endpoint.accepts_start_times = bool(clock)
         if latency and (response.status <= 300 or response.status == 404):
-            latency.add(elapsed, may_hedge=call.kind is Kind.READ or time is not None)
+            latency.add(elapsed, may_hedge=call.kind is Kind.READ or hedge_time is not None)
 
     def has_outdated_token(self, error: GrammeError) -> bool:
         """Whether the node rejected a token that has been replaced since the last attempt."""
@@ -312,6 +314,9 @@ def send_patch(core: Core, target: str, headers: dict[str, str], body: bytes, ti
         sender = idle.pop()
     except IndexError:
         sender = Sender()
+    if sender.number and abs(time() - sender.used) > _MAX_SENDER_IDLE_SECONDS:
+        sender = Sender()
+    sender.used = time()
     sender.number += 1
     headers["Gramme-Sequence"] = f"{sender.name}:{sender.number}"
     call = Call("PATCH", target, Kind.WRITE, headers, body)

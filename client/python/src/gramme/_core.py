@@ -33,6 +33,8 @@ def new_id() -> str:
 class Sender:
     name: str = field(default_factory=new_id)
     number: int = 0
+    used: float = 0
+    """The wall-clock time of its last patch."""
 
 
 @dataclass(slots=True)

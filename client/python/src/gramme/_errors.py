@@ -18,8 +18,6 @@ class GrammeError(Exception):
 
     type: str
     """The last segment of the problem type, such as `lock-held`."""
-    outcome: Outcome
-    """Whether a change was applied: not at all, by too few replicas, or possibly."""
     retryable: bool
     """Whether the cause is temporary. A new call is a new change, so check `outcome` too."""
     code: str | None = None
@@ -39,6 +37,16 @@ class GrammeError(Exception):
     def __init__(self, detail: str, type: str = "", outcome: Outcome = "none", *, retryable: bool = False) -> None:
         super().__init__(detail)
         self.type, self.outcome, self.retryable = type, outcome, retryable
+
+    @property
+    def outcome(self) -> Outcome:
+        """Whether a change was applied: not at all, by too few replicas, or possibly."""
+        return self._outcome
+
+    @outcome.setter
+    def outcome(self, outcome: Outcome) -> None:
+        # Task queues rebuild an error from its arguments alone.
+        self._outcome, self.args = outcome, (*self.args[:1], self.type, outcome)
 
     def __str__(self) -> str:
         facts = {"outcome": self.outcome, "endpoint": self.endpoint, "request": self.request_id}

@@ -231,7 +231,7 @@ final class RequestExecution {
         attempt.span = span == null ? null : span.onAttempt(node.address(), call.method(), sentCount);
         Key key = call.key();
         if (key != null && call.needsSequenceNumber()) {
-            sender = requests.senders().acquire(key);
+            sender = requests.senders().acquire(key, requests.wire().wallMillis());
             // The map belongs to this call alone, and no attempt has used it yet.
             call.headers().put(SenderPool.HEADER, sender.sequence());
         }

@@ -26,6 +26,9 @@ final class SenderPool {
     /** The size of one stack. A document keeps no more receipts than this. */
     static final int MAX_IDLE = 1024;
 
+    /** After a longer pause, this process may be one of several copies of a snapshot. Only the wall clock shows that. */
+    private static final long MAX_IDLE_MILLIS = 10_000;
+
     private final Stripe[] stripes = new Stripe[STRIPES];
 
     /** @param newId returns a globally unique name of up to 40 letters, digits and hyphens */
@@ -41,25 +44,25 @@ final class SenderPool {
     }
 
     /** Returns a sender, with its next number, for the exclusive use of one patch. */
-    Sender acquire(Key key) {
-        return stripes[key.hashCode() & (STRIPES - 1)].acquire();
+    Sender acquire(Key key, long wallMillis) {
+        return stripes[key.hashCode() & (STRIPES - 1)].acquire(wallMillis);
     }
 
     /** One sender. Between {@link #acquire} and {@link #release} it belongs to one patch. */
     static final class Sender {
         private final Stripe stripe;
-        private final long id;
+        private final String name;
         private long number;
         private @Nullable Sender nextIdle;
 
-        private Sender(Stripe stripe, long id) {
+        private Sender(Stripe stripe, String name) {
             this.stripe = stripe;
-            this.id = id;
+            this.name = name;
         }
 
         /** Returns {@code SENDER:NUMBER} for the current patch. */
         String sequence() {
-            return stripe.namePrefix + "_" + id + ":" + number;
+            return name + ":" + number;
         }
 
         /**
@@ -83,16 +86,23 @@ final class SenderPool {
         private @Nullable Sender top;
         private int idleCount;
         private long createdCount;
+        private long usedMillis;
 
         Stripe(Supplier<String> newId) {
             this.newId = newId;
         }
 
-        synchronized Sender acquire() {
+        synchronized Sender acquire(long wallMillis) {
+            if (Math.abs(wallMillis - usedMillis) > MAX_IDLE_MILLIS) {
+                top = null;
+                idleCount = 0;
+                createdCount = 0;
+            }
+            usedMillis = wallMillis;
             Sender sender = top;
             if (sender == null) {
                 namePrefix = createdCount == 0 ? newId.get() : namePrefix;
-                sender = new Sender(this, ++createdCount);
+                sender = new Sender(this, namePrefix + "_" + ++createdCount);
             } else {
                 top = sender.nextIdle;
                 sender.nextIdle = null;

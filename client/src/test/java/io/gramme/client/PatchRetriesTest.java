@@ -174,7 +174,7 @@ class PatchRetriesTest {
         SenderPool senders = new SenderPool(() -> new UUID(-1, -1).toString());
         Key key = Key.of(new byte[] {'b'}, new byte[] {'k'});
         Supplier<List<SenderPool.Sender>> burst = () -> IntStream.rangeClosed(0, SenderPool.MAX_IDLE)
-                .mapToObj(i -> senders.acquire(key))
+                .mapToObj(i -> senders.acquire(key, 0))
                 .toList();
         burst.get().forEach(sender -> sender.release(Outcome.NONE));
 
@@ -187,10 +187,22 @@ class PatchRetriesTest {
     }
 
     @Test
+    void noSenderIsUsedAfterAPauseInWhichTheProcessMayHaveBeenCopied() {
+        SenderPool senders = new SenderPool(cluster.wire::newId);
+        Key key = Key.of(new byte[] {'b'}, new byte[] {'k'});
+        SenderPool.Sender first = senders.acquire(key, 0);
+        first.release(Outcome.NONE);
+        assertThat(senders.acquire(key, 9000)).isSameAs(first);
+        first.release(Outcome.NONE);
+
+        assertThat(senders.acquire(key, 20_000).sequence()).doesNotStartWith(first.sequence().split("_", 2)[0] + "_");
+    }
+
+    @Test
     void sendersOfDifferentStripesHaveDifferentNames() {
         SenderPool senders = new SenderPool(cluster.wire::newId);
         assertThat(IntStream.range(0, 256)
-                        .mapToObj(i -> senders.acquire(Key.of(new byte[] {'b'}, new byte[] {(byte) i}))
+                        .mapToObj(i -> senders.acquire(Key.of(new byte[] {'b'}, new byte[] {(byte) i}), 0)
                                 .sequence()))
                 .doesNotHaveDuplicates();
     }

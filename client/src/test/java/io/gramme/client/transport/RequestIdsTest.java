@@ -8,6 +8,11 @@ import org.junit.jupiter.api.Test;
 
 class RequestIdsTest {
     @Test
+    void drawsNewRandomBitsAfterAPause() {
+        assertThat(RequestIds.next(5000)).doesNotStartWith(RequestIds.next(0).substring(0, 18));
+    }
+
+    @Test
     void idsAreUniqueAndFormattedAsUuids() {
         Set<String> issued = new HashSet<>();
         for (int i = 0; i < 100_000; i++) {
