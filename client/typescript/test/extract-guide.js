@@ -22,6 +22,9 @@ same(copy.get("alice"), cart);
 const end = "await db.close();\nconsole.log('the samples passed');\n";
 
 mkdirSync(directory, {recursive: true});
-writeFileSync(`${directory}/node.mts`, [...blocks, same, checks, 'same(greeting, "hello");', end].join("\n"));
+writeFileSync(
+  `${directory}/node.mts`,
+  [...blocks, same, checks, 'same(greeting, "hello");', "same(Number(firstId), 1);", end].join("\n"),
+);
 const inBrowser = portable.join("\n").replace("Gramme.fromEnv();", "new Gramme((globalThis as any).settings);");
 writeFileSync(`${directory}/browser.mts`, [inBrowser, same, checks, end].join("\n"));
