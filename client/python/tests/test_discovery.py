@@ -102,6 +102,7 @@ def test_client_outlasts_the_replacement_of_every_node(start, kind, caplog):
 
     run(kind, first.address, scenario)
     assert f"{first.address} has left the ring" in caplog.text
+    assert caplog.text.count(f"failing over from http://{first.address}") == 1
 
 
 def test_calls_stay_with_a_load_balancer_while_it_works(start):

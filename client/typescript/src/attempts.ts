@@ -5,6 +5,7 @@ import type {Endpoint, Endpoints} from "./endpoints.js";
 import {GrammeError, problemError, type Outcome} from "./errors.js";
 import {MAX_HEDGES, type Hedging, type Latency} from "./hedging.js";
 import {isObject} from "./json.js";
+import {Observer, type Hooks} from "./observer.js";
 import type {CallOptions} from "./options.js";
 import type {Call, Reply} from "./request.js";
 import type {Exchange, RawResponse, Transport} from "./transport.js";
@@ -50,7 +51,9 @@ export interface AttemptContext {
   readonly budget: RetryBudget;
   readonly hedging: Hedging | undefined;
   readonly discovery: Discovery | undefined;
+  readonly hooks: Hooks | undefined;
   readonly closed: AbortSignal;
+  reportFailover(endpoint: Endpoint, reason: string): void;
   probeStalledEndpoints(time: number): void;
   headers(own: Record<string, string>): Record<string, string>;
   onSince(since: string | undefined): void;
@@ -85,6 +88,7 @@ export class Attempts {
   #startBy = -Infinity;
   #expiredEarlyAt: number | undefined;
   #excused = 0;
+  #observer: Observer | undefined;
 
   constructor(cluster: AttemptContext, options: CallOptions, {isSlow, waitMs = 0, avoid}: Partial<Call> = {}) {
     const timeoutMs = options.timeoutMs ?? Math.max(cluster.timeoutMs, isSlow ? SLOW_TIMEOUT_MS : 0);
@@ -102,6 +106,13 @@ export class Attempts {
     return Math.max(1, this.#deadline - now());
   }
 
+  /** Reports the work that makes these attempts as one call. */
+  observe<R>({method, target}: Pick<Call, "method" | "target">, work: () => Promise<R>): Promise<R> {
+    const {hooks} = this.#cluster;
+    this.#observer = hooks && new Observer(hooks, method, target);
+    return this.#observer?.call(work) ?? work();
+  }
+
   /** Makes one attempt. Its error has the outcome of this attempt alone. */
   send(call: Call): Promise<Reply> {
     const cluster = this.#cluster;
@@ -111,6 +122,14 @@ export class Attempts {
     cluster.discovery?.onAttempt(time);
     const endpoint = cluster.endpoints.choose(this.#tried, time);
     this.#tried.push(endpoint);
+    const send = (traceparent?: string) =>
+      this.#sendTo(endpoint, traceparent ? {...call, headers: {...call.headers, traceparent}} : call, time);
+    return this.#observer?.attempt(endpoint, send) ?? send();
+  }
+
+  #sendTo(endpoint: Endpoint, call: Call, time: number): Promise<Reply> {
+    const cluster = this.#cluster;
+    const hedges = this.#hedges;
     this.#failsOver = false;
     const remainingMs = Math.max(1, Math.ceil(this.#deadline - time));
     const limitMs = Math.min(Math.ceil(this.#limitMs), MAX_ATTEMPT_MS, remainingMs);
@@ -131,7 +150,7 @@ export class Attempts {
         forgetClose();
         const reply = result();
         if (reply instanceof GrammeError) {
-          this.#onFailure(endpoint, reply);
+          this.#onFailure(endpoint, reply, this.#hedges > hedges);
           reject(reply);
         } else {
           resolve(reply);
@@ -165,8 +184,11 @@ export class Attempts {
     });
   }
 
-  #onFailure(endpoint: Endpoint, error: GrammeError): void {
-    if (endpoint.isFailing) {
+  #onFailure(endpoint: Endpoint, error: GrammeError, isHedged: boolean): void {
+    if (endpoint.isFailing && error.retryable) {
+      if (!isHedged) {
+        this.#cluster.reportFailover(endpoint, error.message);
+      }
       this.#cluster.discovery?.onFailure(endpoint, error.type === "wrong-cluster");
     }
   }

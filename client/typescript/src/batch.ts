@@ -89,6 +89,10 @@ function split(slots: Slot[]): Slot[][] {
 
 async function sendPart(cluster: Cluster, part: Slot[], options: CallOptions): Promise<void> {
   const attempts = new Attempts(cluster, options);
+  return attempts.observe({method: "POST", target: "/v1/batch"}, () => complete(cluster, attempts, part, options));
+}
+
+async function complete(cluster: Cluster, attempts: Attempts, part: Slot[], options: CallOptions): Promise<void> {
   for (let pending = part; pending.length > 0;) {
     let results: (WireResult | GrammeError)[];
     try {

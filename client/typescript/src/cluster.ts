@@ -7,6 +7,7 @@ import {Endpoints, type Endpoint} from "./endpoints.js";
 import {expected, GrammeError, localError, type Outcome} from "./errors.js";
 import {Hedging} from "./hedging.js";
 import {isNode, nodeTransport} from "./node-transport.js";
+import type {Hooks} from "./observer.js";
 import type {CallOptions, GrammeOptions} from "./options.js";
 import {jsonOf, request, type Call, type Reply} from "./request.js";
 import {fetchTransport, type RawResponse, type Transport} from "./transport.js";
@@ -16,7 +17,7 @@ import {MAX_TIMER_MS, now, onAbort, sleep} from "./waiting.js";
 const SINCE_LIFETIME_MS = 5000;
 const checkOptions = only(
   "endpoints token tls timeoutMs attemptTimeoutMs maxAttempts hedging behindProxy fetch",
-  "discovery logger",
+  "discovery logger onCall onAttempt tracer",
 );
 const checkTls = only("ca cert key");
 
@@ -35,6 +36,7 @@ export class Cluster implements AttemptContext {
   readonly senders: Senders | undefined;
   /** Is undefined with `fetch`, unless the user asks for it: a browser may reject further headers and origins. */
   readonly discovery: Discovery | undefined;
+  readonly hooks: Hooks | undefined;
   readonly #logger: NonNullable<GrammeOptions["logger"]>;
   readonly #token: GrammeOptions["token"];
   readonly #closing = new AbortController();
@@ -59,14 +61,20 @@ export class Cluster implements AttemptContext {
     this.transport = transportFor(options);
     this.senders = options.behindProxy || this.transport.isFetch ? undefined : new Senders();
     this.#logger = options.logger ?? console;
+    const {onCall, onAttempt, tracer} = options;
+    this.hooks = (onCall ?? onAttempt ?? tracer) && {onCall, onAttempt, tracer, warn: (text) => this.warn(text)};
     const findsEndpoints = options.discovery ?? !(options.behindProxy || this.transport.isFetch);
     this.discovery = findsEndpoints || !this.transport.isFetch ? new Discovery(this, findsEndpoints) : undefined;
   }
 
   /** Sends a call until it succeeds or may not be retried. Its error has the outcome of all attempts. */
   async send(call: Call, options: CallOptions): Promise<Reply> {
-    const {change} = call;
     const attempts = new Attempts(this, options, call);
+    return attempts.observe(call, () => this.#complete(call, attempts, options));
+  }
+
+  async #complete(call: Call, attempts: Attempts, options: CallOptions): Promise<Reply> {
+    const {change} = call;
     if (change?.kind === "strong") {
       change.since ??= await this.since(options.signal, attempts, call.isDedicated);
     }
@@ -93,7 +101,10 @@ export class Cluster implements AttemptContext {
       if (endpoint.isStalled && endpoint.restsUntil <= time && all.length > 1) {
         // A time instead of a flag, because some runtimes drop the work that outlives a call.
         endpoint.restsUntil = time + 2 * this.attemptTimeoutMs;
-        this.#probe(endpoint).catch(() => endpoint.onFailed());
+        this.#probe(endpoint).catch(() => {
+          endpoint.onFailed();
+          this.reportFailover(endpoint, `${endpoint.name}: it has stalled`);
+        });
       }
     }
   }
@@ -128,6 +139,14 @@ export class Cluster implements AttemptContext {
 
   async resolve(name: string): Promise<string[]> {
     return (await this.transport.resolve?.(name)) ?? [];
+  }
+
+  /** Logs a failover, once until the endpoint serves a call again. */
+  reportFailover(endpoint: Endpoint, reason: string): void {
+    if (!endpoint.isReported && this.endpoints.all.length > 1 && !this.closed.aborted) {
+      endpoint.isReported = true;
+      this.warn(`failing over from ${reason.startsWith(endpoint.name) ? reason : `${endpoint.name}: ${reason}`}`);
+    }
   }
 
   warn(message: string): void {

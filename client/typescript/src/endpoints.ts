@@ -15,6 +15,8 @@ export class Endpoint {
   isUsable = true;
   /** The name under which a ring has listed this configured endpoint. */
   listedAs: string | undefined;
+  /** Whether its failure has been logged. */
+  isReported = false;
   restsUntil = 0;
   /** It gets no turns until it has responded to a probe. */
   isStalled = false;
@@ -102,6 +104,7 @@ export class Endpoint {
     this.#restMs = 0;
     this.restsUntil = 0;
     this.isStalled = false;
+    this.isReported = false;
     this.respondedAt = now();
   }
 }

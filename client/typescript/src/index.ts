@@ -23,6 +23,7 @@ export type {
 } from "./keyspace.js";
 export type {Lease} from "./lease.js";
 export type {LockOptions} from "./lock.js";
+export type {Report, Span, Tracer} from "./observer.js";
 export type {
   CallOptions,
   Conditions,

@@ -1,5 +1,6 @@
 import {CALL, duration, only} from "./arguments.js";
 import type {Name} from "./bytes.js";
+import type {Report, Tracer} from "./observer.js";
 
 /** The certificates of a client in Node.js, as the contents of PEM files. */
 export interface TlsOptions {
@@ -34,8 +35,14 @@ export interface GrammeOptions {
   behindProxy?: boolean;
   /** Whether other members take over while an endpoint fails; true by default, except with `fetch` or `behindProxy`. */
   discovery?: boolean;
-  /** Receives warnings about endpoints; the console by default. */
+  /** Receives warnings, such as that of a failover; the console by default. */
   logger?: {warn(message: string): void};
+  /** Receives each finished call, page or step. */
+  onCall?: (report: Report) => unknown;
+  /** Receives each finished attempt. */
+  onAttempt?: (report: Report) => unknown;
+  /** An OpenTelemetry tracer, for spans of calls and attempts that the nodes' spans join. */
+  tracer?: Tracer;
   /** Sends all requests with this function, also in Node.js. */
   fetch?: typeof fetch;
 }

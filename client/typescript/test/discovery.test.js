@@ -85,10 +85,13 @@ test("calls stay with a load balancer while it works", async (t) => {
 test("an address of another cluster gets no token", async (t) => {
   const start = cluster(t);
   const [seed, stranger, member] = [await start(), await start({id: "theirs"}), await start()];
-  const {servers, until} = connect(t, seed.data);
+  const {servers, until, warnings} = connect(t, seed.data);
   await until(() => wasProbed(stranger) && wasProbed(member));
+  // The response to the probe is ahead of these.
+  await servers();
   seed.isDown = true;
   assert.deepEqual(await servers(), [member.data]);
+  assert.equal(warnings.filter((text) => text.includes(`failing over from http://${seed.data}`)).length, 1);
   assert.ok(stranger.requests.every(({method, authorization}) => method === "OPTIONS" && !authorization));
 });
 

@@ -30,6 +30,7 @@ from ._lease import AsyncLease, Lease
 from ._locks import AsyncLock, Lock
 from ._models import model_codec
 from ._modes import Asyncio, Blocking
+from ._observer import Report
 from ._pages import AsyncPages, Page, Pages
 from ._patch import Element, Patch, path
 from ._session import Session
@@ -88,6 +89,7 @@ __all__ = [
     "Patch",
     "PreconditionFailedError",
     "Regions",
+    "Report",
     "Resolver",
     "Result",
     "Row",

@@ -210,6 +210,9 @@ class _Batch(Bound[M]):
 
     def _send(self, pending: list[_Operation], timeout: float | None) -> Op[None]:
         attempts = Attempts(self._core, scale=1 + len(pending) / 100, timeout=timeout)
+        return attempts.observe("POST", "/v1/batch", self._complete(attempts, pending))
+
+    def _complete(self, attempts: Attempts, pending: list[_Operation]) -> Op[None]:
         kind = Kind.READ if all(each.kind is Kind.READ for each in pending) else Kind.WRITE
         if any(each.kind is Kind.STRONG for each in pending):
             try:

@@ -11,10 +11,11 @@ from time import monotonic, time
 from typing import Any
 
 from ._core import Core, Sender, new_id
-from ._effects import NoResponse, Op, Pool, Response, Send, Sleep
+from ._effects import NoResponse, Op, Pool, Response, Send, Sleep, T
 from ._endpoints import Endpoint
 from ._errors import GrammeError, Outcome, TransportError, from_problem, least_certain
 from ._hedging import MAX_HEDGES, Latency
+from ._observer import Observer
 from ._wire import Duration, call_timeout, query
 
 SLOW = 10
@@ -91,6 +92,7 @@ class Attempts:
     """The start time of the last attempt, if its endpoint accepts one on any change."""
     _expired_early: float | None = None
     _excused = 0
+    _observer: Observer | None = None
 
     def __init__(self, core: Core, scale: float = 1, timeout: float | None = None, pool: Pool = Pool.CALLS) -> None:
         self._core, self._pool = core, pool
@@ -104,8 +106,20 @@ class Attempts:
     def remaining(self) -> float:
         return self._deadline - monotonic()
 
+    def observe(self, method: str, target: str, op: Op[T]) -> Op[T]:
+        """Reports the operation that makes these attempts as one call."""
+        if hooks := self._core.settings.hooks:
+            self._observer = Observer(hooks, method, target)
+            return self._observer.call(op)
+        return op
+
     def send(self, call: Call) -> Op[Response]:
         """Makes one attempt. Returns a success or the absence of a key, and raises any other result."""
+        if self._observer:
+            return self._observer.attempt(partial(self._send, call), lambda: self.endpoint.url)
+        return self._send(call, {})
+
+    def _send(self, call: Call, trace: dict[str, str]) -> Op[Response]:
         core, now = self._core, monotonic()
         endpoint = self.endpoint = core.choose(self._tried, now)
         if core.closed:
@@ -115,6 +129,7 @@ class Attempts:
         target = f"{target}timeout={int(min(limit, 60) * 1000)}ms" if call.takes_timeout else target.rstrip("?&")
         self._authorization = core.settings.authorization()
         headers = call.headers | self._authorization | core.directory.identity
+        headers |= trace
         latency = self._latency_of(call)
         delay = self._hedge_delay(call, latency, now, limit) if latency else None
         limit = delay or limit
@@ -139,12 +154,12 @@ class Attempts:
         is_late = result.status == EXPIRED if isinstance(result, Response) else elapsed >= 0.9 * limit
         if isinstance(result, NoResponse) and result.unparsable and call.fallback_type and "Accept" not in call.headers:
             call.headers["Accept"] = call.fallback_type
-            return (yield from self.send(call))
+            return (yield from self._send(call, trace))
         if isinstance(result, Response) and "Gramme-Api" in result.headers and "Gramme-Request-Id" in result.headers:
             self._on_response(call, result, latency, now + elapsed, elapsed)
             # Even a rejected HEAD has served its purpose, and it has no problem document.
             if result.status <= 300 or result.status == 304 or call.method == "HEAD":
-                endpoint.rest = 0
+                endpoint.rest, endpoint.is_reported = 0, False
                 return result
             error = _problem_in(result)
             if error.type == "key-not-found" and call.kind is Kind.READ:
@@ -161,6 +176,8 @@ class Attempts:
         if (self._fails_over or isinstance(error, TransportError)) and not (endpoint.is_stalled or is_only_late):
             endpoint.avoid(now + elapsed, at_least=elapsed)
             endpoint.is_stalled = is_late and len(core.endpoints) > 1
+            if not (delay and is_late):
+                core.directory.report(endpoint, error.args[0])
             core.directory.on_failure(endpoint, is_gone=(is_unsent and not is_late) or error.status == 421)
         if is_late and isinstance(result, Response) and self.on_expired():
             raise error
@@ -287,6 +304,9 @@ class Call(Progress):
             self.headers["Idempotency-Key"] = new_id()
 
     def run(self, attempts: Attempts) -> Op[Response]:
+        return attempts.observe(self.method, self.target, self._run(attempts))
+
+    def _run(self, attempts: Attempts) -> Op[Response]:
         if self.kind is Kind.STRONG and "Gramme-Since" not in self.headers:
             self.headers["Gramme-Since"] = str((yield from attempts.fresh_since()))
         while True:

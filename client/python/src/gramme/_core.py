@@ -132,6 +132,7 @@ class Core:
             endpoint.end_stall()
         else:
             endpoint.avoid(monotonic())
+            self.directory.report(endpoint, "it has stalled")
 
     def on_call(self) -> None:
         if self._retry_tokens < _MAX_RETRY_TOKENS:

@@ -34,6 +34,8 @@ class Endpoint:
     """False for a configured endpoint that has left the ring, and for another until a probe has confirmed it."""
     listed_as: str | None = None
     """The URL under which a ring has listed this configured endpoint."""
+    is_reported: bool = False
+    """Whether its failure has been logged."""
     rest: float = 0
     rests_until: float = -math.inf
     is_stalled: bool = False
@@ -109,6 +111,12 @@ class Endpoints:
             endpoint.is_usable = False
         if self._addresses or self._reserves:
             self._check_due = min(self._check_due, self._checked + _MIN_INTERVAL_SECONDS)
+
+    def report(self, endpoint: Endpoint, reason: str) -> None:
+        """Logs a failover, once until the endpoint serves a call again."""
+        if not endpoint.is_reported and len(self.usable) > 1:
+            endpoint.is_reported = True
+            LOG.warning("failing over from %s: %s", endpoint.url, reason)
 
     def _fetch_ring(self, source: Endpoint) -> Op[None]:
         try:

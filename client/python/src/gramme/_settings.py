@@ -14,6 +14,7 @@ from urllib.parse import urlsplit
 
 from ._effects import Pool
 from ._errors import AuthError
+from ._observer import Hooks, Report
 from ._wire import Duration, header_value, parse_duration, positive, seconds
 
 FilePath: TypeAlias = str | os.PathLike[str]
@@ -46,6 +47,12 @@ class Options(TypedDict, total=False):
     """Set it if a proxy may resend requests. Patches then use request ids in place of senders."""
     discovery: bool
     """Whether other members take over while an endpoint fails; true by default, unless `behind_proxy` is set."""
+    on_call: Callable[[Report], object] | None
+    """Receives each finished call, page or step. It must not block."""
+    on_attempt: Callable[[Report], object] | None
+    """Receives each finished attempt. It must not block."""
+    tracer: Any
+    """An OpenTelemetry `Tracer`, for spans of calls and attempts that the nodes' spans join."""
 
 
 class Settings:
@@ -66,6 +73,8 @@ class Settings:
         self.hedging = options.get("hedging", True)
         self.behind_proxy = options.get("behind_proxy", False)
         self.discovery = options.get("discovery", not self.behind_proxy)
+        hooks = options.get("on_call"), options.get("on_attempt"), options.get("tracer")
+        self.hooks = Hooks(*hooks) if any(hook is not None for hook in hooks) else None
         self.headers = {"Accept": "*/*", "Accept-Encoding": "identity", "User-Agent": "gramme-python"}
         token = options.get("token")
         self._token = token if callable(token) else None
