@@ -156,3 +156,17 @@ def test_each_address_of_a_name_is_an_endpoint(start, kind, monkeypatch):
             kind, f"nodes.test:{port}", lambda db, get: until(lambda: get() and knows(db, healthy)), attempt_timeout=0.3
         )
     assert {each.headers["Host"] for each in healthy.requests} == {f"nodes.test:{port}"}
+
+
+def test_members_of_the_clients_zone_get_all_calls_while_they_work(start):
+    seed, near, far = start(), start(zone="b"), start(zone="c")
+
+    def scenario(db, get):
+        until(lambda: get() and knows(db, near))
+        assert {get() for _ in range(6)} == {near.address}
+        near.is_down = True
+        assert {get() for _ in range(6)} <= {seed.address, far.address}
+        near.is_down = False
+        until(lambda: get() == near.address)
+
+    run(gramme.Client, seed.address, scenario, zone="b")

@@ -17,7 +17,7 @@ import {MAX_TIMER_MS, now, onAbort, sleep} from "./waiting.js";
 const SINCE_LIFETIME_MS = 5000;
 const checkOptions = only(
   "endpoints token tls timeoutMs attemptTimeoutMs maxAttempts hedging behindProxy fetch",
-  "discovery logger onCall onAttempt tracer",
+  "discovery zone logger onCall onAttempt tracer",
 );
 const checkTls = only("ca cert key");
 
@@ -51,7 +51,7 @@ export class Cluster implements AttemptContext {
 
   constructor(options: GrammeOptions) {
     checkOptions(options);
-    this.endpoints = new Endpoints(options.endpoints, options.tls ? "https" : "http");
+    this.endpoints = new Endpoints(options.endpoints, options.tls ? "https" : "http", options.zone);
     this.timeoutMs = positive(options.timeoutMs ?? 2000, "timeoutMs");
     this.attemptTimeoutMs = positive(options.attemptTimeoutMs ?? 1000, "attemptTimeoutMs");
     this.maxAttempts = positive(options.maxAttempts ?? 8, "maxAttempts");

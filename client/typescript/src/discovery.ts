@@ -128,6 +128,9 @@ export class Discovery {
     endpoints.reserves = [...hosts].map(
       ([name, host]) => former.get(name) ?? Object.assign(new Endpoint(name, "", host), {isUsable: false}),
     );
+    for (const endpoint of [...endpoints.configured, ...endpoints.reserves]) {
+      endpoint.zone = members.get(endpoint.listedAs ?? endpoint.name);
+    }
     this.#checkedAt = now();
     for (const reserve of endpoints.reserves.filter(({isUsable}) => !isUsable)) {
       this.#confirm(reserve).catch(ignore);

@@ -15,6 +15,7 @@ export class Endpoint {
   isUsable = true;
   /** The name under which a ring has listed this configured endpoint. */
   listedAs: string | undefined;
+  zone: string | undefined;
   /** Whether its failure has been logged. */
   isReported = false;
   restsUntil = 0;
@@ -116,7 +117,11 @@ export class Endpoints {
   reserves: readonly Endpoint[] = [];
   #turn: number;
 
-  constructor(addresses: string | readonly string[] | undefined, defaultScheme: string) {
+  constructor(
+    addresses: string | readonly string[] | undefined,
+    defaultScheme: string,
+    readonly zone?: string,
+  ) {
     const list = [addresses ?? []]
       .flat()
       .join(",")
@@ -136,8 +141,12 @@ export class Endpoints {
   }
 
   /** Returns the endpoints that take turns for an attempt. */
-  #group(tried: readonly Endpoint[]): readonly Endpoint[] {
-    const {configured} = this;
+  #group(tried: readonly Endpoint[], time: number): readonly Endpoint[] {
+    const {configured, zone} = this;
+    const near = zone ? this.all.filter((endpoint) => endpoint.zone === zone) : [];
+    if (near.some((endpoint) => !tried.includes(endpoint) && !endpoint.isAvoided(time))) {
+      return near;
+    }
     const areWell = configured.every(({isUsable, isFailing}) => isUsable && !isFailing);
     return areWell && tried.length < configured.length ? configured : this.all;
   }
@@ -149,7 +158,7 @@ export class Endpoints {
 
   /** Prefers an endpoint that the call has not tried, and among those one that does not rest. */
   choose(tried: readonly Endpoint[], time: number): Endpoint {
-    const group = this.#group(tried);
+    const group = this.#group(tried, time);
     const untried = tried.length === 0 ? group : group.filter((endpoint) => !tried.includes(endpoint));
     const candidates = untried.length > 0 ? untried : group;
     const awake = candidates.filter((endpoint) => !endpoint.isAvoided(time));

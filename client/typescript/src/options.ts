@@ -35,6 +35,8 @@ export interface GrammeOptions {
   behindProxy?: boolean;
   /** Whether other members take over while an endpoint fails; true by default, except with `fetch` or `behindProxy`. */
   discovery?: boolean;
+  /** The application's zone. With `discovery`, its members get all calls while one of them works. */
+  zone?: string;
   /** Receives warnings, such as that of a failover; the console by default. */
   logger?: {warn(message: string): void};
   /** Receives each finished call, page or step. */

@@ -117,3 +117,15 @@ test("each address of a name is an endpoint", async (t) => {
   assert.equal(await get(), healthy.data);
   assert.ok(healthy.requests.every(({host}) => host === `nodes.test:${port}`));
 });
+
+test("the members of the client's zone get all calls while they work", async (t) => {
+  const start = cluster(t);
+  const [seed, near] = [await start(), await start({zone: "b"}), await start({zone: "c"})];
+  const {servers, until} = connect(t, seed.data, {zone: "b"});
+  await until((server) => server === near.data);
+  assert.deepEqual(await servers(), [near.data]);
+  near.isDown = true;
+  assert.ok(!(await servers()).includes(near.data));
+  near.isDown = false;
+  await until((server) => server === near.data);
+});

@@ -34,6 +34,7 @@ class Endpoint:
     """False for a configured endpoint that has left the ring, and for another until a probe has confirmed it."""
     listed_as: str | None = None
     """The URL under which a ring has listed this configured endpoint."""
+    zone: str | None = None
     is_reported: bool = False
     """Whether its failure has been logged."""
     rest: float = 0
@@ -94,6 +95,8 @@ class Endpoints:
             # Times instead of flags, because a fork or a closed event loop can lose the work.
             self._checked, self._check_due = math.inf, now + _MAX_INTERVAL_SECONDS
             self._runtime.spawn(self._check())
+        if (zone := self._settings.zone) and (near := [each for each in self.usable if each.zone == zone]):
+            return near if any(each.url not in tried and not each.is_avoided(now) for each in near) else self.usable
         if all(each.is_usable and not each.rest for each in self.configured) and len(tried) < len(self.configured):
             return self.configured
         return self.usable
@@ -163,6 +166,7 @@ class Endpoints:
             aliases.update(urls)
             hosts |= dict.fromkeys(addresses, urlsplit(endpoint.url).netloc)
             endpoint.listed_as = next((url for url in urls if url in members), endpoint.listed_as)
+            endpoint.zone = members.get(endpoint.listed_as or "")
             has_left = endpoint.listed_as in urls and endpoint.listed_as not in members
             if has_left and endpoint.is_usable:
                 LOG.warning("the endpoint %s has left the ring; replace it in the configuration", endpoint.url)
@@ -175,6 +179,7 @@ class Endpoints:
         for url in former.keys() - reserves.keys():
             self._runtime.forget(url)
         for reserve in reserves.values():
+            reserve.zone = members.get(reserve.url)
             if not reserve.is_usable:
                 self._runtime.spawn(self._confirm(reserve))
 

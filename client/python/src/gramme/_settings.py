@@ -47,6 +47,8 @@ class Options(TypedDict, total=False):
     """Set it if a proxy may resend requests. Patches then use request ids in place of senders."""
     discovery: bool
     """Whether other members take over while an endpoint fails; true by default, unless `behind_proxy` is set."""
+    zone: str | None
+    """The application's zone. With `discovery`, its members get all calls while one of them works."""
     on_call: Callable[[Report], object] | None
     """Receives each finished call, page or step. It must not block."""
     on_attempt: Callable[[Report], object] | None
@@ -73,6 +75,7 @@ class Settings:
         self.hedging = options.get("hedging", True)
         self.behind_proxy = options.get("behind_proxy", False)
         self.discovery = options.get("discovery", not self.behind_proxy)
+        self.zone = options.get("zone") or None
         hooks = options.get("on_call"), options.get("on_attempt"), options.get("tracer")
         self.hooks = Hooks(*hooks) if any(hook is not None for hook in hooks) else None
         self.headers = {"Accept": "*/*", "Accept-Encoding": "identity", "User-Agent": "gramme-python"}
@@ -168,7 +171,7 @@ def read_environment(endpoints: str | Sequence[str] | None, overrides: Options) 
     variables = {name[7:].lower(): text for name, text in os.environ.items() if name.startswith("GRAMME_") and text}
     if endpoints is None and "endpoints" not in variables:
         raise ValueError("GRAMME_ENDPOINTS is not set: set it to the data addresses of some nodes, separated by commas")
-    options: Any = {name: variables[name] for name in ("token", "ca", "cert", "key") if name in variables}
+    options: Any = {name: variables[name] for name in ("token", "ca", "cert", "key", "zone") if name in variables}
     if "token_file" in variables and "token" not in variables and "token" not in overrides:
         options["token"] = _TokenFile(variables["token_file"])
     for option, name in (("timeout", "request_timeout"), ("attempt_timeout", "attempt_timeout")):

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param hedging whether late requests are also sent to another node
  * @param headerSource supplies the headers sent with every request, such as the access token
  * @param regions the client's own region, then those for failover in order; empty if no region is configured
+ * @param zone the zone whose nodes are preferred, or an empty string
  */
 record ClientSettings(
         List<URI> endpoints,
@@ -28,7 +29,8 @@ record ClientSettings(
         int maxPending,
         boolean hedging,
         Supplier<Map<String, String>> headerSource,
-        List<String> regions) {
+        List<String> regions,
+        String zone) {
     private static final int DEFAULT_ATTEMPTS = 8;
 
     ClientSettings {
@@ -55,7 +57,8 @@ record ClientSettings(
                 maxPending,
                 hedging,
                 newHeaderSource,
-                regions);
+                regions,
+                zone);
     }
 
     int maxAttempts() {

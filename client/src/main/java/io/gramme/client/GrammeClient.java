@@ -201,6 +201,7 @@ public final class GrammeClient implements AutoCloseable {
         private final List<String> endpoints = new ArrayList<>();
         private @Nullable String region;
         private List<String> failover = List.of();
+        private String zone = "";
         private boolean isSecure;
         private Duration requestTimeout = Duration.ofSeconds(2);
         private Duration attemptTimeout = Duration.ofSeconds(1);
@@ -272,9 +273,15 @@ public final class GrammeClient implements AutoCloseable {
             return this;
         }
 
+        /** Sets the application's zone. Gets and unconditional writes then prefer the key's owners in it. */
+        public Builder zone(String name) {
+            zone = requireNonNull(name, "the zone is null").strip();
+            return this;
+        }
+
         /**
          * Loads settings from a properties file, overriding earlier values. The properties are {@code endpoints},
-         * {@code region}, {@code failover}, {@code token} or {@code token-file}, {@code ca}, {@code cert}, {@code key},
+         * {@code region}, {@code failover}, {@code zone}, {@code token} or {@code token-file}, {@code ca}, {@code cert}, {@code key},
          * {@code request-timeout}, {@code attempt-timeout}, {@code max-attempts}, {@code max-in-flight-per-node},
          * {@code max-pending} and {@code hedging}. Durations need a unit, as in {@code 500ms}. Relative paths are
          * resolved against the file's directory.
@@ -314,9 +321,7 @@ public final class GrammeClient implements AutoCloseable {
             return this;
         }
 
-        /**
-         * Sets how long to wait for a node before starting another attempt on another node. The default is 1 second.
-         */
+        /** Sets how long to wait for a node before starting an attempt on another. The default is 1 second. */
         public Builder attemptTimeout(Duration timeout) {
             attemptTimeout = timeout;
             return this;
@@ -477,10 +482,7 @@ public final class GrammeClient implements AutoCloseable {
 
         private ClientSettings settings() {
             Map<String, String> fixedHeaders = headers;
-            List<URI> addresses = new ArrayList<>();
-            for (String endpoint : endpoints) {
-                addresses.add(parseAddress(endpoint));
-            }
+            List<URI> addresses = endpoints.stream().map(this::parseAddress).toList();
             return new ClientSettings(
                     addresses,
                     requestTimeout,
@@ -490,7 +492,8 @@ public final class GrammeClient implements AutoCloseable {
                     maxPending,
                     hedging,
                     () -> fixedHeaders,
-                    RegionPreference.of(region, failover));
+                    RegionPreference.of(region, failover),
+ zone);
         }
     }
 }

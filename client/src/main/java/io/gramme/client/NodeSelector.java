@@ -46,6 +46,19 @@ final class NodeSelector {
     }
 
     /**
+     * Chooses an available owner in the client's zone, or returns {@code null}. Another node there would forward the
+     * request to another zone, so it is chosen only for a request without a key.
+     */
+    static @Nullable Node chooseNear(List<Node> near, List<Node> owners, Set<Node> tried, Inputs inputs) {
+        if (near.isEmpty()) {
+            return null;
+        }
+        List<Node> candidates = new ArrayList<>(owners.isEmpty() ? near : owners);
+        candidates.retainAll(near);
+        return lessLoaded(eligibleNodes(candidates, tried, Node::hasFreeSlot), inputs);
+    }
+
+    /**
      * Whether {@link #choose} finds a node. A dead node would fail every queued request at once, so the free slots of
      * an avoided node count only if no node is up and none is full. A full one may only be late.
      */

@@ -60,11 +60,15 @@ final class RegionNodes {
                 node(endpoint);
             }
         }
-        this.routes = new Routes(null, List.of(), List.copyOf(knownNodes.values()));
+        this.routes = new Routes(null, List.of(), List.copyOf(knownNodes.values()), List.of());
     }
 
-    /** An immutable routing snapshot, so that requests need no shared lock. */
-    private record Routes(@Nullable RingView ring, List<List<Node>> owners, List<Node> all) {
+    /**
+     * An immutable routing snapshot, so that requests need no shared lock.
+     *
+     * @param near the members in the client's zone
+     */
+    private record Routes(@Nullable RingView ring, List<List<Node>> owners, List<Node> all, List<Node> near) {
         List<Node> owners(@Nullable Key key) {
             return ring == null || key == null
                     ? List.of()
@@ -113,7 +117,9 @@ final class RegionNodes {
     Node choose(@Nullable Key key, Set<Node> tried) {
         Routes snapshot = routes;
         NodeSelector.Inputs inputs = new NodeSelector.Inputs(wire.random(), wire.random(), wire.nanos());
-        return NodeSelector.choose(snapshot.owners(key), snapshot.all, tried, Node::hasFreeSlot, inputs);
+        List<Node> owners = snapshot.owners(key);
+        Node near = NodeSelector.chooseNear(snapshot.near, owners, tried, inputs);
+        return near != null ? near : NodeSelector.choose(owners, snapshot.all, tried, Node::hasFreeSlot, inputs);
     }
 
     /** Like {@link #chooseIgnoringLimit}, but prefers the proposer of a lock, which also has its queue. */
@@ -423,10 +429,15 @@ final class RegionNodes {
 
     private void rebuildRoutes(@Nullable RingView view, List<URI> extraAddresses) {
         List<Node> members = new ArrayList<>();
+        List<Node> near = new ArrayList<>();
         List<List<Node>> ownersByPartition = new ArrayList<>();
         if (view != null) {
             for (RingView.RingMember member : view.members()) {
-                members.add(node(toUri(member.data())));
+                Node node = node(toUri(member.data()));
+                members.add(node);
+                if (!settings.zone().isEmpty() && settings.zone().equals(member.zone())) {
+                    near.add(node);
+                }
             }
             for (List<Integer> replicaSet : view.rows()) {
                 List<Node> nodes = new ArrayList<>(replicaSet.size());
@@ -441,7 +452,7 @@ final class RegionNodes {
             current.add(node(extraAddress));
         }
         knownNodes.values().retainAll(current);
-        routes = new Routes(view, ownersByPartition, List.copyOf(current));
+        routes = new Routes(view, ownersByPartition, List.copyOf(current), near);
         refusal = null;
     }
 

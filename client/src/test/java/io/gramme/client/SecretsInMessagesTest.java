@@ -89,7 +89,8 @@ class SecretsInMessagesTest {
                                         1,
                                         true,
                                         () -> headers,
-                                        List.of()))
+                                        List.of(),
+                                        ""))
                         .toString())
                 .doesNotContain("canary");
     }

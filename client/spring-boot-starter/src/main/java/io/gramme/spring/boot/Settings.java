@@ -33,6 +33,11 @@ record Settings(Environment environment) {
         return Binder.get(environment).bindOrCreate("gramme", GrammeRegionProperties.class);
     }
 
+    @Nullable
+    String zone() {
+        return Binder.get(environment).bindOrCreate("gramme", GrammeZoneProperties.class).zone();
+    }
+
     boolean hasPropertiesUnder(String prefix) {
         ConfigurationPropertyName section = ConfigurationPropertyName.of(prefix);
         for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
