@@ -13,9 +13,9 @@ def test_hooks_and_spans_describe_a_call_and_its_attempts(node):
     provider, exporter, calls, attempts = TracerProvider(), InMemorySpanExporter(), [], []
     provider.add_span_processor(SimpleSpanProcessor(exporter))
     tracer = provider.get_tracer("test")
-    with node.client(on_call=calls.append, on_attempt=attempts.append, tracer=tracer) as db:
-        with tracer.start_as_current_span("page"):
-            db.bucket("my carts").put("secret", 1)
+    db = node.client(on_call=calls.append, on_attempt=attempts.append, tracer=tracer)
+    with db, tracer.start_as_current_span("page"):
+        db.bucket("my carts").put("secret", 1)
 
     assert [(each.status, each.error and each.error.type) for each in attempts] == [(None, "transport"), (200, None)]
     [call] = calls

@@ -9,6 +9,7 @@ import pytest
 
 import gramme
 from gramme import _update
+from gramme._effects import Sleep
 
 every_kind = pytest.mark.parametrize("kind", ["plain", "strong", "document"])
 
@@ -157,8 +158,9 @@ def test_update_that_is_always_overtaken_fails_without_a_sibling(node, monkeypat
     assert (failure.value.outcome, len(calls)) == ("none", tries)
 
 
-def test_update_does_not_wait_for_one_that_makes_no_progress(node):
+def test_update_does_not_wait_for_one_that_makes_no_progress(node, monkeypatch):
+    monkeypatch.setattr(_update, "Sleep", lambda seconds, until: Sleep(0))
     with node.client() as db:
         bucket = db.bucket("b")
-        assert bucket.update("k", lambda _: bucket.update("k", lambda _: 1, timeout=2)) == 1
+        assert bucket.update("k", lambda _: bucket.update("k", lambda _: 1)) == 1
         assert not db._core.process.updates

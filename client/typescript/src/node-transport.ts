@@ -53,34 +53,10 @@ export function nodeTransport(tls: TlsOptions | undefined): Transport {
         headers: host === undefined ? headers : {...headers, host},
         maxHeaderSize: MAX_HEADER_BYTES,
       });
-      let onFailure = (): void => undefined;
-      const exchange: Exchange = {
-        response: responseTo(request, isStream),
-        maybeSent: false,
-        abort() {
-          onFailure();
-          request.destroy();
-        },
-      };
-      request.on("socket", (socket) => {
-        const since = idleSince.get(socket);
-        if (since !== undefined && now() - since > SUSPICIOUS_IDLE_MS) {
-          onFailure = () => closeIdle(agent, socket);
-          request.once("response", () => (onFailure = () => undefined));
-        }
-        if (isBackground) {
-          socket.unref();
-        }
-        if (socket.connecting) {
-          socket.prependOnceListener(isSecure ? "secureConnect" : "connect", () => (exchange.maybeSent = true));
-        } else {
-          exchange.maybeSent = true;
-        }
-      });
-      request.on("error", ({code = ""}: NodeJS.ErrnoException) => {
-        // In TLS 1.3, a node refuses a client's certificate after "secureConnect", but before it reads a request.
-        exchange.maybeSent &&= !/^ERR_SSL_.*_ALERT_.*(CERTIFICATE|UNKNOWN_CA)/.test(code);
-      });
+      const exchange = exchangeOf(request, agent, isStream);
+      if (isBackground) {
+        request.on("socket", (socket) => socket.unref());
+      }
       request.end(body);
       return exchange;
     },
@@ -92,6 +68,38 @@ export function nodeTransport(tls: TlsOptions | undefined): Transport {
       [shared.plain, shared.secure, dedicated.plain, dedicated.secure].forEach((agent) => agent.destroy());
     },
   };
+}
+
+function exchangeOf(request: ClientRequest, agent: Agent, isStream: boolean): Exchange {
+  let onFailure = (): void => undefined;
+  const exchange: Exchange = {
+    response: responseTo(request, isStream),
+    maybeSent: false,
+    abort() {
+      onFailure();
+      request.destroy();
+    },
+  };
+  request.on("socket", (socket) => {
+    const since = idleSince.get(socket);
+    if (since !== undefined && now() - since > SUSPICIOUS_IDLE_MS) {
+      onFailure = () => closeIdle(agent, socket);
+      request.once("response", () => (onFailure = () => undefined));
+    }
+    if (socket.connecting) {
+      socket.prependOnceListener(
+        request.protocol === "https:" ? "secureConnect" : "connect",
+        () => (exchange.maybeSent = true),
+      );
+    } else {
+      exchange.maybeSent = true;
+    }
+  });
+  request.on("error", ({code = ""}: NodeJS.ErrnoException) => {
+    // In TLS 1.3, a node refuses a client's certificate after "secureConnect", but before it reads a request.
+    exchange.maybeSent &&= !/^ERR_SSL_.*_ALERT_.*(CERTIFICATE|UNKNOWN_CA)/.test(code);
+  });
+  return exchange;
 }
 
 const idleSince = new WeakMap<Socket, number>();
