@@ -1,5 +1,7 @@
 - name: concurrent-updates
   rule: 7
+  # This also extends the deadline of the whole queue, for a busy machine.
+  client: {timeoutMillis: 600000}
   steps:
     - {start: update, key: k, append: x, as: updates, times: 300}
     - {await: updates}

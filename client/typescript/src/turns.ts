@@ -23,7 +23,7 @@ export interface Claim {
 
 /**
  * Runs the calls on each key in the order in which they were made, as one connection would. Reads may overlap each
- * other. No call waits for more than 30 seconds, so an outage does not build an endless queue.
+ * other. No call waits beyond 30 seconds or its patience, so an outage does not build an endless queue.
  */
 export class Turns {
   readonly #lines = new Map<string, Line>();
@@ -78,10 +78,11 @@ async function wait(earlier: Promise<unknown>, lines: Line[], claim: Claim): Pro
   const turn = new AbortController();
   void earlier.then(() => turn.abort(null));
   const signals = [turn.signal, ...(claim.signals ?? [])];
-  const end = now() + MAX_WAIT_MS;
+  const {patienceMs = DEFAULT_PATIENCE_MS} = claim;
+  const end = now() + Math.max(MAX_WAIT_MS, patienceMs);
   for (;;) {
     const since = now();
-    await sleep(Math.min(claim.patienceMs ?? DEFAULT_PATIENCE_MS, end - since), ...signals);
+    await sleep(Math.min(patienceMs, end - since), ...signals);
     if (signals.some((signal) => signal?.aborted) || now() >= end || lines.every((line) => line.succeededAt < since)) {
       return;
     }
