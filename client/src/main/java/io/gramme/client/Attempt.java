@@ -2,7 +2,9 @@ package io.gramme.client;
 
 import io.gramme.client.transport.RawAnswer;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** One attempt of a request on one node. Its fields are guarded by the request's lock. */
@@ -56,6 +58,15 @@ final class Attempt implements BiConsumer<@Nullable RawAnswer, @Nullable Throwab
         this.startNanos = request.nowNanos();
         this.number = number;
         this.timeout = timeout;
+    }
+
+    static boolean any(List<Attempt> attempts, Predicate<Attempt> condition) {
+        for (Attempt attempt : attempts) {
+            if (condition.test(attempt)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     boolean hasEnded() {

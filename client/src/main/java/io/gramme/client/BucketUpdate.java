@@ -82,7 +82,8 @@ final class BucketUpdate<K, V> {
                 throw refusal;
             }
             return send(put.asRepeat("true"))
-                    .exceptionallyCompose(failure -> CompletableFuture.failedFuture(atLeast(refusal.outcome(), failure)));
+                    .exceptionallyCompose(
+                            failure -> CompletableFuture.failedFuture(atLeast(refusal.outcome(), failure)));
         });
     }
 

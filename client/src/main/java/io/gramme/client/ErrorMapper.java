@@ -43,7 +43,8 @@ final class ErrorMapper {
 
     /** Whether the response reports that the node or its region is not serving, or is in another cluster. */
     static boolean isUnavailable(RawAnswer response) {
-        return response.status() == WRONG_CLUSTER || (response.status() == 503 && isUnavailable(parseFailure(response)));
+        return response.status() == WRONG_CLUSTER
+                || (response.status() == 503 && isUnavailable(parseFailure(response)));
     }
 
     /** Like {@link #isUnavailable(RawAnswer)}, for a parsed failure. */
@@ -57,7 +58,10 @@ final class ErrorMapper {
     }
 
     static boolean isNotServing(String type) {
-        return type.equals("draining") || type.equals("starting") || type.equals(REGION_NOT_SERVING) || type.equals("wrong-cluster");
+        return type.equals("draining")
+                || type.equals("starting")
+                || type.equals(REGION_NOT_SERVING)
+                || type.equals("wrong-cluster");
     }
 
     /**

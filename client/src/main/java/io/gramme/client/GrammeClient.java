@@ -493,7 +493,7 @@ public final class GrammeClient implements AutoCloseable {
                     hedging,
                     () -> fixedHeaders,
                     RegionPreference.of(region, failover),
- zone);
+                    zone);
         }
     }
 }

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -371,7 +370,7 @@ final class RequestExecution {
             state = State.SETTLING;
         }
         if (finalResponse != null) {
-            if (!hasAttempt(other -> other.isFenced && !other.hasEnded())) {
+            if (!Attempt.any(inFlight, other -> other.isFenced && !other.hasEnded())) {
                 end(sender == null ? Outcome.NONE : finalResponse.unconfirmedOutcome());
                 result.complete(finalResponse);
             }
@@ -396,16 +395,7 @@ final class RequestExecution {
     }
 
     private boolean needsRetry() {
-        return state == State.ATTEMPTING && !hasAttempt(Attempt::isOnTime);
-    }
-
-    private boolean hasAttempt(Predicate<Attempt> condition) {
-        for (Attempt attempt : inFlight) {
-            if (condition.test(attempt)) {
-                return true;
-            }
-        }
-        return false;
+        return state == State.ATTEMPTING && !Attempt.any(inFlight, Attempt::isOnTime);
     }
 
     /** Schedules a retry after backoff, or fails the request unless a slow attempt may still respond. */
@@ -465,14 +455,14 @@ final class RequestExecution {
     }
 
     private void giveUp() {
-        if (!hasAttempt(attempt -> attempt.phase == Attempt.Phase.LATE)) {
+        if (!Attempt.any(inFlight, attempt -> attempt.phase == Attempt.Phase.LATE)) {
             fail(lastFailure);
         }
     }
 
     /** Returns the possible effect of all attempts other than the last. */
     private Outcome earlierOutcome() {
-        return !call.isRead() && hasAttempt(attempt -> !attempt.hasEnded()) ? Outcome.UNKNOWN : worstOutcome;
+        return !call.isRead() && Attempt.any(inFlight, other -> !other.hasEnded()) ? Outcome.UNKNOWN : worstOutcome;
     }
 
     private long remainingMillis() {

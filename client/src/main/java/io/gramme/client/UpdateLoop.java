@@ -36,7 +36,8 @@ final class UpdateLoop<T> {
         this.startsAgain = startsAgain;
         RequestDispatcher requests = calls.requests();
         this.deadlineNanos = requests.wire().nanos()
-                + Math.max(DEADLINE.toNanos(), requests.settings().requestTimeout().toNanos());
+                + Math.max(
+                        DEADLINE.toNanos(), requests.settings().requestTimeout().toNanos());
         this.turn = requests.updateTurns().take(key, deadlineNanos);
     }
 
@@ -97,7 +98,8 @@ final class UpdateLoop<T> {
                     calls.onUserExecutor(calls.requests().completeAfter(pause)).thenRun(() -> attempt(tryNumber + 1)));
         } else if (Bucket.cause(failure) instanceof PreconditionFailedException refusal) {
             // The node may have allowed for copies of the write, which this client rules out.
-            fail(new CompletionException(new PreconditionFailedException(refusal.failure().withOutcome(Outcome.NONE))));
+            fail(new CompletionException(
+                    new PreconditionFailedException(refusal.failure().withOutcome(Outcome.NONE))));
         } else {
             fail(failure);
         }

@@ -69,7 +69,8 @@ final class UpdateTurns {
                 begun.complete(null);
                 return;
             }
-            long waitNanos = Math.min(restNanos, requests.settings().requestTimeout().toNanos());
+            long waitNanos =
+                    Math.min(restNanos, requests.settings().requestTimeout().toNanos());
             CompletableFuture<@Nullable Void> timer = requests.completeAfter(Duration.ofNanos(waitNanos));
             timer.thenRun(() -> awaitProgress(successes));
             begun.thenRun(() -> timer.complete(null));

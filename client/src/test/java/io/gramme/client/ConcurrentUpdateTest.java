@@ -76,7 +76,9 @@ class ConcurrentUpdateTest {
         update().cancel(false);
         assertThat(result(cluster, update(stored("a!"), WRITTEN))).isEqualTo("a!!");
         assertThat(first).isCompletedWithValue("a!");
-        assertThat(cluster.requests()).map(request -> request.substring(0, 3)).containsExactly("GET", "PUT", "GET", "PUT");
+        assertThat(cluster.requests())
+                .map(request -> request.substring(0, 3))
+                .containsExactly("GET", "PUT", "GET", "PUT");
     }
 
     @Test

@@ -195,7 +195,8 @@ class PatchRetriesTest {
         assertThat(senders.acquire(key, 9000)).isSameAs(first);
         first.release(Outcome.NONE);
 
-        assertThat(senders.acquire(key, 20_000).sequence()).doesNotStartWith(first.sequence().split("_", 2)[0] + "_");
+        assertThat(senders.acquire(key, 20_000).sequence())
+                .doesNotStartWith(first.sequence().split("_", 2)[0] + "_");
     }
 
     @Test

@@ -35,7 +35,9 @@ record Settings(Environment environment) {
 
     @Nullable
     String zone() {
-        return Binder.get(environment).bindOrCreate("gramme", GrammeZoneProperties.class).zone();
+        return Binder.get(environment)
+                .bindOrCreate("gramme", GrammeZoneProperties.class)
+                .zone();
     }
 
     boolean hasPropertiesUnder(String prefix) {

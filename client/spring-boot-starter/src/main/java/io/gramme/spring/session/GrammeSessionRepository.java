@@ -203,7 +203,10 @@ public final class GrammeSessionRepository implements FindByIndexNameSessionRepo
     }
 
     private static boolean isLarge(StoredSession session) {
-        return session.attributes().values().stream().mapToLong(attribute -> attribute.size()).sum() > LARGE_SESSION_BYTES;
+        return session.attributes().values().stream()
+                        .mapToLong(attribute -> attribute.size())
+                        .sum()
+                > LARGE_SESSION_BYTES;
     }
 
     private StoredSession ensureIndexed(String key, StoredSession session) {

@@ -53,7 +53,8 @@ interface SessionStore {
             @Override
             public Optional<Context> writeAlone(
                     String key, StoredSession session, Context context, @Nullable Duration ttl, int failures) {
-                Optional<Context> written = put(key, session, context, options(ttl).rejectingSiblings());
+                Optional<Context> written =
+                        put(key, session, context, options(ttl).rejectingSiblings());
                 if (written.isEmpty()) {
                     long maxMillis = Math.min(500, 50L << failures);
                     LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(maxMillis * 1_000_000));
@@ -63,7 +64,8 @@ interface SessionStore {
 
             private Optional<Context> put(String key, StoredSession session, Context context, WriteOptions options) {
                 try {
-                    return Optional.of(bucket.put(key, session, context, options).context());
+                    return Optional.of(
+                            bucket.put(key, session, context, options).context());
                 } catch (ConflictException overtaken) {
                     return Optional.empty();
                 } catch (InvalidRequestException e) {

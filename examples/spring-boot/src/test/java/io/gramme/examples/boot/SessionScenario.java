@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.gramme.client.Bucket;
 import io.gramme.client.Codec;
 import io.gramme.client.GrammeClient;
+import io.gramme.client.KeyQuery;
 import io.gramme.spring.JavaCodec;
 import io.gramme.spring.session.GrammeSession;
 import io.gramme.spring.session.GrammeSessionRepository;
@@ -56,7 +57,8 @@ final class SessionScenario {
         GrammeSession request = requests.get(step.path(1).asText());
         switch (action) {
             case "open" -> requests.put(values.get(0), sessions.findById(id));
-            case "set" -> request.setAttribute(values.get(1), "x".repeat(step.path(3).asInt()));
+            case "set" ->
+                request.setAttribute(values.get(1), "x".repeat(step.path(3).asInt()));
             case "remove" -> request.removeAttribute(values.get(1));
             case "save" -> sessions.save(request);
             case "logout" -> sessions.deleteById(request.getId());
@@ -70,7 +72,9 @@ final class SessionScenario {
                 assertThat(sessions.findById(id).<String>getAttribute(values.get(0)))
                         .hasSize(step.path(2).asInt());
             case "copies" ->
-                assertThat(bucket.allKeys().flatMap(key -> bucket.getAll(key).all().stream()).count())
+                assertThat(bucket.allKeys(KeyQuery.all())
+                                .flatMap(key -> bucket.getAll(key).all().stream())
+                                .count())
                         .isEqualTo(step.path(1).asInt());
             default -> throw new IllegalArgumentException("unknown step " + step);
         }

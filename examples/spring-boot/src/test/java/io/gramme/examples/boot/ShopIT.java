@@ -69,7 +69,8 @@ class ShopIT {
         }
 
         @PutMapping("/attributes/{name}/redirect")
-        void putAndRedirect(@PathVariable String name, HttpSession session, HttpServletResponse response) throws IOException {
+        void putAndRedirect(@PathVariable String name, HttpSession session, HttpServletResponse response)
+                throws IOException {
             put(name, session);
             response.sendRedirect("/attributes");
         }
@@ -117,7 +118,8 @@ class ShopIT {
     void threeHundredLoginsWithARedirectLoseNone() {
         for (int login = 0; login < 300; login++) {
             browser.forgetCookies();
-            assertThat(browser.exchange(0, "PUT", "/attributes/user/redirect").statusCode()).isEqualTo(302);
+            assertThat(browser.exchange(0, "PUT", "/attributes/user/redirect").statusCode())
+                    .isEqualTo(302);
             assertThat(browser.get(1, "/attributes")).isEqualTo("1");
         }
     }
