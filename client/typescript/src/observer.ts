@@ -1,7 +1,5 @@
 import type {Endpoint} from "./endpoints.js";
 import {GrammeError} from "./errors.js";
-import type {GrammeOptions} from "./options.js";
-import type {Reply} from "./request.js";
 import {now} from "./waiting.js";
 
 /** A finished call or attempt. It has neither keys nor values. */
@@ -34,7 +32,12 @@ export interface Tracer {
   startActiveSpan(name: string, options: {kind: number}, work: (span: Span) => unknown): unknown;
 }
 
-export type Hooks = Pick<GrammeOptions, "onCall" | "onAttempt" | "tracer"> & {warn(message: string): void};
+export interface Hooks {
+  onCall: ((report: Report) => unknown) | undefined;
+  onAttempt: ((report: Report) => unknown) | undefined;
+  tracer: Tracer | undefined;
+  warn(message: string): void;
+}
 
 const CLIENT_SPAN = {kind: 2};
 const ERROR_STATUS = {code: 2};
@@ -68,7 +71,7 @@ export class Observer {
   }
 
   /** `send` receives the header that lets the node's spans join the trace. */
-  async attempt(endpoint: Endpoint, send: (traceparent: string | undefined) => Promise<Reply>): Promise<Reply> {
+  async attempt<R extends {status: number}>(endpoint: Endpoint, send: (traceparent?: string) => Promise<R>) {
     const {operation, bucket, attempts} = this.#last;
     const span = this.#hooks.tracer?.startSpan(operation, CLIENT_SPAN);
     const startedAt = now();
