@@ -1,10 +1,12 @@
 package io.gramme.cli;
 
 import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.TargetCluster;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Console;
 import java.io.IOException;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 
@@ -29,7 +31,9 @@ final class ShellCommand implements Callable<Integer> {
         if (Console.isTerminal()) {
             cli.console().note("Tab completes, help lists the commands, exit or Ctrl-D quits.");
         }
-        int lastFailureCode = new Shell(cli, UnaryOperator.identity(), cli::target).run();
+        Supplier<TargetCluster> target =
+                () -> new TargetCluster(cli.baseUris(), null, cli.target().credentials());
+        int lastFailureCode = new Shell(cli, UnaryOperator.identity(), target).run();
         return Boolean.getBoolean("gramme.inTerminal") ? ExitCodes.OK : lastFailureCode;
     }
 }

@@ -65,12 +65,15 @@ public record AdminClient(NodeHttp http, URI address, List<URI> clusterAddresses
      * node because the intended one is down.
      */
     public static AdminClient ofExactNode(CliContext cli, @Nullable String node) {
-        if (node != null || cli.baseUris().size() == 1 || cli.target().admin() != null) {
+        if (node != null || cli.target().admin() != null) {
             return of(cli, node);
         }
         try {
-            return of(cli, cli.http(), null, cli.baseUris().subList(0, 1));
+            return of(cli, cli.http(), null, cli.target().baseUris().subList(0, 1));
         } catch (NodeHttp.NoNodeReachable e) {
+            if (cli.baseUris().size() == 1) {
+                throw e;
+            }
             throw new CommandFailure(
                     e.exitCode(), String.valueOf(e.getMessage()), "to act on another node, give its name");
         }

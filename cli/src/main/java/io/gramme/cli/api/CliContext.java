@@ -126,6 +126,7 @@ public final class CliContext {
     private final EndpointOrder endpointOrder = new EndpointOrder();
     private final ReadTimeouts readTimeouts;
     private @Nullable TargetCluster target;
+    private @Nullable List<URI> baseUris;
 
     /**
      * Creates the root command.
@@ -195,9 +196,19 @@ public final class CliContext {
         return resolved;
     }
 
-    /** The data addresses to try, in this order. */
+    /**
+     * The data addresses to try, in this order. Those of a profile follow the ring, which the first call fetches.
+     * {@link #target} has the addresses as they were configured.
+     */
     public List<URI> baseUris() {
-        return target().baseUris();
+        List<URI> located = baseUris;
+        if (located == null) {
+            located = target().isFromProfile()
+                    ? new KnownMembers(target().baseUris(), CliDirectory.directory()).locate(http())
+                    : target().baseUris();
+            baseUris = located;
+        }
+        return located;
     }
 
     /** Sends a request to the first endpoint that serves it. */

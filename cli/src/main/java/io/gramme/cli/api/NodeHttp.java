@@ -57,6 +57,7 @@ public final class NodeHttp {
     private static final CliRequest PROBE_REQUEST = new CliRequest("HEAD", "/v1/ring", Map.of(), null);
     private static final byte[] EMPTY_BODY = new byte[0];
     private static final String REPEAT_HEADER = "Gramme-Repeat";
+    private static final String CLUSTER_HEADER = "Gramme-Cluster";
 
     /** The query parameter that names the target node of an admin request. */
     static final String NODE_PARAMETER = "node=";
@@ -135,7 +136,7 @@ public final class NodeHttp {
 
         /** Whether the request changes nothing, and can therefore be repeated. */
         boolean isSafe() {
-            return method.equals("GET") || method.equals("HEAD");
+            return method.equals("GET") || method.equals("HEAD") || method.equals("OPTIONS");
         }
     }
 
@@ -231,9 +232,29 @@ public final class NodeHttp {
         return open(baseUri, CliRequest.get(path), maxSilence);
     }
 
-    private @Nullable CliResponse fetchRing(URI baseUri) {
+    /** Returns {@code null} if the address does not respond promptly. */
+    @Nullable
+    CliResponse fetchRing(URI baseUri) {
+        return sendProbe(baseUri, CliRequest.get(CommandRegion.RING_PATH));
+    }
+
+    /** Whether a node of that cluster responds at an address. The request carries no token. */
+    boolean belongsTo(URI baseUri, String cluster) {
+        NodeHttp anonymous = new NodeHttp(timeout, credentials.withToken(null), order, readTimeouts);
+        anonymous.socketFactory = baseUri.getScheme().equals("https") ? socketFactory() : null;
+        CliResponse response = anonymous.sendProbe(
+                baseUri, new CliRequest("OPTIONS", CommandRegion.RING_PATH, Map.of(CLUSTER_HEADER, cluster), null));
+        return response != null && cluster.equals(response.header(CLUSTER_HEADER));
+    }
+
+    private @Nullable CliResponse sendProbe(URI baseUri, CliRequest request) {
         try {
-            return readResponse(baseUri, open(baseUri, CliRequest.get(CommandRegion.RING_PATH), PROBE_TIMEOUT));
+            CliResponse response = readResponse(baseUri, open(baseUri, request, PROBE_TIMEOUT));
+            order.onResponse(baseUri);
+            return response;
+        } catch (SocketTimeoutException timedOut) {
+            order.onTimeout(baseUri);
+            return null;
         } catch (IOException e) {
             return null;
         }
@@ -274,16 +295,9 @@ public final class NodeHttp {
      */
     private void probe(List<URI> baseUris) {
         for (URI baseUri : order.sorted(baseUris)) {
-            try {
-                if (!order.hasResponded(baseUri)) {
-                    readResponse(baseUri, open(baseUri, PROBE_REQUEST, PROBE_TIMEOUT));
-                    order.onResponse(baseUri);
-                }
+            // If a probe fails without a timeout, the request will fail there just as quickly, and report the reason.
+            if (order.hasResponded(baseUri) || sendProbe(baseUri, PROBE_REQUEST) != null) {
                 return;
-            } catch (SocketTimeoutException timedOut) {
-                order.onTimeout(baseUri);
-            } catch (IOException e) {
-                // The request itself will fail here just as quickly, and report the reason.
             }
         }
     }

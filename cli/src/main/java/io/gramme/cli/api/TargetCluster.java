@@ -24,14 +24,19 @@ import org.jspecify.annotations.Nullable;
  *
  * @param baseUris the data addresses, in the order to try them; at least one
  * @param admin the admin address, or {@code null} to discover it from the ring
+ * @param isFromProfile whether a profile gave the data addresses
  */
-public record TargetCluster(List<URI> baseUris, @Nullable URI admin, Credentials credentials) {
+public record TargetCluster(List<URI> baseUris, @Nullable URI admin, Credentials credentials, boolean isFromProfile) {
     static final String DEFAULT_ENDPOINT = "http://127.0.0.1:7070";
 
     private static final String HTTP = "http";
     private static final String HTTPS = "https";
     private static final int DATA_PORT = 7070;
     private static final int ADMIN_PORT = 7071;
+
+    public TargetCluster(List<URI> baseUris, @Nullable URI admin, Credentials credentials) {
+        this(baseUris, admin, credentials, false);
+    }
 
     static TargetCluster of(CliContext cli) {
         Profiles profiles = Profiles.open();
@@ -53,7 +58,11 @@ public record TargetCluster(List<URI> baseUris, @Nullable URI admin, Credentials
             storedAdmin = null;
         }
         String admin = CliDirectory.firstNonBlank(cli.admin, storedAdmin);
-        return new TargetCluster(baseUris, admin == null ? null : parseAddress(admin, scheme, ADMIN_PORT), credentials);
+        return new TargetCluster(
+                baseUris,
+                admin == null ? null : parseAddress(admin, scheme, ADMIN_PORT),
+                credentials,
+                explicit == null && stored != null);
     }
 
     private static Optional<String> selectProfile(CliContext cli, Profiles profiles) {

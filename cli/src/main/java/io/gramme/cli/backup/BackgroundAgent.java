@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The {@code gramme backup run} process that {@code start} launches with the saved settings. */
 record BackgroundAgent(CliContext cli, SavedBackup saved) {
@@ -43,7 +44,13 @@ record BackgroundAgent(CliContext cli, SavedBackup saved) {
         List<String> arguments = new ArrayList<>(List.of("backup", "run", settings.remove(StoreOptions.LOCATION)));
         StoreOptions.VARIABLES.forEach(settings::remove);
         TargetCluster target = cli.target();
-        settings.put("endpoints", target.baseUris().stream().map(URI::toString).collect(Collectors.joining(",")));
+        // The members come first, because a profile's own endpoints may have left the ring.
+        settings.put(
+                "endpoints",
+                Stream.concat(cli.baseUris().stream(), target.baseUris().stream())
+                        .distinct()
+                        .map(URI::toString)
+                        .collect(Collectors.joining(",")));
         StoreOptions.put(settings, "admin", target.admin());
         StoreOptions.put(settings, "profile", cli.profile);
         StoreOptions.put(settings, "ca", target.credentials().ca());

@@ -97,7 +97,8 @@ final class BackupOptions {
 
     /** The settings of the cluster that responds, or else of the last one that had the same addresses. */
     static Map<String, String> savedForCluster(CliContext cli) {
-        Map<String, String> atAddress = savedFor(Map.of(), SavedBackup.at(cli.baseUris()));
+        Map<String, String> atAddress =
+                savedFor(Map.of(), SavedBackup.at(cli.target().baseUris()));
         String cluster;
         try {
             cluster = cli.fetch("/v1/ring").path("cluster").asText();

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.backup.agent.AgentPorts.FeedTarget;
 import io.gramme.backup.agent.Home;
 import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.KnownMembers;
 import io.gramme.cli.api.Member;
 import io.gramme.cli.api.NodeHttp;
 import io.gramme.cli.api.NodeHttp.CliRequest;
@@ -13,6 +14,7 @@ import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -42,6 +44,7 @@ final class ClusterLink {
     private record Addresses(List<URI> home, List<URI> data, List<URI> admin) {}
 
     private final TargetCluster target;
+    private final KnownMembers known;
     private final @Nullable String tokenFile;
     private final Duration timeout;
     private final Executor probes;
@@ -55,17 +58,24 @@ final class ClusterLink {
     private volatile Addresses members = new Addresses(List.of(), List.of(), List.of());
     private volatile NodeHttp http;
 
-    /** @param tokenFile replaces the target's token, and is read again for each poll */
-    ClusterLink(TargetCluster target, @Nullable String tokenFile) {
-        this(target, tokenFile, TIMEOUT, ClusterLink::startProbeThread);
+    /**
+     * Creates a link.
+     *
+     * @param tokenFile replaces the target's token, and is read again for each poll
+     * @param stateDirectory keeps the members for the agent's next start
+     */
+    ClusterLink(TargetCluster target, @Nullable String tokenFile, Path stateDirectory) {
+        this(target, tokenFile, stateDirectory, TIMEOUT, ClusterLink::startProbeThread);
     }
 
-    ClusterLink(TargetCluster target, @Nullable String tokenFile, Duration timeout, Executor probes) {
+    ClusterLink(
+            TargetCluster target, @Nullable String tokenFile, Path stateDirectory, Duration timeout, Executor probes) {
         this.timeout = timeout;
         this.probes = probes;
         this.target = target;
         this.tokenFile = tokenFile;
         this.token = tokenFile == null ? target.token() : TargetCluster.readValidToken(tokenFile);
+        this.known = new KnownMembers(target.baseUris(), stateDirectory);
         this.http = newHttp();
     }
 
@@ -120,7 +130,10 @@ final class ClusterLink {
 
     private @Nullable CommandFailure refreshAddresses() {
         try {
-            CliResponse ring = first(inOrder(lastRingAddress, target.baseUris(), members.data), this::fetchRingAt);
+            Set<URI> addresses = inOrder(lastRingAddress, known.remainingEndpoints(), members.data);
+            addresses.addAll(known.candidates());
+            CliResponse ring = first(addresses, this::fetchRingAt);
+            known.onRing(ring);
             lastRingAddress = ring.baseUri();
             members = addressesOf(ring.json(), ring.baseUri());
             probeAcrossCuts(ring);
@@ -234,6 +247,9 @@ final class ClusterLink {
 
     /** Also fails if the address leads to another cluster or to an outdated node. */
     CliResponse fetchRingAt(URI address) {
+        if (!members.data.contains(address) && !known.mayContact(address, http)) {
+            throw new CommandFailure(ExitCodes.UNAVAILABLE, "no member of the cluster responded at " + address);
+        }
         return requireCluster(http.send(address, CliRequest.get(RING)).orFail());
     }
 
@@ -283,7 +299,7 @@ final class ClusterLink {
     /** A member of the home region, and then a configured endpoint, which may be the only way to reach any member. */
     List<URI> feedAddresses(FeedTarget feed) {
         int turn = feed.part() + feed.attempt();
-        return Stream.of(members.home, target.baseUris())
+        return Stream.of(members.home, known.remainingEndpoints())
                 .filter(addresses -> !addresses.isEmpty())
                 .map(addresses -> addresses.get(Math.floorMod(turn, addresses.size())))
                 .distinct()

@@ -72,12 +72,13 @@ final class RunCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         KeyFile.requireNotInTlsOption(cli);
         Map<String, String> given = options.given();
-        Map<String, String> saved = BackupOptions.savedFor(given, SavedBackup.at(cli.baseUris()));
+        Map<String, String> saved =
+                BackupOptions.savedFor(given, SavedBackup.at(cli.target().baseUris()));
         Map<String, String> settings = StoreOptions.merge(given, saved);
         String location = StoreOptions.require(settings, LOCATION, "LOCATION");
         Path keyFile = Path.of(StoreOptions.require(settings, KEY_FILE, "--key-file"));
         String keep = StoreOptions.require(settings, KEEP, "--keep, such as 14d or forever,");
-        ClusterLink link = new ClusterLink(cli.target(), tokenFile(settings));
+        ClusterLink link = new ClusterLink(cli.target(), tokenFile(settings), stateDirectory());
         ExecutorService downloads = BackupOptions.newDownloadPool();
         try (ObjectStore store = StoreOptions.openStore(settings, cli.timeoutOr(Stores.DEFAULT_TIMEOUT), this::log)) {
             AgentOptions.requireKeyOutside(location, keyFile);
@@ -100,6 +101,14 @@ final class RunCommand implements Callable<Integer> {
         } finally {
             downloads.shutdownNow();
         }
+    }
+
+    /** Under systemd, only the unit's own state directory is writable. */
+    private static Path stateDirectory() {
+        String directories = CliDirectory.firstNonBlank(System.getenv("STATE_DIRECTORY"));
+        return directories == null
+                ? CliDirectory.directory()
+                : Path.of(directories.split(":", -1)[0]);
     }
 
     private @Nullable String tokenFile(Map<String, String> settings) {

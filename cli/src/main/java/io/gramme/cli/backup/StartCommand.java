@@ -84,10 +84,12 @@ final class StartCommand implements Callable<Integer> {
         boolean hasNewToken = prepareToken(admin, settings, saved.directory().resolve("token"));
         BackupRoutes.require(admin.send(
                 CliRequest.json("PUT", BackupRoutes.STATUS, Json.object().put("location", recorded))));
-        if (hasNewToken || !settings.equals(last) || !saved.hasEndpoints(cli.baseUris())) {
+        if (hasNewToken
+                || !settings.equals(last)
+                || !saved.hasEndpoints(cli.target().baseUris())) {
             saved.stopAgent();
         }
-        saved.save(settings, cli.baseUris());
+        saved.save(settings, cli.target().baseUris());
         BackgroundAgent agent = new BackgroundAgent(cli, saved);
         if (!noAgent) {
             agent.ensureRunning(admin);

@@ -59,7 +59,7 @@ final class StatusCommand implements Callable<Integer> {
             return status.has("location") ? report.put("location", BackupRoutes.locationOf(status)) : report;
         } catch (CommandFailure failure) {
             if (!failure.isTransient()
-                    || SavedBackup.at(cli.baseUris()).findAny().isEmpty()) {
+                    || SavedBackup.at(cli.target().baseUris()).findAny().isEmpty()) {
                 throw failure;
             }
             cli.console().warn(failure.getMessage() + "; reading the store instead");

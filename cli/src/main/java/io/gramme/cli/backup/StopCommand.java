@@ -62,7 +62,7 @@ final class StopCommand implements Callable<Integer> {
             return AdminClient.fetchRing(cli, cli.http()).path("cluster").asText();
         } catch (NodeHttp.NoNodeReachable e) {
             // The agent of a cluster that no longer exists could otherwise not be stopped.
-            for (SavedBackup saved : SavedBackup.at(cli.baseUris()).toList()) {
+            for (SavedBackup saved : SavedBackup.at(cli.target().baseUris()).toList()) {
                 if (saved.stopAgent()) {
                     cli.console().warn("this machine's agent has stopped, but the cluster still expects backups");
                 }

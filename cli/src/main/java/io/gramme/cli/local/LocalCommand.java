@@ -59,7 +59,7 @@ public final class LocalCommand {
                 .map(LocalNode::dataUri)
                 .findFirst()
                 .orElse(addresses.get(0));
-        return addresses.containsAll(cli.baseUris()) ? "" : " -e " + endpoint;
+        return addresses.containsAll(cli.target().baseUris()) ? "" : " -e " + endpoint;
     }
 
     /** The option that suggested commands need to find this cluster. */

@@ -1,5 +1,6 @@
 package io.gramme.cli.setup;
 
+import io.gramme.cli.api.Member;
 import io.gramme.cli.api.TargetCluster;
 import io.gramme.cli.certificates.CertificateAuthority;
 import io.gramme.cli.certificates.CertificateKind;
@@ -16,6 +17,7 @@ import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -35,6 +37,8 @@ final class ClusterInventory {
     private static final int SECRET_BYTES = 32;
     private static final int LETTERS = 26;
     private static final String DELAY_SUFFIX = ".replaceAfter";
+    /** The host of a machine that was added and removed after this copy of the inventory was saved. */
+    private static final String UNKNOWN_HOST = "?";
 
     /**
      * One machine.
@@ -133,6 +137,39 @@ final class ClusterInventory {
 
     NodeSetup.Cluster cluster() {
         return cluster;
+    }
+
+    /** The hosts of all machines that were ever added, oldest first. */
+    List<String> hosts() {
+        return machines.stream()
+                .map(Machine::host)
+                .filter(host -> !host.equals(UNKNOWN_HOST))
+                .toList();
+    }
+
+    /** Records the nodes that were added after this copy was saved, so that no new machine gets one of their names. */
+    void addMissing(List<Member> nodes) {
+        boolean hasRegions = nodes.stream()
+                        .map(Member::region)
+                        .filter(name -> !name.isEmpty())
+                        .distinct()
+                        .count()
+                > 1;
+        List<Member> numbered = nodes.stream()
+                .filter(node -> node.name().matches("n[1-9][0-9]{0,3}"))
+                .sorted(Comparator.comparingInt(ClusterInventory::numberOf))
+                .toList();
+        for (Member node : numbered) {
+            String region = hasRegions ? node.region() : machines.get(0).region();
+            String host = InstalledNode.hostOf(node.peerAddress()).replaceAll("[\\[\\]]", "");
+            while (machines.size() <= numberOf(node)) {
+                machines.add(new Machine(machines.size() == numberOf(node) ? host : UNKNOWN_HOST, node.zone(), region));
+            }
+        }
+    }
+
+    private static int numberOf(Member node) {
+        return Integer.parseInt(node.name().substring(1)) - 1;
     }
 
     /** Whether this inventory's CA issued the certificate. */

@@ -1,6 +1,7 @@
 package io.gramme.cli.setup;
 
 import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.Member;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.command.RegionNames;
@@ -127,7 +128,7 @@ public final class InitCommand implements Callable<Integer> {
         inventory.save(installer.directory());
         installer.start(machines.size() == 1);
         new JoinInvitations(cli, InstalledNode.load(install.directory).orElseThrow(), inventory)
-                .print(IntStream.range(1, machines.size()).boxed().toList());
+                .print(IntStream.range(1, machines.size()).boxed().toList(), List.of());
         if (machines.size() == 1) {
             cli.console()
                     .suggestNext((install.noStart ? "" : "gramme put demo/hello world; ")
@@ -274,12 +275,14 @@ public final class InitCommand implements Callable<Integer> {
                             ? "use an address that the other machines can reach"
                             : "start over with an address that other machines can reach: gramme init --force HOST");
         }
+        List<Member> nodes = JoinContacts.fetchNodes(node);
+        inventory.addMissing(nodes);
         int number =
                 inventory.add(host, equalsIndex < 0 ? null : parseZone(argument.substring(equalsIndex + 1)), region);
         inventory.setReplaceAfter(
                 number, spare.isSet() ? spare.delayFor(ThisMachine.isLoopback(host)) : inventory.replaceAfter(number));
         inventory.save(install.directory);
-        new JoinInvitations(cli, node, inventory).print(List.of(number));
+        new JoinInvitations(cli, node, inventory).print(List.of(number), nodes);
         return ExitCodes.OK;
     }
 

@@ -15,7 +15,6 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -85,12 +84,9 @@ record InstalledNode(
         boolean isTlsOff = tls.path("mode").asText().matches("(?i)off|false");
         String scheme = isTlsOff || tls.path("cert").asText().isEmpty() ? "http" : "https";
         String advertised = listen.path("advertise").asText();
-        List<String> seeds = new ArrayList<>();
-        JsonNode seedsSetting = settings.path("cluster").path("seeds");
-        seedsSetting.forEach(seed -> seeds.add(hostOf(seed.asText())));
-        if (seedsSetting.isTextual() && !seedsSetting.asText().isBlank()) {
-            Stream.of(seedsSetting.asText().split(",", -1)).forEach(seed -> seeds.add(hostOf(seed.strip())));
-        }
+        List<String> seeds = addressesIn(settings.path("cluster").path("seeds")).stream()
+                .map(InstalledNode::hostOf)
+                .toList();
         return new InstalledNode(
                 managedDirectory,
                 settings.path("node").path("name").asText("n1"),
@@ -101,7 +97,26 @@ record InstalledNode(
                 settings);
     }
 
-    private static String hostOf(String address) {
+    /** Parses a list, or text with commas. */
+    private static List<String> addressesIn(JsonNode setting) {
+        return setting.isTextual() && !setting.asText().isBlank()
+                ? Stream.of(setting.asText().split(",", -1)).map(String::strip).toList()
+                : Json.strings(setting);
+    }
+
+    /** The peer addresses in {@code bootstrap.contacts}. */
+    List<String> contacts() {
+        return addressesIn(settings.path("bootstrap").path("contacts"));
+    }
+
+    /** The hosts at which the node looks for its cluster. The contacts come first, because they are more recent. */
+    List<String> clusterHosts() {
+        return Stream.concat(contacts().stream().map(InstalledNode::hostOf), seeds.stream())
+                .distinct()
+                .toList();
+    }
+
+    static String hostOf(String address) {
         return address.substring(0, Math.max(0, address.lastIndexOf(':')));
     }
 

@@ -6,6 +6,7 @@ import io.gramme.cli.api.Await;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.HandshakeFailure;
+import io.gramme.cli.api.Member;
 import io.gramme.cli.api.Membership;
 import io.gramme.cli.api.Metrics;
 import io.gramme.cli.api.NodeHttp;
@@ -40,13 +41,16 @@ final class InstalledNodeStarter {
     /** The readiness response that ended {@link #start}. */
     private @Nullable CliResponse firstResponse;
 
+    /** The hosts of the ring's members once the node has listed them, and until then the configured ones. */
+    private List<String> clusterHosts;
+
     private boolean hasRing;
     private boolean needsPlan;
 
     /**
      * The node's state when the wait ended.
      *
-     * @param missingHosts the initial members that the node is waiting for; empty if it is serving
+     * @param missingHosts the members that the node is waiting for; empty if it is serving
      * @param needsPlan whether the node is not a ring member yet
      */
     record StartupState(List<String> missingHosts, boolean hasRing, boolean needsPlan) {
@@ -64,6 +68,7 @@ final class InstalledNodeStarter {
         this.cli = cli;
         this.node = node;
         this.http = new NodeHttp(Duration.ofSeconds(2), node.credentials());
+        this.clusterHosts = node.isInitialMember() ? node.seeds() : node.clusterHosts();
     }
 
     /** Starts the process, unless it is already running, and waits until the node responds. */
@@ -145,7 +150,7 @@ final class InstalledNodeStarter {
             requireRunning();
             String condition = unmetConditions();
             if (!condition.isEmpty() && System.nanoTime() - startNanos > grace.toNanos() && (duringSetup || !hasRing)) {
-                missingHosts.addAll(findDownSeeds());
+                missingHosts.addAll(findDownHosts());
             }
             return missingHosts.isEmpty() ? condition : "";
         });
@@ -180,8 +185,12 @@ final class InstalledNodeStarter {
                 // The node's own certificate or token does not open its admin API. Readiness is public.
                 needsPlan = !node.isInitialMember();
             } else if (hasRing) {
-                needsPlan = Membership.of(members.json()).members().stream()
-                        .noneMatch(member -> member.name().equals(node.name()));
+                List<Member> ring = Membership.of(members.json()).members();
+                needsPlan = ring.stream().noneMatch(member -> member.name().equals(node.name()));
+                clusterHosts = ring.stream()
+                        .map(member -> InstalledNode.hostOf(member.dataAddress()))
+                        .distinct()
+                        .toList();
             } else {
                 return readiness.isSuccess() ? "the member list" : AdminClient.describeUnmetConditions(readiness);
             }
@@ -193,21 +202,21 @@ final class InstalledNodeStarter {
         }
     }
 
-    /** Returns the seeds that are not running, or throws if the node cannot join at all. */
-    private List<String> findDownSeeds() {
+    /** Returns the hosts whose nodes are not running, or throws if the node cannot join at all. */
+    private List<String> findDownHosts() {
         if (!hasRing) {
             requireAcceptedByPeers();
         }
-        List<String> downSeeds = node.seeds().stream()
-                .filter(seed -> !isListening(node.dataUriOf(seed)))
+        List<String> downHosts = clusterHosts.stream()
+                .filter(host -> !isListening(node.dataUriOf(host)))
                 .toList();
         if (hasRing || node.isInitialMember()) {
-            return downSeeds;
+            return downHosts;
         }
-        if (!downSeeds.isEmpty() && downSeeds.size() == node.seeds().size()) {
+        if (!downHosts.isEmpty() && downHosts.size() == clusterHosts.size()) {
             throw new CommandFailure(
                     ExitCodes.UNAVAILABLE,
-                    node.name() + " is running, but cannot reach the cluster at " + String.join(", ", downSeeds),
+                    node.name() + " is running, but cannot reach the cluster at " + String.join(", ", downHosts),
                     "start the nodes there and check the firewall; " + node.name() + " keeps trying");
         }
         return List.of();
@@ -242,9 +251,11 @@ final class InstalledNodeStarter {
         }
     }
 
+    /** Sends no token, because the address of a former member may have passed to a stranger. */
     private boolean isListening(URI data) {
         try {
-            http.send(data, CliRequest.get("/v1/ring"));
+            new NodeHttp(Duration.ofSeconds(2), node.credentials().withToken(null))
+                    .send(data, CliRequest.get("/v1/ring"));
             return true;
         } catch (CommandFailure failure) {
             return failure instanceof HandshakeFailure;

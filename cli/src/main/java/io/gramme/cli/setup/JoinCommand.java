@@ -118,7 +118,8 @@ public final class JoinCommand implements Callable<Integer> {
                 .withReplaceAfter(existing.setting("node", "replaceAfter"))
                 .settings();
         setup.shared().settings().forEach((key, value) -> {
-            if (!value.equals(settings.get(key))) {
+            // The contacts change with the ring.
+            if (!key.equals(JoinContacts.SETTING) && !value.equals(settings.get(key))) {
                 differences.add(key);
             }
         });

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.Member;
 import io.gramme.cli.api.NodeHttp;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.command.CommandFailure;
@@ -28,8 +29,13 @@ final class JoinInvitations {
         this.inventory = inventory;
     }
 
-    /** @param machineNumbers the zero-based numbers of the machines */
-    void print(List<Integer> machineNumbers) throws IOException {
+    /**
+     * Prints a command for each machine.
+     *
+     * @param machineNumbers the zero-based numbers of the machines
+     * @param nodes the cluster's current nodes; empty if they are not known
+     */
+    void print(List<Integer> machineNumbers, List<Member> nodes) throws IOException {
         ObjectNode document = NodeInstaller.document(node);
         ArrayNode joins = document.putArray("machines");
         if (machineNumbers.isEmpty()) {
@@ -39,8 +45,9 @@ final class JoinInvitations {
         SharedSettings shared = SharedSettings.of(node, inventory.cluster(), settingsOutsideTheFile());
         StringBuilder text = new StringBuilder();
         for (int number : machineNumbers) {
-            NodeSetup setup =
-                    inventory.createSetup(number).with(shared.withReplaceAfter(inventory.replaceAfter(number)));
+            NodeSetup generated = inventory.createSetup(number);
+            NodeSetup setup = generated.with(shared.withReplaceAfter(inventory.replaceAfter(number))
+                    .withContacts(JoinContacts.select(generated, nodes, inventory, node.contacts())));
             String code = JoinCode.encode(setup);
             ObjectNode join = joins.addObject()
                     .put("node", setup.name())

@@ -56,7 +56,7 @@ final class NodeProfile {
     private static void writeSettings(Profiles profiles, InstalledNode node) {
         String name = profileName(node);
         String endpoints = Stream.concat(
-                        Stream.of(node.dataUri()), node.seeds().stream().map(node::dataUriOf))
+                        Stream.of(node.dataUri()), node.clusterHosts().stream().map(node::dataUriOf))
                 .map(URI::toString)
                 .distinct()
                 .collect(Collectors.joining(","));

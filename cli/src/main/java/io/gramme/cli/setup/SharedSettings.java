@@ -26,7 +26,7 @@ record SharedSettings(SortedMap<String, JsonNode> settings, SortedMap<String, St
     /** Marks an admin port that is closed to the network. The new node keeps its own port number. */
     static final String LOOPBACK_ADMIN_KEY = "listen.admin";
 
-    /** The keys that {@link SetupFiles} writes for every node. Their secrets and tokens are copied as files. */
+    /** The keys that are generated for each node. Their secrets and tokens are copied as files. */
     private static final Set<String> GENERATED_KEYS = Set.of(
             "cluster.name",
             "cluster.seeds",
@@ -34,6 +34,7 @@ record SharedSettings(SortedMap<String, JsonNode> settings, SortedMap<String, St
             "cluster.secretFile",
             "cluster.previousSecret",
             "cluster.previousSecretFile",
+            JoinContacts.SETTING,
             "node.name",
             "node.region",
             "node.zone",
@@ -101,6 +102,15 @@ record SharedSettings(SortedMap<String, JsonNode> settings, SortedMap<String, St
         return new SharedSettings(all, files, omitted);
     }
 
+    /** Adds the {@link JoinContacts}, unless there are none. They are not a copied setting either. */
+    SharedSettings withContacts(List<String> contacts) {
+        SortedMap<String, JsonNode> all = new TreeMap<>(settings);
+        if (!contacts.isEmpty()) {
+            all.put(JoinContacts.SETTING, Json.of(contacts));
+        }
+        return new SharedSettings(all, files, omitted);
+    }
+
     boolean isEmpty() {
         return settings.isEmpty() && files.isEmpty() && omitted.isEmpty();
     }
@@ -109,7 +119,7 @@ record SharedSettings(SortedMap<String, JsonNode> settings, SortedMap<String, St
     List<String> names() {
         List<String> names = new ArrayList<>(settings.keySet());
         files.keySet().forEach(file -> names.add(settingOf(file)));
-        names.remove(SpareOption.SETTING);
+        names.removeAll(List.of(SpareOption.SETTING, JoinContacts.SETTING));
         names.sort(null);
         return names;
     }

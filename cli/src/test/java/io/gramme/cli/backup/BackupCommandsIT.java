@@ -19,6 +19,7 @@ import io.gramme.cli.Gramme;
 import io.gramme.cli.InProcessCli.Result;
 import io.gramme.cli.api.Credentials;
 import io.gramme.cli.api.TargetCluster;
+import io.gramme.cli.command.CliDirectory;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
@@ -271,7 +272,7 @@ class BackupCommandsIT {
     private AgentShell newShell() {
         TargetCluster target =
                 new TargetCluster(List.of(TargetCluster.parseAddress(cluster.node.address())), null, Credentials.NONE);
-        return new AgentShell(new ClusterLink(target, null), message -> {});
+        return new AgentShell(new ClusterLink(target, null, CliDirectory.directory()), message -> {});
     }
 
     @Test

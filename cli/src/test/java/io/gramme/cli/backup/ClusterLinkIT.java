@@ -34,6 +34,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** How the agent's polls and feeds find a node of their cluster. Probes run inline, so they end before their poll. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ClusterLinkIT {
+    @TempDir
+    Path state;
+
     private FakeCluster first;
     private FakeCluster second;
     private ClusterLink link;
@@ -51,9 +54,9 @@ class ClusterLinkIT {
         second.close();
     }
 
-    private static ClusterLink linkTo(FakeCluster endpoint, String tokenFile, Executor probes) {
+    private ClusterLink linkTo(FakeCluster endpoint, String tokenFile, Executor probes) {
         TargetCluster target = new TargetCluster(List.of(uri(endpoint)), null, Credentials.NONE);
-        return new ClusterLink(target, tokenFile, Duration.ofHours(1), probes);
+        return new ClusterLink(target, tokenFile, state, Duration.ofHours(1), probes);
     }
 
     private static URI uri(FakeCluster cluster) {
@@ -92,6 +95,39 @@ class ClusterLinkIT {
         reader[0].requestPage();
         reader[0].run();
         return calls;
+    }
+
+    @Test
+    void aRestartedAgentFindsItsClusterAfterItsEndpointWasReplaced() {
+        first.setMembers(first.node.address(), second.node.address());
+        link.fetchSource();
+        first.refuse("GET /v1/ring", 503, "starting");
+
+        assertThat(linkTo(first, null, Runnable::run)
+                        .fetchSource()
+                        .path("cluster")
+                        .asText())
+                .isEqualTo("ours");
+    }
+
+    @Test
+    void aRestartedAgentRefusesAnotherClusterAtARecordedAddress() {
+        first.setMembers(first.node.address(), second.node.address());
+        link.fetchSource();
+        first.refuse("GET /v1/ring", 503, "starting");
+        second.become("theirs");
+
+        assertThatThrownBy(linkTo(first, null, Runnable::run)::fetchSource).hasMessageContaining("starting");
+        assertThat(second.requests("GET")).isEmpty();
+    }
+
+    @Test
+    void opensNoFeedAtAnEndpointThatHasLeftTheRing() {
+        link.fetchSource();
+        first.setMembers(second.node.address());
+        IntStream.range(0, ClusterLink.POLLS_PER_RING).forEach(poll -> link.fetchSource());
+
+        assertThat(link.feedAddresses(new FeedTarget(1, 1, "C", 0))).containsExactly(uri(second));
     }
 
     @Test

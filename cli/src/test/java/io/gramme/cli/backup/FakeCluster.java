@@ -23,6 +23,7 @@ final class FakeCluster implements AutoCloseable {
 
     void become(String clusterId) {
         id = clusterId;
+        node.on("OPTIONS /v1/ring", 204, Map.of("Gramme-Cluster", id), "");
         setMembers(node.address());
         setStatus("{\"state\":\"off\"}");
         setFeed("");

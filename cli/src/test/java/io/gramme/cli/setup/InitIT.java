@@ -194,6 +194,11 @@ class InitIT {
         assertThat(runOn(4, "join", machine.path("code").asText(), "--no-start").code())
                 .isZero();
         assertThat(configuration(4).config().cluster().seeds()).hasSize(3);
+        // A later machine finds the cluster without its initial members, and a new contact is no conflict.
+        assertThat(runOn(5, "join", codeFor("127.0.0.5"), "--no-start").err()).doesNotContain("copied from");
+        assertThat(configuration(5).config().bootstrap().contacts()).hasToString("[127.0.0.4:26372]");
+        assertThat(runOn(5, "profile", "list").out()).contains("127.0.0.4");
+        assertThat(runOn(4, "join", codeFor("127.0.0.4"), "--no-start").code()).isZero();
         // Repeating the request yields the same machine.
         Result repeated = runOn(1, "init", "--add", "127.0.0.4", "-o", "json");
         assertThat(Json.read(repeated.out())
