@@ -37,6 +37,12 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- The testkit's jar contains the node, but its classes directory does not. -->
+      <groupId>io.gramme</groupId>
+      <artifactId>gramme-node</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.gramme</groupId>
       <artifactId>gramme-testkit</artifactId>
       <scope>test</scope>

@@ -38,6 +38,11 @@
         <artifactId>gramme-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.gramme</groupId>
+        <artifactId>gramme-testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 

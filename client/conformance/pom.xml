@@ -13,6 +13,11 @@
 
   <dependencies>
     <dependency>
+      <!-- The testkit's jar contains the node, but its classes directory does not. -->
+      <groupId>io.gramme</groupId>
+      <artifactId>gramme-node</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.gramme</groupId>
       <artifactId>gramme-testkit</artifactId>
     </dependency>

@@ -20,7 +20,7 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <!-- Listed before Boot's BOM, because the nodes that the test starts need these versions. -->
+      <!-- Listed before Boot's BOM, because gramme-node needs these versions. Applications need neither. -->
       <dependency>
         <groupId>io.vertx</groupId>
         <artifactId>vertx-stack-depchain</artifactId>
@@ -65,6 +65,12 @@
     <dependency>
       <groupId>org.springframework.session</groupId>
       <artifactId>spring-session-core</artifactId>
+    </dependency>
+    <dependency>
+      <!-- The testkit's jar contains the node, but its classes directory does not. -->
+      <groupId>io.gramme</groupId>
+      <artifactId>gramme-node</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.gramme</groupId>

@@ -31,7 +31,7 @@ class DocumentLinksTest {
     private static final Pattern METRIC = Pattern.compile("\\bgramme_[a-z_]*[a-z]\\b");
     /** Matches versions in package names, image names and Maven coordinates. */
     private static final Pattern VERSION_IN_EXAMPLE =
-            Pattern.compile("(?:gramme[-_:]|gramme-client</artifactId>\\s*<version>)(\\d+\\.[\\d.]*\\d)");
+            Pattern.compile("(?:gramme[-_:]|gramme-bom:|gramme-\\w+</artifactId>\\s*<version>)(\\d+\\.[\\d.]*\\d)");
 
     private static final Set<String> SKIPPED_DIRECTORIES = Set.of("target", ".dev", ".git", "node_modules");
 

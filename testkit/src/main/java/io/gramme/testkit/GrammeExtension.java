@@ -73,8 +73,10 @@ public final class GrammeExtension
                 .cluster();
     }
 
-    /** Closed by JUnit's store at the end of the test run. */
-    private record SharedCluster(RealCluster cluster) implements AutoCloseable {
+    /** Closed by JUnit's store at the end of the test run. Spring Boot 3.5's JUnit knows only the older interface. */
+    @SuppressWarnings("deprecation")
+    private record SharedCluster(RealCluster cluster)
+            implements AutoCloseable, ExtensionContext.Store.CloseableResource {
         @Override
         public void close() {
             cluster.close();

@@ -189,7 +189,8 @@ public final class RealNode {
         if (distribution == null) {
             command.add(javaExecutable());
             command.addAll(jvmOptions);
-            command.addAll(List.of("-cp", ClassPath.text(), WatchedNode.class.getName()));
+            command.addAll(
+                    List.of("-cp", ClassPath.ofNode(directory.resolveSibling("lib")), WatchedNode.class.getName()));
         } else {
             command.add(distribution.resolve("bin/gramme").toString());
         }
