@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 
-/** The Java worker of {@code build/try-clients}, which describes its arguments and output. */
+/** The Java worker of {@code build/workers.sh}, which describes its arguments and output. */
 public final class MixedWorker {
     private MixedWorker() {}
 
