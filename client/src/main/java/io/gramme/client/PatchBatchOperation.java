@@ -97,7 +97,7 @@ final class PatchBatchOperation implements BatchOperation {
         this.firstSentNanos = earlierNanos == null ? nowNanos : earlierNanos;
         this.mayRepeat = mayRepeat;
         if (options.requestId() == null) {
-            sender = requests.senders().acquire(key);
+            sender = requests.senders().acquire(key, requests.wire().wallMillis());
             sequence = sender.sequence();
         }
         return patch.fallbackJson() == null ? future : CompletableFuture.anyOf(future, rejected);
