@@ -5,7 +5,7 @@ import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.reach.CoverageCollector;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.chaos.sim.SimNode;
-import io.gramme.node.api.http.admin.SimHealth;
+import io.gramme.node.api.health.SimHealth;
 import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.cluster.topology.PlanEdit;

@@ -2,7 +2,7 @@ package io.gramme.chaos.swarm;
 
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
-import io.gramme.node.api.http.admin.SimHealth;
+import io.gramme.node.api.health.SimHealth;
 import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.cluster.topology.PlanEdit;

@@ -5,7 +5,7 @@ import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.strong.StrongAudit;
 import io.gramme.chaos.strong.StrongClients;
 import io.gramme.chaos.strong.StrongWorkload;
-import io.gramme.node.api.http.admin.SimHealth;
+import io.gramme.node.api.health.SimHealth;
 import io.gramme.node.app.Node;
 import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.Randomness;

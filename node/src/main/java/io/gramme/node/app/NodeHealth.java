@@ -1,9 +1,9 @@
 package io.gramme.node.app;
 
-import io.gramme.node.api.http.admin.ClusterHealthGauges;
-import io.gramme.node.api.http.admin.HealthInputs;
-import io.gramme.node.api.http.admin.ReplicationLag;
-import io.gramme.node.api.http.admin.UnmetCondition;
+import io.gramme.node.api.health.ClusterHealthGauges;
+import io.gramme.node.api.health.HealthInputs;
+import io.gramme.node.api.health.ReplicationLag;
+import io.gramme.node.api.health.UnmetCondition;
 import io.gramme.node.base.metrics.BucketUsage;
 import io.gramme.node.base.metrics.ClusterHealthSample;
 import io.gramme.node.base.metrics.Staleness;

@@ -1,6 +1,9 @@
 package io.gramme.node.app;
 
 import io.gramme.node.api.audit.AuditLog;
+import io.gramme.node.api.health.HealthInputs;
+import io.gramme.node.api.health.ReplicationLag;
+import io.gramme.node.api.health.UnmetCondition;
 import io.gramme.node.api.http.HttpAssembly;
 import io.gramme.node.api.http.admin.AdminRoutes;
 import io.gramme.node.api.http.admin.AdminServices;
@@ -9,18 +12,15 @@ import io.gramme.node.api.http.admin.BackupRoutes;
 import io.gramme.node.api.http.admin.BootstrapRoutes;
 import io.gramme.node.api.http.admin.DrainRoutes;
 import io.gramme.node.api.http.admin.EventRoutes;
-import io.gramme.node.api.http.admin.HealthInputs;
 import io.gramme.node.api.http.admin.OperatorRoutes;
 import io.gramme.node.api.http.admin.PlanRoutes;
 import io.gramme.node.api.http.admin.RegionRoutes;
 import io.gramme.node.api.http.admin.RepairRoutes;
-import io.gramme.node.api.http.admin.ReplicationLag;
 import io.gramme.node.api.http.admin.RequestRoutes;
 import io.gramme.node.api.http.admin.SnapshotRoutes;
 import io.gramme.node.api.http.admin.ThrottleRoutes;
 import io.gramme.node.api.http.admin.TokenRoutes;
 import io.gramme.node.api.http.admin.TransferRoutes;
-import io.gramme.node.api.http.admin.UnmetCondition;
 import io.gramme.node.api.http.admin.UpgradeRoutes;
 import io.gramme.node.api.http.admin.UsageRoutes;
 import io.gramme.node.api.http.audit.AuditEvent;

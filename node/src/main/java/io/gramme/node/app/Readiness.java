@@ -1,6 +1,6 @@
 package io.gramme.node.app;
 
-import io.gramme.node.api.http.admin.UnmetCondition;
+import io.gramme.node.api.health.UnmetCondition;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.Condition;
 import io.gramme.node.cluster.membership.NodeProfile;

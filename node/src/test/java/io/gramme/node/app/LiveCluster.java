@@ -1,7 +1,7 @@
 package io.gramme.node.app;
 
+import io.gramme.node.api.health.UnmetCondition;
 import io.gramme.node.api.http.RawHttp;
-import io.gramme.node.api.http.admin.UnmetCondition;
 import io.gramme.node.base.config.ConfigLoader;
 import io.gramme.node.base.config.ConfigResult;
 import io.gramme.node.base.config.ConfigSources;

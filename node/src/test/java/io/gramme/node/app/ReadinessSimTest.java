@@ -7,7 +7,7 @@ import static io.gramme.node.app.RingChangeFixture.put;
 import static io.gramme.node.app.RingChangeFixture.startThreeNodes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.node.api.http.admin.UnmetCondition;
+import io.gramme.node.api.health.UnmetCondition;
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
 import io.gramme.node.cluster.membership.JoinCandidates;

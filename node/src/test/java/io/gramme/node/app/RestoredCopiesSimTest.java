@@ -2,7 +2,7 @@ package io.gramme.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.node.api.http.admin.SimHealth;
+import io.gramme.node.api.health.SimHealth;
 import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.sim.Crash;
 import io.gramme.node.base.runtime.sim.SimFiles;

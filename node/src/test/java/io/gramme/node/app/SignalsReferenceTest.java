@@ -37,7 +37,7 @@ class SignalsReferenceTest {
             cluster/buckets/FullSettingsMapTest settings-full
             api/http/OperateStrongKeysTest strong-rejoining strong-needs-recovery strong-no-majority
             api/http/RegionHealthTest region-unreachable region-lag region-filling region-leaving
-            api/http/admin/StrongHealthTest strong-move-blocked
+            api/health/StrongHealthTest strong-move-blocked
             cluster/topology/PlanLivenessSimTest strong-handover
             replication/rebalance/LimitsSimTest move-paused
             replication/rebalance/ReplicationFactorSimTest region-growing under-replicated

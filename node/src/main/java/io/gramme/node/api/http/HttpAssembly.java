@@ -1,16 +1,16 @@
 package io.gramme.node.api.http;
 
 import io.gramme.node.api.audit.AuditLog;
+import io.gramme.node.api.health.HealthInputs;
+import io.gramme.node.api.health.ReplicationLag;
+import io.gramme.node.api.health.UnmetCondition;
 import io.gramme.node.api.http.admin.AdminApi;
 import io.gramme.node.api.http.admin.AdminForwarder;
 import io.gramme.node.api.http.admin.AdminRoutes;
 import io.gramme.node.api.http.admin.AdminServices;
 import io.gramme.node.api.http.admin.ConsoleRoutes;
 import io.gramme.node.api.http.admin.ExplainRoutes;
-import io.gramme.node.api.http.admin.HealthInputs;
-import io.gramme.node.api.http.admin.ReplicationLag;
 import io.gramme.node.api.http.admin.TaskRoutes;
-import io.gramme.node.api.http.admin.UnmetCondition;
 import io.gramme.node.api.http.admin.WhoamiRoutes;
 import io.gramme.node.api.http.audit.AuditTrail;
 import io.gramme.node.api.http.data.BucketRoutes;

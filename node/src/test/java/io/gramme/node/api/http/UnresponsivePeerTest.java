@@ -3,11 +3,11 @@ package io.gramme.node.api.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.node.api.health.HealthInputs;
+import io.gramme.node.api.health.ReplicationLag;
 import io.gramme.node.api.http.admin.AdminForwarder;
 import io.gramme.node.api.http.admin.AdminServices;
 import io.gramme.node.api.http.admin.ForwardedCall;
-import io.gramme.node.api.http.admin.HealthInputs;
-import io.gramme.node.api.http.admin.ReplicationLag;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.HttpSettings;
 import io.gramme.node.api.http.exchange.Json;

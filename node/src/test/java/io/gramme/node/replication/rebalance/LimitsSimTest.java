@@ -4,7 +4,7 @@ import static io.gramme.node.app.RingChangeFixture.get;
 import static io.gramme.node.app.RingChangeFixture.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.node.api.http.admin.SimHealth;
+import io.gramme.node.api.health.SimHealth;
 import io.gramme.node.app.FeedConsumer;
 import io.gramme.node.app.Node;
 import io.gramme.node.app.NodeHealth;

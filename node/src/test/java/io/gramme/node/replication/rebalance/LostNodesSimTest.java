@@ -3,7 +3,7 @@ package io.gramme.node.replication.rebalance;
 import static io.gramme.node.app.LostNodesFixture.KEYS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.node.api.http.admin.SimHealth;
+import io.gramme.node.api.health.SimHealth;
 import io.gramme.node.app.LostNodesFixture;
 import io.gramme.node.app.RingChangeFixture;
 import io.gramme.node.base.runtime.sim.SimFiles;

@@ -2,6 +2,10 @@ package io.gramme.node.api.http.admin;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.node.api.health.ClusterHealth;
+import io.gramme.node.api.health.HealthProblemTracker;
+import io.gramme.node.api.health.HealthReason;
+import io.gramme.node.api.health.UnmetCondition;
 import io.gramme.node.api.http.audit.AuditTrail;
 import io.gramme.node.api.http.data.RingRoutes;
 import io.gramme.node.api.http.exchange.AccessControl;

@@ -1,5 +1,7 @@
 package io.gramme.node.api.http.admin;
 
+import io.gramme.node.api.health.HealthInputs;
+import io.gramme.node.api.health.UnmetCondition;
 import io.gramme.node.api.http.exchange.HttpSettings;
 import io.gramme.node.api.http.exchange.RequestGate;
 import io.gramme.node.base.isolation.FailingKey;

@@ -3,6 +3,8 @@ package io.gramme.node.api.http.admin;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.node.api.health.RegionHealth;
+import io.gramme.node.api.health.UnmetCondition;
 import io.gramme.node.api.http.data.BucketSettingsJson;
 import io.gramme.node.api.http.exchange.Json;
 import io.gramme.node.base.admission.Deadline;

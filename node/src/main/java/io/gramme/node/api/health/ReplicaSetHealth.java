@@ -1,4 +1,4 @@
-package io.gramme.node.api.http.admin;
+package io.gramme.node.api.health;
 
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Region;

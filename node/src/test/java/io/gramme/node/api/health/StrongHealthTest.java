@@ -1,4 +1,4 @@
-package io.gramme.node.api.http.admin;
+package io.gramme.node.api.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

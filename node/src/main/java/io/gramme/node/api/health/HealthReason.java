@@ -1,4 +1,4 @@
-package io.gramme.node.api.http.admin;
+package io.gramme.node.api.health;
 
 /**
  * One problem of one node or region.
@@ -8,9 +8,9 @@ package io.gramme.node.api.http.admin;
  * @param text a description that contains that name
  * @param remedy the remedy: a command to run or a place to check
  */
-record HealthReason(String member, String reason, String text, String remedy) {
+public record HealthReason(String member, String reason, String text, String remedy) {
     /** Returns the description followed by the remedy. */
-    String textWithRemedy() {
+    public String textWithRemedy() {
         return text + "; " + remedy;
     }
 }

@@ -1,4 +1,4 @@
-package io.gramme.node.api.http.admin;
+package io.gramme.node.api.health;
 
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.cluster.membership.ClusterView;
@@ -9,14 +9,14 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /** Tracks when this node first observed each health problem. Confined to the control loop. */
-final class HealthProblemTracker {
+public final class HealthProblemTracker {
     private final Supplier<HealthInputs> inputs;
     private final Clock clock;
     private Map<Cause, Long> startMillisByCause = new HashMap<>();
 
     private record Cause(String member, String reason) {}
 
-    HealthProblemTracker(ClusterViews views, Supplier<HealthInputs> inputs, Clock clock) {
+    public HealthProblemTracker(ClusterViews views, Supplier<HealthInputs> inputs, Clock clock) {
         this.inputs = inputs;
         this.clock = clock;
         views.onChange((before, after) -> {
@@ -27,7 +27,7 @@ final class HealthProblemTracker {
     }
 
     /** Computes the current health and updates the start times. */
-    ClusterHealth evaluate(ClusterView view, Ring ring) {
+    public ClusterHealth evaluate(ClusterView view, Ring ring) {
         ClusterHealth health = ClusterHealth.of(view, ring, inputs.get());
         Map<Cause, Long> current = new HashMap<>();
         for (HealthReason reason : health.reasons()) {
@@ -39,7 +39,7 @@ final class HealthProblemTracker {
     }
 
     /** Returns when a problem of the latest {@link #evaluate} began, in milliseconds since the Unix epoch. */
-    long sinceMillis(HealthReason reason) {
+    public long sinceMillis(HealthReason reason) {
         return startMillisByCause.getOrDefault(new Cause(reason.member(), reason.reason()), clock.wallMillis());
     }
 }

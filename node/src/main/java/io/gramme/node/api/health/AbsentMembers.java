@@ -1,4 +1,4 @@
-package io.gramme.node.api.http.admin;
+package io.gramme.node.api.health;
 
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.Liveness;

@@ -1,4 +1,4 @@
-package io.gramme.node.api.http.admin;
+package io.gramme.node.api.health;
 
 import io.gramme.common.text.Units;
 import io.gramme.node.cluster.membership.ClusterView;
@@ -15,7 +15,7 @@ import java.util.StringJoiner;
 import java.util.stream.Collectors;
 
 /** Describes the regions that are unreachable, lag behind, or are filling or leaving. Each reason names a region. */
-final class RegionHealth {
+public final class RegionHealth {
     private static final String REGIONS_COMMAND = "gramme cluster regions";
 
     private final ClusterView view;
@@ -31,7 +31,7 @@ final class RegionHealth {
     }
 
     /** Returns the other regions of which no member is up. */
-    static List<Region> unreachableRegions(ClusterView view, Ring ring) {
+    public static List<Region> unreachableRegions(ClusterView view, Ring ring) {
         OwnerLiveness liveness = new OwnerLiveness(view, ring);
         return ring.regions().remoteRegions().stream()
                 .filter(region -> ring.members().inRegion(region.id()).stream()

@@ -1,4 +1,4 @@
-package io.gramme.node.api.http.admin;
+package io.gramme.node.api.health;
 
 /**
  * A condition that a node must meet before it is ready for clients.

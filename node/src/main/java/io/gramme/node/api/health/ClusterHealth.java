@@ -1,4 +1,4 @@
-package io.gramme.node.api.http.admin;
+package io.gramme.node.api.health;
 
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.ring.Region;
@@ -14,7 +14,7 @@ import java.util.List;
  * @param withoutQuorum the number of partitions whose default reads or writes fail
  * @param reasons the problems, by member
  */
-record ClusterHealth(int healthy, int degraded, int withoutQuorum, List<HealthReason> reasons) {
+public record ClusterHealth(int healthy, int degraded, int withoutQuorum, List<HealthReason> reasons) {
     static ClusterHealth of(ClusterView view, Ring ring, HealthInputs inputs) {
         Availability local = new Availability(view, ring, inputs.quorums());
         List<Availability> serving = ring.regions().all().stream()
@@ -41,7 +41,7 @@ record ClusterHealth(int healthy, int degraded, int withoutQuorum, List<HealthRe
         return new ClusterHealth(healthy, degraded, noQuorum, HealthReasons.of(view, ring, inputs, local, allServed));
     }
 
-    boolean isHealthy() {
+    public boolean isHealthy() {
         return degraded == 0 && withoutQuorum == 0 && reasons.isEmpty();
     }
 }
