@@ -27,8 +27,12 @@ final class DiskCloneScenarios {
                     .node(machine)
                     .loops()
                     .get(0)
-                    .execute(() ->
-                            fixture.cluster().node(machine).node().membership().onDamage());
+                    .execute(() -> fixture.cluster()
+                            .node(machine)
+                            .node()
+                            .membership()
+                            .generations()
+                            .onDamage());
             fixture.eventually(
                     "the node has a new generation",
                     TIMEOUT,

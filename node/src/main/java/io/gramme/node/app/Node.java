@@ -1,6 +1,5 @@
 package io.gramme.node.app;
 
-import io.gramme.gossip.Announcement;
 import io.gramme.node.api.audit.AuditLog;
 import io.gramme.node.base.background.Tasks;
 import io.gramme.node.base.config.GrammeConfig;
@@ -19,11 +18,9 @@ import io.gramme.node.cluster.membership.CounterRangeReserver;
 import io.gramme.node.cluster.membership.DiskIdentity;
 import io.gramme.node.cluster.membership.HashKeySource;
 import io.gramme.node.cluster.membership.HelloFactory;
-import io.gramme.node.cluster.membership.KnownRing;
 import io.gramme.node.cluster.membership.LocalIdentity;
 import io.gramme.node.cluster.membership.MemberHandshakePolicy;
 import io.gramme.node.cluster.membership.Membership;
-import io.gramme.node.cluster.membership.NodeProfile;
 import io.gramme.node.cluster.membership.WriteBlock;
 import io.gramme.node.cluster.topology.BootstrapGuard.FormerMembership;
 import io.gramme.node.cluster.topology.RingRegister;
@@ -39,15 +36,11 @@ import io.gramme.node.replication.handoff.HintTarget;
 import io.gramme.node.replication.rebalance.Rebalancer;
 import io.gramme.node.replication.region.NodeRegions;
 import io.gramme.node.replication.region.RegionStatus;
-import io.gramme.node.replication.repair.DiskMonitor;
-import io.gramme.node.store.causality.ActorIdentity;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.engine.Engine;
 import io.gramme.node.store.storage.engine.RecoveryProgress;
 import io.gramme.ring.Addresses;
 import io.gramme.ring.ClusterId;
-import io.gramme.ring.Epoch;
-import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.NodeId;
 import java.io.IOException;
 import java.util.List;
@@ -56,16 +49,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node, assembled from its ports. It is opened from its data directory, started with its advertised addresses, and
- * stopped with a clean-shutdown marker. The process and the simulator both use this class.
+ * One node, assembled from its ports. This class creates the components and gives access to them, and
+ * {@link NodeLifecycle} starts and stops them. The process and the simulator both use it.
  *
  * <p>Thread rule: {@link #open} blocks and is called before any event loop runs. Other methods are confined to the
  * control loop unless their comment states otherwise.
  */
 public final class Node {
-    /** The time allowed for the leave announcement to spread before shutdown continues. */
-    private static final long LEAVE_DELAY_MILLIS = 500;
-
     final GrammeConfig config;
     final NodePorts ports;
     private final NodeDisk disk;
@@ -77,7 +67,6 @@ public final class Node {
     private final ClusterViewPublisher publisher;
     private final NodeTransport transport;
     private final Membership membership;
-    private final HashKeySource keys;
     private final RingService rings;
     private final CounterRangeReserver counterRange;
     private final Rebalancer rebalancer;
@@ -86,9 +75,7 @@ public final class Node {
     private final Tasks tasks;
     final NodeMetadataMaps metadataMaps;
     final NodeShards shards;
-    private boolean fromSnapshot;
-    private boolean joined;
-    private boolean stopping;
+    private final NodeLifecycle lifecycle;
 
     private Node(GrammeConfig config, NodePorts ports, NodeDisk disk, EngineHooks hooks) {
         this.config = config;
@@ -119,7 +106,7 @@ public final class Node {
                         ports.metrics().membership(),
                         ports.fatal()),
                 parts);
-        this.keys =
+        HashKeySource keys =
                 new HashKeySource(secret, transport.shard(0), ports.control().timers(), self, disk.clusterKeys());
         this.rings = RingWiring.create(
                 config, ports, disk, new RingWiring.Dependencies(membership, parts, transport.shard(0)));
@@ -139,7 +126,9 @@ public final class Node {
                         parts, membership, rings, transport, hooks.budget(), disk.savedRoles(), audit, this::engine),
                 shards.all());
         this.regions = RegionWiring.node(config, this, shared, disk.lagReports());
-        connectListeners();
+        this.lifecycle =
+                new NodeLifecycle(this, new NodeLifecycle.Parts(disk, hooks, activation, secret, keys, counterRange));
+        lifecycle.connectListeners();
     }
 
     /**
@@ -179,94 +168,12 @@ public final class Node {
      * @param former the record, kept outside the data directory, that this node has belonged to a cluster
      */
     public void start(Addresses advertised, @Nullable FormerMembership former) {
-        ports.control().loop().execute(() -> {
-            NodeProfile profile = ClusterSettings.profile(config, advertised, ports.supportedLevel());
-            membership.start(profile);
-            counterRange.start();
-            rebalancer.setAdvertisedAddresses(advertised);
-            KnownRing knownRing = rings.ringStore().known();
-            if (knownRing != null) {
-                onRing(knownRing);
-            }
-            rings.start(
-                    ClusterSettings.seeds(config, advertised),
-                    ClusterSettings.configuredShape(config),
-                    profile,
-                    ClusterSettings.bootstrapGuardSettings(config, advertised, former));
-        });
-    }
-
-    private void connectListeners() {
-        rings.ringStore().onNewTerm(shards.termStart()::onNewTerm);
-        rings.ringStore().onRing(this::onRing);
-        publisher.setRingRequestListener(rings::fetchIfNewer);
-        membership.setListener(new Membership.Listener() {
-            @Override
-            public void onRingAnnounced(NodeId member, Epoch epoch, long hash) {
-                rings.onRingAnnounced(member, epoch, hash);
-            }
-
-            @Override
-            public void onAnnouncement(Announcement announcement, NodeId from) {
-                metadataMaps.onAnnouncement(announcement, from);
-                shards.termStart().onAnnouncement(announcement);
-            }
-
-            @Override
-            public void onNewGeneration(DiskIdentity raised) {
-                rebalancer.onNewGeneration();
-                counterRange.onNewGeneration();
-                shards.trust().onNewGeneration(engine());
-                announceHello();
-                activation.activate(() -> publisher.setWriteBlock(WriteBlock.RESTORED, false));
-            }
-        });
-        // The event loops are already running. This may raise the identity, so the listener must be set first.
-        shards.trust().start();
-        activation.attach(shards.all(), this::actorIdentity, engine -> {
-            fromSnapshot = engine.wasRestored();
-            shards.onStore(engine);
-        });
-        hooks.damageReports().reportTo(shards.trust()::onLogDamage, new DiskMonitor(publisher, events));
-    }
-
-    private void onRing(KnownRing ring) {
-        hooks.level().onRing(ring.ring());
-        if (ring.ring().level().allows(FeatureLevel.ENCRYPTION)) {
-            transport.requireEncryption(ring.ring().level().release());
-        }
-        announceHello();
-        if (joined) {
-            membership.onRing(ring);
-        } else {
-            joined = true;
-            rebalancer.start();
-            membership.join(
-                    ring, ClusterSettings.joinParameters(config, secret, ring.ring(), membership.self(), disk.peers()));
-            metadataMaps.start();
-        }
-        shards.termStart().announce();
-        shards.trust().onRing(ring.ring(), identity.current());
-        activation.onRing(ring.ring(), keys);
-        onReady(this::checkForUnjoinedKeys);
-    }
-
-    private void checkForUnjoinedKeys() {
-        KnownRing knownRing = rings.ringStore().known();
-        Engine engine = engine();
-        if (knownRing != null && engine != null && activation.isReady()) {
-            shards.unjoinedData().check(knownRing.ring(), engine);
-        }
-    }
-
-    private @Nullable ActorIdentity actorIdentity() {
-        KnownRing knownRing = rings.ringStore().known();
-        return knownRing == null ? null : ClusterSettings.actorIdentity(knownRing.ring(), identity.current());
+        control().execute(() -> lifecycle.start(advertised, former));
     }
 
     /** Runs a task on the control loop once the store is open and a ring is known. Thread-safe. */
     public void onReady(Runnable task) {
-        ports.control().loop().execute(() -> activation.whenReady(task));
+        lifecycle.onReady(task);
     }
 
     /** Whether the node is ready. Control loop only. */
@@ -281,13 +188,7 @@ public final class Node {
 
     /** Stops accepting requests from peers and stops coordinating. Thread-safe. */
     public void drain() {
-        ports.control().loop().execute(this::drainNow);
-    }
-
-    private void drainNow() {
-        publisher.setWriteBlock(WriteBlock.DRAINING, true);
-        transport.drain();
-        shards.all().forEach(shard -> shard.loop().loop().execute(shard::drain));
+        control().execute(lifecycle::drain);
     }
 
     /**
@@ -295,32 +196,7 @@ public final class Node {
      * {@code onStopped} runs on the background executor. The caller closes the transport's sockets.
      */
     public void stop(Runnable onStopped) {
-        ports.control().loop().execute(() -> {
-            if (stopping) {
-                return;
-            }
-            stopping = true;
-            activation.stop();
-            drainNow();
-            membership.leave();
-            membership.savePeers();
-            ports.control().timers().schedule(LEAVE_DELAY_MILLIS, () -> {
-                membership.stop();
-                rings.stop();
-                keys.stop();
-                rebalancer.stop();
-                metadataMaps.stop();
-                audit.close();
-                Engine engine = engine();
-                ports.cellExecutor().execute(() -> {
-                    if (engine == null) {
-                        ports.background().execute(() -> disk.release(ports, onStopped));
-                    } else {
-                        engine.close(() -> disk.release(ports, onStopped));
-                    }
-                });
-            });
-        });
+        control().execute(() -> lifecycle.stop(onStopped));
     }
 
     /** Returns the control loop, which is the event loop of shard 0. */
@@ -389,7 +265,7 @@ public final class Node {
 
     /** Whether this is the first start on a directory restored from a snapshot. Control loop only. */
     boolean isFromSnapshot() {
-        return fromSnapshot;
+        return lifecycle.isFromSnapshot();
     }
 
     /** Returns the configured node name. Thread-safe. */
@@ -488,12 +364,5 @@ public final class Node {
     /** Returns this process's identity. Control loop only. */
     public LocalIdentity identity() {
         return identity;
-    }
-
-    private void announceHello() {
-        KnownRing knownRing = rings.ringStore().known();
-        if (knownRing != null) {
-            transport.announce(HelloFactory.forRing(knownRing, identity, membership));
-        }
     }
 }

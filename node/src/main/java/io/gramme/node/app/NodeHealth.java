@@ -40,7 +40,7 @@ public final class NodeHealth {
     static HealthInputs inputs(Node node) {
         return new HealthInputs(
                 ShardAdapters.coordinatorSettings(node.config, node.ports.maxRecordBytes()),
-                node.membership().unjoinedWithKeys(),
+                node.membership().reports().unjoinedWithKeys(),
                 lag(node),
                 node.shards.usage().warnings());
     }

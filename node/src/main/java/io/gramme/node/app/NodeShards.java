@@ -199,8 +199,9 @@ final class NodeShards {
 
     /** Whether this node was restored, and has found no majority of voters that has kept running with its ring. */
     private static boolean awaitsNewTerm(Membership membership) {
-        Predicate<NodeId> mayBeRestored =
-                id -> membership.member(id).isEmpty() || membership.isRestored(id) || membership.isAbstaining(id);
+        Predicate<NodeId> mayBeRestored = id -> membership.member(id).isEmpty()
+                || membership.reports().isRestored(id)
+                || membership.reports().isAbstaining(id);
         Ring ring = membership.ring();
         if (ring == null || !mayBeRestored.test(membership.self())) {
             return ring == null;
@@ -210,7 +211,7 @@ final class NodeShards {
                 .map(Member::index)
                 .collect(Collectors.toSet());
         return !ring.voters().hasMajorityWithout(restored)
-                || !membership.membersWithRingAfter(ring.epoch()).isEmpty();
+                || !membership.reports().membersWithRingAfter(ring.epoch()).isEmpty();
     }
 
     private RejoinMonitor monitorRejoins(NodeShard.Shared node, Membership membership) {

@@ -452,8 +452,11 @@ class ClusterRestoreSimTest {
         cluster.runUntil(
                 "all report the unjoined nodes that have keys",
                 () -> restored.stream()
-                        .allMatch(node ->
-                                node.node.membership().unjoinedWithKeys().equals(List.of("n4", "n5", "n6"))));
+                        .allMatch(node -> node.node
+                                .membership()
+                                .reports()
+                                .unjoinedWithKeys()
+                                .equals(List.of("n4", "n5", "n6"))));
         assertThat(SignalsTest.reasons(restored.get(0).node)).contains("n5 seatless-data");
         assertThat(restored.get(4).alarms()).anyMatch(text -> text.contains("holds keys but has not joined the ring"));
     }

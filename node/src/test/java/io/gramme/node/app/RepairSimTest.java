@@ -159,7 +159,7 @@ class RepairSimTest {
         Process node = nodes.get(0);
         ShardTrust trust = node.node.shards.get(0).trust();
         cluster.partition(List.of(node.spec.address), List.of(nodes.get(2).spec.address));
-        node.node.control().execute(() -> node.node.membership().onDamage());
+        node.node.control().execute(() -> node.node.membership().generations().onDamage());
         cluster.run(Duration.ofSeconds(20));
         assertThat(node.node.identity().current().generation()).isEqualTo(1);
         assertThat(trust.untrusted()).as("one owner is out of reach").hasSize(16);
@@ -200,7 +200,9 @@ class RepairSimTest {
             storeOnlyOn(nodes.get(i % 3), keys.get(i), record(7));
         }
         for (Process node : nodes) {
-            node.node.control().execute(() -> node.node.membership().onDamage());
+            node.node
+                    .control()
+                    .execute(() -> node.node.membership().generations().onDamage());
         }
         cluster.run(Duration.ofMillis(500));
         assertThat(nodes).anyMatch(node -> !node.node.shards.get(0).trust().allows(3, ReplicaUse.SERVE_RECORD));

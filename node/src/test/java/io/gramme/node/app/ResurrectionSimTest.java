@@ -328,7 +328,9 @@ class ResurrectionSimTest {
         fixture.run(PurgeFixture.PURGE_CYCLE);
         fixture.run(PurgeFixture.PURGE_CYCLE);
         for (Process process : fixture.nodes) {
-            process.node.control().execute(() -> process.node.membership().onDamage());
+            process.node
+                    .control()
+                    .execute(() -> process.node.membership().generations().onDamage());
         }
         fixture.run(PurgeFixture.PURGE_CYCLE);
         for (int node = 0; node < 3; node++) {

@@ -6,7 +6,6 @@ import io.gramme.gossip.Effect;
 import io.gramme.gossip.Gossip;
 import io.gramme.gossip.GossipConfig;
 import io.gramme.gossip.InitialIdentity;
-import io.gramme.gossip.MemberFlag;
 import io.gramme.gossip.MemberState;
 import io.gramme.gossip.MemberView;
 import io.gramme.gossip.RememberedMember;
@@ -19,20 +18,19 @@ import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.cluster.transport.Hello;
 import io.gramme.node.cluster.transport.NodeTransport;
 import io.gramme.node.cluster.transport.PeerAddress;
-import io.gramme.ring.Addresses;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Members;
 import io.gramme.ring.NodeId;
 import io.gramme.ring.Ring;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes this node's state by gossip and applies its peers' updates. Gossip starts once the cluster is known; until
- * then the node only replies to TCP pings. Confined to the control loop.
+ * Publishes this node's state by gossip and routes gossip's effects: those about other nodes to {@link PeerTracker},
+ * and those about this node's disk to {@link GenerationUpdater}. Gossip starts once the cluster is known; until then
+ * the node only replies to TCP pings. Confined to the control loop.
  */
 public final class Membership {
     private static final long TICK_MILLIS = 1_000;
@@ -42,9 +40,8 @@ public final class Membership {
     private final Parts parts;
     private final StallDetector stallDetector;
     private final GossipDriver driver;
-    private final PeerAddressBook peers;
-    private final PeerRegions regions;
-    private final KnownPeerStore peerStore;
+    private final MemberReports reports;
+    private final PeerTracker peers;
     private final GossipMetrics gossipMetrics;
     private final GenerationUpdater generations;
     private final AnnouncedState announced;
@@ -114,11 +111,11 @@ public final class Membership {
         this.stallDetector =
                 new StallDetector(ports.viewPorts(), ports.watched(), this::onHealth, parts.publisher()::setStuck);
         this.driver = new GossipDriver(ports.viewPorts(), ports.transport(), parts.identity(), this::onEffect);
-        this.peers = new PeerAddressBook(parts.identity().current().node(), ports.transport());
-        this.regions = new PeerRegions(self(), driver, peers);
-        this.peerStore = new KnownPeerStore(self(), parts.knownPeerWriter(), parts.events(), this::knownPeers);
+        this.reports = new MemberReports(driver);
+        this.peers = new PeerTracker(parts, ports.transport(), driver);
         this.gossipMetrics = new GossipMetrics(ports.metrics());
-        this.generations = new GenerationUpdater(parts, this::onGenerationDurable, ports.fatal());
+        this.generations = new GenerationUpdater(
+                parts, this::marks, () -> reports.newestEpoch(knownRing), this::onGenerationDurable, ports.fatal());
         this.reconnection =
                 new ReconnectionCheck(ports, parts, parts.identity().current().bootCounter() > 1);
         ports.transport()
@@ -143,7 +140,7 @@ public final class Membership {
 
     /** Joins the cluster's gossip once the first ring is known. */
     public void join(KnownRing firstRing, JoinParameters parameters) {
-        List<RememberedMember> remembered = peerStore.load(parameters.rememberedPeers());
+        List<RememberedMember> remembered = peers.store().load(parameters.rememberedPeers());
         knownRing = firstRing;
         peers.setRing(firstRing.ring());
         InitialIdentity self = new InitialIdentity(
@@ -171,7 +168,7 @@ public final class Membership {
                             FIRST_REPLY_TIMEOUT_MILLIS,
                             () -> parts.publisher().setWriteBlock(WriteBlock.NO_PEER_RESPONSE, false));
         }
-        peerStore.start(nowMillis());
+        peers.store().start(nowMillis());
         reconnection.start();
         tick();
     }
@@ -183,7 +180,7 @@ public final class Membership {
         parts.publisher().setRing(newer.ring());
         if (driver.machine() != null) {
             publishRing();
-            peerStore.saveIdentities();
+            peers.store().saveIdentities();
             if (announced.onRing(newer, nowMillis())) {
                 publishMeta();
             }
@@ -200,7 +197,7 @@ public final class Membership {
     private void publishRing() {
         Ring ring = Invariants.checkNotNull(knownRing, "joined without a ring").ring();
         Members members = ring.members();
-        regions.onRing(ring, profile());
+        peers.regions().onRing(ring, profile());
         driver.dispatch((gossip, now) -> gossip.onRingMembers(
                 now,
                 members.all().stream()
@@ -213,32 +210,12 @@ public final class Membership {
                         .toList()));
     }
 
-    /** Treats the disk as restored because it has lost durable data. */
-    public void onDamage() {
-        generations.onDamage(marks().generation(), newestEpoch());
-    }
-
-    /** Handles a data directory that was restored from a snapshot. */
-    public void onSnapshotRestored() {
-        generations.onSnapshotRestored();
-    }
-
-    /** Prepares a recovery without other members. Runs {@code onMayVote} once this node may vote in the new term. */
-    public void onRecovery(Runnable onMayVote) {
-        generations.onPeersDeclaredLost(newestEpoch(), onMayVote);
-    }
-
     /** Sets or clears a gossiped condition that is not derived from a write block. */
     public void onCondition(Condition condition, boolean active) {
         if (announced.set(condition, active)) {
             publishMeta();
             parts.publisher().publish();
         }
-    }
-
-    /** Returns the names of the live nodes that store keys but are not ring members. */
-    public List<String> unjoinedWithKeys() {
-        return GossipConversions.namesWithFlag(members(), MemberFlag.SEATLESS_DATA);
     }
 
     /** Gossips an announcement to the cluster. */
@@ -256,18 +233,27 @@ public final class Membership {
         stopped = true;
         stallDetector.stop();
         reconnection.stop();
+        peers.stop();
         driver.stop();
     }
 
     /** Returns all known members, including this node, by ascending id; empty before the cluster is known. */
     public List<MemberView> members() {
-        Gossip machine = driver.machine();
-        return machine == null ? List.of() : machine.members();
+        return reports.members();
     }
 
     public Optional<MemberView> member(NodeId node) {
-        Gossip machine = driver.machine();
-        return machine == null ? Optional.empty() : machine.member(GossipConversions.toGossip(node));
+        return reports.member(node);
+    }
+
+    /** Returns what the members report about themselves. */
+    public MemberReports reports() {
+        return reports;
+    }
+
+    /** Returns the handler of a restored or damaged disk. */
+    public GenerationUpdater generations() {
+        return generations;
     }
 
     /** The current ring on this node, or {@code null} before the cluster is known. */
@@ -278,39 +264,6 @@ public final class Membership {
     /** Returns the failure detector's verdict on a node. */
     public Liveness liveness(NodeId node) {
         return member(node).map(state -> Liveness.of(state.state())).orElse(Liveness.UNKNOWN);
-    }
-
-    /** Whether a node reports that it runs on a restored disk. */
-    public boolean isRestored(NodeId node) {
-        return member(node).map(state -> state.meta().has(MemberFlag.RESTORED)).orElse(false);
-    }
-
-    /** A member and the ring epoch that it reports. */
-    public record RingHolder(NodeId node, Epoch epoch) {}
-
-    /** Whether a node reports that it cannot vote on the next ring because its disk was restored. */
-    public boolean isAbstaining(NodeId node) {
-        return member(node)
-                .map(state -> state.meta().has(MemberFlag.ABSTAINS_AS_VOTER))
-                .orElse(false);
-    }
-
-    /** Returns the live members that report a newer epoch, by ascending id. */
-    public List<RingHolder> membersWithRingAfter(Epoch epoch) {
-        return members().stream()
-                .filter(member ->
-                        member.state() == MemberState.ALIVE && epochOf(member).isAfter(epoch))
-                .map(member -> new RingHolder(idOf(member), epochOf(member)))
-                .toList();
-    }
-
-    public List<NodeId> membersWithoutDatagrams() {
-        return GossipConversions.withoutDatagrams(members());
-    }
-
-    /** Returns the addresses that the live members advertise. */
-    public Map<NodeId, Addresses> addresses() {
-        return GossipConversions.addresses(members());
     }
 
     /** Returns the epoch that a member reports. */
@@ -358,28 +311,20 @@ public final class Membership {
             publishMeta();
         }
         gossipMetrics.report(driver.machine(), knownRing);
-        peerStore.onTick(nowMillis());
-        generations.onTick(nowMillis(), hasPeerOrIsSoleMember(), newestEpoch(), this::publishMeta);
+        peers.store().onTick(nowMillis());
+        generations.onTick(nowMillis(), hasPeerOrIsSoleMember(), this::publishMeta);
         ports.viewPorts().timers().schedule(TICK_MILLIS, this::tick);
     }
 
     /** Whether another member is alive or this node is the only member. */
     private boolean hasPeerOrIsSoleMember() {
-        return addresses().size() > 1
+        return reports.addresses().size() > 1
                 || (knownRing != null && knownRing.ring().members().all().size() == 1);
     }
 
     /** Persists the known state of the ring members. Also call this before stopping. */
     public void savePeers() {
-        peerStore.save();
-    }
-
-    private KnownPeerStore.@Nullable Snapshot knownPeers() {
-        Gossip machine = driver.machine();
-        KnownRing ring = knownRing;
-        return machine == null || ring == null || stopped
-                ? null
-                : new KnownPeerStore.Snapshot(ring.ring(), machine.highestMarks(), peers);
+        peers.store().save();
     }
 
     private DiskWatermarks marks() {
@@ -405,18 +350,12 @@ public final class Membership {
 
     private void onEffect(Effect effect) {
         switch (effect.kind()) {
-            case RESTORED_DISK_DETECTED -> {
-                Effect.RestoredDiskDetected restored = (Effect.RestoredDiskDetected) effect;
-                generations.onStaleDisk(
-                        restored.reported().bootCounter(), restored.reported().marks(), marks(), newestEpoch());
-            }
-            case REFUSED -> onRefused((Effect.Refused) effect);
-            case IDENTITY_CONFLICT ->
-                parts.events().reportAlarm(GossipAlarms.describe((Effect.IdentityConflict) effect));
-            case FOREIGN_CLUSTER_DETECTED ->
-                parts.events().reportAlarm(GossipAlarms.describe((Effect.ForeignClusterDetected) effect));
+            case RESTORED_DISK_DETECTED -> generations.onRestoreDetected((Effect.RestoredDiskDetected) effect);
+            case REFUSED -> generations.onRefused((Effect.Refused) effect);
+            case IDENTITY_CONFLICT -> peers.onIdentityConflict((Effect.IdentityConflict) effect);
+            case FOREIGN_CLUSTER_DETECTED -> peers.onForeignCluster((Effect.ForeignClusterDetected) effect);
             case MEMBER_CHANGED -> onMemberChanged((Effect.MemberChanged) effect);
-            case MEMBER_FORGOTTEN -> onForgotten(((Effect.MemberForgotten) effect).last());
+            case MEMBER_FORGOTTEN -> peers.onForgotten(((Effect.MemberForgotten) effect).last());
             case ANNOUNCEMENT_CHANGED -> {
                 Effect.AnnouncementChanged changed = (Effect.AnnouncementChanged) effect;
                 listener.onAnnouncement(changed.announcement(), GossipConversions.fromGossip(changed.from()));
@@ -425,67 +364,23 @@ public final class Membership {
         }
     }
 
-    private void onRefused(Effect.Refused refused) {
-        if (refused.verdict() == Effect.CloneVerdict.RESTORED) {
-            generations.onStaleDisk(refused.known().bootCounter(), marks(), marks(), newestEpoch());
-            return;
-        }
-        ports.fatal()
-                .onFatal(
-                        "another process, " + refused.known() + ", runs as this node: the data directory is a copy;"
-                                + " empty it so that this node gets its own identity",
-                        new IllegalStateException("refused by " + refused.reporter()));
-    }
-
     private void onMemberChanged(Effect.MemberChanged change) {
         MemberView after = change.after();
-        MemberView before = change.before();
-        if (before == null || before.state() != after.state()) {
-            parts.events()
-                    .reportLiveness(
-                            after.meta().name() + " (" + after.meta().peerAddress() + ")", Liveness.of(after.state()));
-        }
+        peers.reportLiveness(change);
         if (after.state() == MemberState.ALIVE) {
             announced.onMemberAlive(nowMillis());
             parts.publisher().setWriteBlock(WriteBlock.NO_PEER_RESPONSE, false);
         }
-        regions.onMember(after);
-        peers.setAddress(
-                idOf(after), GossipConversions.toPeerAddress(after.meta().peerAddress()));
-        if (before == null || !before.process().equals(after.process())) {
-            peerStore.saveIdentities();
-            if (before != null && after.state() == MemberState.ALIVE) {
-                ports.transport().onPeerRestarted(idOf(after), after.process().bootCounter());
-            }
-        }
-        parts.publisher().publish();
+        peers.onMemberChanged(change);
         Epoch epoch = epochOf(after);
         if (!epoch.equals(Epoch.NONE)) {
             listener.onRingAnnounced(idOf(after), epoch, after.meta().ring().hash());
         }
     }
 
-    private void onForgotten(MemberView last) {
-        peers.remove(idOf(last));
-        regions.forget(idOf(last));
-        parts.publisher().publish();
-        KnownRing ring = knownRing;
-        boolean hasDeparted = ring != null && ring.ring().members().hasDeparted(idOf(last));
-        parts.events()
-                .report(last.meta().name()
-                        + (hasDeparted
-                                ? " has left the ring"
-                                : " was removed from the member list after a long absence"));
-    }
-
     private void onGenerationDurable(DiskIdentity identity) {
         driver.dispatch((gossip, now) -> gossip.onNewGeneration(now, identity.bootCounter(), marks()));
         listener.onNewGeneration(identity);
-    }
-
-    private long newestEpoch() {
-        long localEpoch = knownRing == null ? 0 : knownRing.ring().epoch().packed();
-        return members().stream().mapToLong(member -> epochOf(member).packed()).reduce(localEpoch, Math::max);
     }
 
     /** This node's id. */

@@ -4,7 +4,7 @@ import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.Condition;
 import io.gramme.node.cluster.membership.Liveness;
-import io.gramme.node.cluster.membership.Membership.RingHolder;
+import io.gramme.node.cluster.membership.MemberReports.RingHolder;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Member;
@@ -85,7 +85,7 @@ final class ClusterRecovery {
             onResult.accept(new PlanResult.Refused("no-ring", "this node has no ring yet"));
             return;
         }
-        RingHolder newerHolder = proposer.membership().membersWithRingAfter(ring.epoch()).stream()
+        RingHolder newerHolder = proposer.membership().reports().membersWithRingAfter(ring.epoch()).stream()
                 .filter(holder -> ring.members()
                         .byId(holder.node())
                         .filter(member -> isLost.test(ring, member))
@@ -132,7 +132,9 @@ final class ClusterRecovery {
                     .collect(Collectors.toSet());
             Consumer<PlanResult> onDecided = withRiskReport(ring, lost, onResult);
             Epoch epoch = changed.next().epoch();
-            proposer.membership().onRecovery(() -> proposer.ringStore().offer(changed.next()));
+            proposer.membership()
+                    .generations()
+                    .onPeersDeclaredLost(() -> proposer.ringStore().offer(changed.next()));
             proposer.ringStore().whenAtEpoch(epoch, () -> onDecided.accept(new PlanResult.Decided(epoch)));
         } else {
             onResult.accept(PlanService.refused(((ChangeResult.Refused) change).refusal()));
@@ -174,7 +176,9 @@ final class ClusterRecovery {
         if (change instanceof ChangeResult.Changed changed) {
             List<String> alive = memberNames(ring, lost, liveness -> liveness == Liveness.ALIVE);
             if (alive.isEmpty()) {
-                proposer.membership().onRecovery(() -> proposer.ringStore().offer(changed.next()));
+                proposer.membership()
+                        .generations()
+                        .onPeersDeclaredLost(() -> proposer.ringStore().offer(changed.next()));
                 onResult.accept(new PlanResult.Decided(changed.next().epoch()));
             } else {
                 onResult.accept(new PlanResult.Refused(

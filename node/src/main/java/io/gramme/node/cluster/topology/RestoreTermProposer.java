@@ -83,7 +83,10 @@ final class RestoreTermProposer {
         abstainingEpoch = ring.epoch();
         // A new term would replace a newer ring that is still being fetched.
         if (!reachesAllRegions(ring)
-                || !ports.membership().membersWithRingAfter(ring.epoch()).isEmpty()) {
+                || !ports.membership()
+                        .reports()
+                        .membersWithRingAfter(ring.epoch())
+                        .isEmpty()) {
             start();
         } else if (discoveryLeftMillis > 0 && clusterMayBeRunning(ring)) {
             discoveryLeftMillis -= delayMillis;
@@ -108,7 +111,7 @@ final class RestoreTermProposer {
                 && ring.members().active().stream()
                         .allMatch(member -> missing.contains(member.index())
                                 || member.id().equals(membership.self())
-                                || membership.isAbstaining(member.id()));
+                                || membership.reports().isAbstaining(member.id()));
     }
 
     /** The contact must have lasted since the previous check, so that a newer ring has had time to arrive. */
@@ -139,6 +142,7 @@ final class RestoreTermProposer {
     private Map<Integer, Addresses> addresses(Ring ring) {
         Map<Integer, Addresses> addresses = new TreeMap<>();
         ports.membership()
+                .reports()
                 .addresses()
                 .forEach((id, advertised) ->
                         ring.members().byId(id).ifPresent(member -> addresses.put(member.index(), advertised)));

@@ -3,6 +3,7 @@ package io.gramme.node.cluster.topology;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.KnownRing;
+import io.gramme.node.cluster.membership.MemberReports;
 import io.gramme.node.cluster.membership.Membership;
 import io.gramme.node.cluster.transport.RingMessage.RingBody;
 import io.gramme.node.cluster.transport.RingMessage.RingPull;
@@ -106,9 +107,9 @@ final class RingFetcher {
         if (stopped) {
             return;
         }
-        List<Membership.RingHolder> holders = membership.membersWithRingAfter(ringStore.epoch());
+        List<MemberReports.RingHolder> holders = membership.reports().membersWithRingAfter(ringStore.epoch());
         if (!holders.isEmpty()) {
-            Membership.RingHolder holder = holders.get(randomness.nextInt(holders.size()));
+            MemberReports.RingHolder holder = holders.get(randomness.nextInt(holders.size()));
             fetchIfNewer(holder.epoch(), holder.node());
         } else {
             pollMemberWithoutDatagrams();
@@ -118,7 +119,7 @@ final class RingFetcher {
 
     /** Members send no gossip to a node that they have removed, but still respond on its open connections. */
     private void pollMemberWithoutDatagrams() {
-        List<NodeId> silent = membership.membersWithoutDatagrams();
+        List<NodeId> silent = membership.reports().membersWithoutDatagrams();
         if (!silent.isEmpty() && fetchesInFlight.isEmpty()) {
             fetch(silent.get(randomness.nextInt(silent.size())), ringStore.epoch());
         }

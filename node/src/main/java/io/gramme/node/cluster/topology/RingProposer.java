@@ -62,7 +62,7 @@ public final class RingProposer {
         for (Member member : ring.members().all()) {
             boolean isPeer = member.index() != view.selfIndex();
             boolean gone = isPeer && view.peer(member.index()).liveness().isDeadOrLeft();
-            if (gone || (isPeer && membership.isRestored(member.id()))) {
+            if (gone || (isPeer && membership.reports().isRestored(member.id()))) {
                 nodes.add(member.index());
             }
         }

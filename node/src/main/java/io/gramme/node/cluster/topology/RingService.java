@@ -80,7 +80,11 @@ public final class RingService {
                 ports.clock(), ports.timers(), ports.randomness().fork("register"));
         this.ringStore = parts.ringStore();
         this.register = new RingRegister(
-                new RingRegister.Ports(proposals, ports.control(), parts.identity(), parts.membership()::isAbstaining),
+                new RingRegister.Ports(
+                        proposals,
+                        ports.control(),
+                        parts.identity(),
+                        parts.membership().reports()::isAbstaining),
                 ringStore,
                 new AcceptorShell(stored.acceptor(), parts.acceptor()));
         this.bootstrap = new BootstrapService(

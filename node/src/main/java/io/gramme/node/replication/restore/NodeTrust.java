@@ -104,7 +104,7 @@ public final class NodeTrust {
     public void onLogDamage() {
         damaged = true;
         forEachShard(trust -> trust.markUntrusted(Level.NO_ABSENCE));
-        membership.onDamage();
+        membership.generations().onDamage();
     }
 
     /** Called when the store is open. Marks it as unchecked if it may hold records that were purged. */
@@ -114,7 +114,7 @@ public final class NodeTrust {
             persistTerm();
             // The shards serve as replicas before the new generation is durable.
             forEachShard(trust -> trust.markUntrusted(Level.NOTHING));
-            membership.onSnapshotRestored();
+            membership.generations().onSnapshotRestored();
         } else if (engine.hasSkippedDamage()) {
             // A lost removal revives a record. The node's votes on rings are not in the log, and remain valid.
             forEachShard(trust -> trust.markUntrusted(Level.NOTHING));
