@@ -15,12 +15,12 @@ import org.junit.jupiter.api.Test;
 /** Runs complete nodes under random faults and checks every response and the final state against the oracle. */
 class SwarmSimTest {
     private static final long LAST_QUICK_SEED = 10;
-    /** A random search is no gate, so all tests together run only 100 seeds. {@code ./chaos/run seeds} runs more. */
-    private static final long LAST_SLOW_SEED = 46;
+    /** A random search is no gate, so all tests together run only 51 seeds. {@code ./chaos/run seeds} runs more. */
+    private static final long LAST_SLOW_SEED = 20;
 
     private static final long RECOVERY_SEEDS = 10;
     private static final long LAST_QUICK_BIASED_SEED = 2;
-    private static final long LAST_SLOW_BIASED_SEED = 11;
+    private static final long LAST_SLOW_BIASED_SEED = 5;
 
     private static final int OPERATIONS = 500;
 
