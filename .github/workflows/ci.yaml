@@ -65,3 +65,17 @@ jobs:
           cache: maven
       - run: ./gramme demo --no-shell
       - run: ./test
+  # Applications outside the checkout, from the text of the guides. The runner has Gradle.
+  builds:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: .ci/system builds
