@@ -28,7 +28,8 @@ class DocumentLinksTest {
      */
     private static final Pattern TYPE = Pattern.compile("(?<=`|-Dtest=)((?:[a-z]+\\.)*[A-Z][a-z]+[A-Za-z]*)(?=`| -D)");
 
-    private static final Pattern METRIC = Pattern.compile("\\bgramme_[a-z_]*[a-z]\\b");
+    /** Excludes the two fixtures of the Python client. */
+    private static final Pattern METRIC = Pattern.compile("\\bgramme_(?!(?:client|node)\\b)[a-z_]*[a-z]\\b");
     /** Matches versions in package names, image names and Maven coordinates. */
     private static final Pattern VERSION_IN_EXAMPLE =
             Pattern.compile("(?:gramme[-_:]|gramme-bom:|gramme-\\w+</artifactId>\\s*<version>)(\\d+\\.[\\d.]*\\d)");
