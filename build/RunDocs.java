@@ -20,24 +20,39 @@ import java.util.stream.Stream;
  * <ul>
  *   <li>{@code --cluster} starts a local cluster before the first file.
  *   <li>{@code --machines} simulates a cluster of three machines on loopback addresses, each with its own home
- *       directory. Commands run on the first machine. A block after {@code <!-- on each machine -->} runs on each
- *       machine in turn.
+ *       directory. Documents call them 10.0.0.1 and so on, and may add further ones. {@code gramme join AQSb...} stands
+ *       for the join command that was printed last.
  *   <li>{@code --write} writes the actual output into the files instead of comparing it.
  * </ul>
  *
- * <p>The comparison ignores numbers, long tokens and column widths. A line {@code ...} matches any lines, and a block
- * after {@code <!-- output varies -->} is run but not compared. Commands must exit with 0, but {@code <!-- exit N -->}
- * before a block sets the exit code expected of its last command. A local cluster left running is stopped at the end.
+ * <p>The comparison ignores numbers and their units, long tokens and column widths. A line {@code ...} matches any
+ * lines, and a final {@code ...} the rest of its line. Commands must exit with 0. Comments give further instructions:
+ *
+ * <ul>
+ *   <li>{@code <!-- output varies -->}: the next block is run but not compared.
+ *   <li>{@code <!-- exit N -->}: the last command of the next block must exit with N.
+ *   <li>{@code <!-- on machine N -->}, {@code <!-- on each machine -->}: the next block runs there, instead of on the
+ *       first machine. The former also applies to a hidden command.
+ *   <li>{@code <!-- run: COMMAND -->} runs a command that readers do not see.
+ *   <li>{@code <!-- await: COMMAND -->} repeats such a command until it succeeds.
+ *   <li>{@code <!-- kill N -->} kills the node of a machine.
+ * </ul>
+ *
+ * <p>Nodes and backup agents that are left running are stopped at the end.
  */
 public final class RunDocs {
-    private static final long COMMAND_TIMEOUT_SECONDS = 120;
+    private static final long COMMAND_TIMEOUT_SECONDS = 180;
     private static final List<String> MACHINES = List.of("127.0.0.1", "127.0.0.2", "127.0.0.3");
     private static final Pattern ADDRESS = Pattern.compile("127\\.0\\.0\\.1:7([0-9])7([0-2])");
+    private static final Pattern HIDDEN_STEP = Pattern.compile("<!-- (run:|await:|kill) (.+) -->");
+    private static final Pattern JOIN = Pattern.compile("gramme join [A-Za-z0-9_-]{100,}");
+    private static final String DOCUMENTED_JOIN = "gramme join AQSb...";
 
     private final Path folder;
     private final int basePort;
     private final boolean write;
     private boolean machines;
+    private String lastJoin = DOCUMENTED_JOIN;
     private int commandCount;
     private final List<String> failures = new ArrayList<>();
 
@@ -83,7 +98,7 @@ public final class RunDocs {
     /** Runs {@code gramme init} on the first machine, and the two join commands that it prints on the others. */
     private void joinMachines() throws IOException, InterruptedException {
         machines = true;
-        CommandResult init = run("gramme init " + String.join(" ", MACHINES) + " --base-port " + basePort + " 2>&1");
+        CommandResult init = run("gramme init " + String.join(" ", MACHINES) + " --name shop --base-port " + basePort);
         List<String> joins = init.text
                 .lines()
                 .map(String::strip)
@@ -133,37 +148,58 @@ public final class RunDocs {
         List<String> lines = Files.readAllLines(file);
         List<String> rewritten = new ArrayList<>();
         boolean varies = false;
-        boolean onEachMachine = false;
+        List<Integer> targets = List.of(0);
         int exit = 0;
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i);
             rewritten.add(line);
-            if (line.startsWith("<!-- output varies")) {
+            String where = file + ":" + (i + 1);
+            Matcher hidden = HIDDEN_STEP.matcher(line);
+            if (hidden.matches()) {
+                runHidden(where, hidden.group(1), hidden.group(2), targets.get(0));
+                targets = List.of(0);
+            } else if (line.startsWith("<!-- output varies")) {
                 varies = true;
             } else if (line.startsWith("<!-- on each machine")) {
-                onEachMachine = true;
+                targets = List.of(1, 2, 0);
+            } else if (line.startsWith("<!-- on machine ")) {
+                targets = List.of(numberIn(line) - 1);
             } else if (line.startsWith("<!-- exit ")) {
-                exit = Integer.parseInt(line.replaceAll("[^0-9]", ""));
+                exit = numberIn(line);
             } else if (line.equals("```console")) {
                 int end = i + 1;
                 while (!lines.get(end).equals("```")) {
                     end++;
                 }
-                String where = file + ":" + (i + 1);
-                List<String> block = lines.subList(i + 1, end);
-                for (int machine = onEachMachine ? 1 : 0; machine > 0; machine = (machine + 1) % MACHINES.size()) {
-                    runBlock(where, block, varies, new BlockOptions(exit, machine));
+                List<String> recorded = List.of();
+                for (int machine : targets) {
+                    recorded = runBlock(where, lines.subList(i + 1, end), varies, new BlockOptions(exit, machine));
                 }
-                rewritten.addAll(runBlock(where, block, varies, new BlockOptions(exit, 0)));
+                rewritten.addAll(recorded);
                 rewritten.add("```");
                 i = end;
                 varies = false;
-                onEachMachine = false;
+                targets = List.of(0);
                 exit = 0;
             }
         }
         if (write) {
             Files.write(file, rewritten);
+        }
+    }
+
+    private static int numberIn(String line) {
+        return Integer.parseInt(line.replaceAll("[^0-9]", ""));
+    }
+
+    private void runHidden(String where, String kind, String argument, int machine) throws Exception {
+        CommandResult result = switch (kind) {
+            case "kill" -> run("kill -KILL $(cut -d ' ' -f 1 ~/.gramme/node/pid)", numberIn(argument) - 1);
+            case "await:" -> run("until " + argument + "; do sleep 1; done", machine);
+            default -> run(argument, machine);
+        };
+        if (result.code != 0) {
+            failures.add(where + ": '" + kind + " " + argument + "' exited with " + result.code + ":\n" + result.text);
         }
     }
 
@@ -193,7 +229,7 @@ public final class RunDocs {
                 failures.add(where + ": '" + command + "' exited with " + result.code + ":\n" + result.text);
             }
             List<String> actual = result.text.lines().map(this::withDocumentedPaths).toList();
-            if (write && !expected.contains("...")) {
+            if (write && expected.stream().noneMatch(line -> line.equals("...") || line.endsWith(" ..."))) {
                 rewritten.addAll(actual);
             } else {
                 rewritten.addAll(expected);
@@ -206,9 +242,16 @@ public final class RunDocs {
         return rewritten;
     }
 
-    /** Replaces the actual directory and ports with those that the documents show. */
+    /** Replaces the actual directories, addresses and join codes with those that the documents show. */
     private String withDocumentedPaths(String line) {
-        String text = line.replace(folder.toString(), "~");
+        String text = line.replaceAll(Pattern.quote(folder.toString()) + "(/machine[0-9]+)?", "~");
+        text = JOIN.matcher(text).replaceAll(DOCUMENTED_JOIN);
+        if (machines) {
+            for (int port = 0; port < 3; port++) {
+                text = text.replace(":" + (basePort + port), ":707" + port);
+            }
+            return text.replace("127.0.0.", "10.0.0.");
+        }
         for (int node = 9; node >= 0; node--) {
             for (int port = 0; port < 3; port++) {
                 text = text.replace("127.0.0.1:" + (basePort + 100 * node + port), "127.0.0.1:7" + node + "7" + port);
@@ -228,17 +271,23 @@ public final class RunDocs {
             }
             String normalized = normalize(line);
             if (skipping) {
-                while (at < normalizedActual.size() && !normalizedActual.get(at).equals(normalized)) {
+                while (at < normalizedActual.size() && !lineMatches(normalized, normalizedActual.get(at))) {
                     at++;
                 }
                 skipping = false;
             }
-            if (at >= normalizedActual.size() || !normalizedActual.get(at).equals(normalized)) {
+            if (at >= normalizedActual.size() || !lineMatches(normalized, normalizedActual.get(at))) {
                 return false;
             }
             at++;
         }
         return skipping || at == normalizedActual.size();
+    }
+
+    private static boolean lineMatches(String expected, String actual) {
+        return expected.endsWith(" ...")
+                ? actual.startsWith(expected.substring(0, expected.length() - " ...".length()))
+                : actual.equals(expected);
     }
 
     /** Normalizes a line for comparison by masking numbers, tokens and column widths. */
@@ -247,6 +296,7 @@ public final class RunDocs {
                 .replaceAll("\\b[A-Za-z0-9_-]{16,}", "@")
                 .replaceAll("[0-9]+", "#")
                 .replaceAll("#(\\.#)+", "#")
+                .replaceAll("#(([KMG]i)?B|m?s|m)\\b", "#")
                 .replaceAll("\\s+", " ")
                 .strip();
     }
@@ -261,6 +311,9 @@ public final class RunDocs {
         Matcher address = ADDRESS.matcher(command);
         String localCommand = address.replaceAll(found ->
                 "127.0.0.1:" + (basePort + 100 * Integer.parseInt(found.group(1)) + Integer.parseInt(found.group(2))));
+        if (machines) {
+            localCommand = localCommand.replace("10.0.0.", "127.0.0.").replace(DOCUMENTED_JOIN, lastJoin);
+        }
         Path output = Files.createTempFile(folder, "output", ".txt");
         ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", localCommand)
                 .directory(folder.toFile())
@@ -283,12 +336,13 @@ public final class RunDocs {
         }
         String text = Files.readString(output, StandardCharsets.UTF_8);
         Files.delete(output);
+        JOIN.matcher(text).results().forEach(join -> lastJoin = join.group());
         return new CommandResult(process.exitValue(), text);
     }
 
     private void cleanUp() throws IOException, InterruptedException {
-        for (int machine = 0; machines && machine < MACHINES.size(); machine++) {
-            run("gramme node stop", machine);
+        for (int machine = 0; Files.exists(folder.resolve("machine" + (machine + 1))); machine++) {
+            run("kill -KILL $(cut -d ' ' -f 1 ~/.gramme/backup/*/pid); gramme node stop", machine);
         }
         if (Files.exists(folder.resolve(".gramme/local/cluster.properties"))) {
             run("./gramme local down --purge");
