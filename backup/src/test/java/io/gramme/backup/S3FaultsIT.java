@@ -8,7 +8,6 @@ import io.gramme.backup.S3Bucket.Request;
 import io.gramme.backup.S3Bucket.Response;
 import io.gramme.backup.store.ObjectStore;
 import io.gramme.backup.store.StoreRefusedException;
-import io.gramme.backup.store.Stores;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;

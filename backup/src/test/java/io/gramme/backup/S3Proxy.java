@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.gramme.backup.S3Bucket.Request;
 import io.gramme.backup.store.ObjectStore;
 import io.gramme.backup.store.S3Settings;
-import io.gramme.backup.store.Stores;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -16,7 +16,6 @@ import io.gramme.backup.format.Commit;
 import io.gramme.backup.format.Repository;
 import io.gramme.backup.store.ObjectStore;
 import io.gramme.backup.store.StoreRefusedException;
-import io.gramme.backup.store.Stores;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.EnumSet;

@@ -2,9 +2,11 @@ package io.gramme.cli;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import io.gramme.backup.store.ObjectStore;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,5 +59,14 @@ class ArchitectureTest {
                     .resideInAnyPackage(Stream.of(PACKAGE_ORDER).skip(i + 1).toArray(String[]::new))
                     .check(CLI_CLASSES);
         }
+    }
+
+    @Test
+    void theBackupsPackagesHaveNoCycles() {
+        slices().matching("io.gramme.(**)")
+                .should()
+                .beFreeOfCycles()
+                .check(new ClassFileImporter()
+                        .importUrl(ObjectStore.class.getProtectionDomain().getCodeSource().getLocation()));
     }
 }

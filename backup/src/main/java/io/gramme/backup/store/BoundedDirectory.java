@@ -22,7 +22,7 @@ import java.util.concurrent.TimeoutException;
  * which is abandoned if it blocks. That thread is never interrupted, because interrupting a file channel waits for the
  * blocked system call.
  */
-final class BoundedDirectory implements ObjectStore {
+public final class BoundedDirectory implements ObjectStore {
     /** Bounds the threads and the memory of blocked calls: each takes one permit, and one more for each MiB it writes. */
     private static final int PERMITS = 64;
 
@@ -42,7 +42,7 @@ final class BoundedDirectory implements ObjectStore {
         this.files = files;
     }
 
-    static ObjectStore open(Path root, Duration timeout) throws IOException {
+    public static ObjectStore open(Path root, Duration timeout) throws IOException {
         BoundedDirectory store = new BoundedDirectory(root, timeout, new DirectoryStore(root));
         if (store.call("open the backup", 0, () -> Files.exists(root) && !Files.isDirectory(root))) {
             throw new IOException(root + " is not a directory; give a directory or s3://BUCKET/PREFIX");

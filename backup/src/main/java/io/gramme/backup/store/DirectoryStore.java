@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 /**
  * Stores each object as a file. A put writes a temporary file in the root, synchronizes it and renames it. Without the
  * marker, the root may be the mount point of an absent volume, so nothing is written to it. A call blocks for as long
- * as the file system does; {@link Stores#open} adds a timeout.
+ * as the file system does; {@link BoundedDirectory} adds a timeout.
  */
 public final class DirectoryStore implements ObjectStore {
     static final String TEMPORARY = ".gramme-upload-";

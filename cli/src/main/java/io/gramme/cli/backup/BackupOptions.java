@@ -3,11 +3,11 @@ package io.gramme.cli.backup;
 import static io.gramme.cli.backup.StoreOptions.KEY_FILE;
 import static io.gramme.cli.backup.StoreOptions.LOCATION;
 
+import io.gramme.backup.Stores;
 import io.gramme.backup.format.BackupException;
 import io.gramme.backup.format.Repository;
 import io.gramme.backup.store.ObjectStore;
 import io.gramme.backup.store.StoreRefusedException;
-import io.gramme.backup.store.Stores;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;

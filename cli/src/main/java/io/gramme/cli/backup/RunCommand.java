@@ -6,11 +6,11 @@ import static io.gramme.cli.backup.StoreOptions.LOCATION;
 import static io.gramme.cli.backup.StoreOptions.TOKEN_FILE;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.backup.Stores;
 import io.gramme.backup.agent.AgentSettings;
 import io.gramme.backup.format.BackupKey;
 import io.gramme.backup.format.Repository;
 import io.gramme.backup.store.ObjectStore;
-import io.gramme.backup.store.Stores;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.TargetCluster;
 import io.gramme.cli.command.CliDirectory;

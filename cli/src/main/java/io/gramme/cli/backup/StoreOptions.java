@@ -1,8 +1,8 @@
 package io.gramme.cli.backup;
 
+import io.gramme.backup.Stores;
 import io.gramme.backup.store.ObjectStore;
 import io.gramme.backup.store.S3Settings;
-import io.gramme.backup.store.Stores;
 import io.gramme.cli.command.CliDirectory;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;

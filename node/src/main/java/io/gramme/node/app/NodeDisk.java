@@ -2,6 +2,7 @@ package io.gramme.node.app;
 
 import io.gramme.node.base.config.GrammeConfig;
 import io.gramme.node.base.runtime.CellWriter;
+import io.gramme.node.base.runtime.DiskHeadroom;
 import io.gramme.node.base.runtime.DurableCell;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.Randomness;
@@ -71,8 +72,6 @@ record NodeDisk(
     static final String META = "meta";
     static final String LOCK = META + "/LOCK";
 
-    private static final long MIN_FREE_BYTES = 1 << 20;
-
     /** One metadata file of the directory. */
     enum Cell {
         IDENTITY("identity", "the node's identity"),
@@ -137,7 +136,7 @@ record NodeDisk(
     /** Startup writes a few files. If the disk is full, reports that rather than just the failed file. */
     private static IOException explainIfDiskFull(Files files, IOException fault) throws IOException {
         long freeBytes = files.space().freeBytes();
-        return freeBytes >= MIN_FREE_BYTES
+        return !DiskHeadroom.explainsFailedSmallWrite(freeBytes)
                 ? fault
                 : new IOException(
                         "the disk of node.dataDir is full (" + freeBytes / 1024

@@ -3,7 +3,6 @@ package io.gramme.backup.store.s3;
 import io.gramme.backup.store.ObjectStore;
 import io.gramme.backup.store.S3Settings;
 import io.gramme.backup.store.StoreRefusedException;
-import io.gramme.backup.store.Stores;
 import io.gramme.common.text.Units;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -41,11 +40,6 @@ public final class S3Store implements ObjectStore {
     private final String bucket;
     /** Empty, or ends with a slash. */
     private final String root;
-
-    /** @throws IllegalArgumentException if the location or the settings are invalid */
-    public static ObjectStore open(String location, S3Settings settings) {
-        return open(location, settings, Stores.DEFAULT_TIMEOUT, message -> {});
-    }
 
     /**
      * @param timeout how long a failed read is retried

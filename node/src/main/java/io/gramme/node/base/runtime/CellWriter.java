@@ -12,8 +12,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CellWriter {
     private static final long RETRY_MILLIS = 1_000;
-    /** A write that fails with less free space than this is attributed to a full disk. */
-    private static final long MIN_FREE_BYTES = 1 << 20;
 
     private final DurableCell cell;
     private final String description;
@@ -106,7 +104,7 @@ public final class CellWriter {
             cell.write(payload);
             loop.execute(onDurable);
         } catch (IOException e) {
-            if (isDiskFull()) {
+            if (isOutOfSpace()) {
                 return false;
             }
             failed = true;
@@ -115,10 +113,10 @@ public final class CellWriter {
         return true;
     }
 
-    private boolean isDiskFull() {
+    private boolean isOutOfSpace() {
         Files cellFiles = files;
         try {
-            return cellFiles != null && cellFiles.space().bytesForNewFiles() < MIN_FREE_BYTES;
+            return cellFiles != null && DiskHeadroom.explainsFailedSmallWrite(cellFiles.space().bytesForNewFiles());
         } catch (IOException e) {
             return false;
         }

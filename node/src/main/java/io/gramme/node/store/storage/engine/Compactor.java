@@ -74,7 +74,7 @@ final class Compactor {
             chosen.segment().movedBytes = selector.liveBytes(chosen.segment());
             relocation = new Relocation(context, shardCompactors, chosen, () -> onRelocationEnded(chosen.segment()));
         }
-        context.diskPressure().tight = selector.isDiskTight();
+        context.diskPressure().tight = selector.headroom().isTight(selector.logBytes());
         context.diskPressure().reclaiming = relocation != null || selector.isFreeingSpace() || packing.isPressing();
         context.diskPressure().diskShare = selector.diskShare();
         boolean isIdle = relocation == null && !selector.isFreeingSpace() && !packing.delaysRequests();
@@ -105,7 +105,7 @@ final class Compactor {
 
     private void applyBackpressure(SegmentSelector selector, Packer.Plan packing) {
         CompactionBacklog backlog = selector.backlog(packing::pins);
-        context.setCompactionUrgent(backlog.isUrgent() || selector.isDiskFull());
+        context.setCompactionUrgent(backlog.isUrgent() || selector.headroom().needsUrgentCompaction());
         context.diskPressure().packingBehind = packing.limitsWriters();
         if (backlog.limitsWriters() || packing.limitsWriters()) {
             context.writeAllowance().startLimiting(context.settings().log().segmentBytes());

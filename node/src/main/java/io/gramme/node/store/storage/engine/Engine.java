@@ -3,7 +3,6 @@ package io.gramme.node.store.storage.engine;
 import io.gramme.node.base.runtime.DurableCell;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.SerialExecutor;
-import io.gramme.node.cluster.transport.Request;
 import io.gramme.node.store.storage.MerkleTrees;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.log.DiskSpaceState;

@@ -1,6 +1,7 @@
 package io.gramme.node.store.storage.engine;
 
 import io.gramme.node.base.metrics.StorageMetrics;
+import io.gramme.node.base.runtime.DiskHeadroom;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.store.storage.IndexDamage;
@@ -18,7 +19,6 @@ import java.util.Set;
  */
 final class EngineContext {
     private static final long DELAY_MILLIS = 1_000;
-    private static final long MIN_FREE_BYTES = 1 << 20;
 
     private final EngineSettings settings;
     private final EnginePorts ports;
@@ -50,7 +50,7 @@ final class EngineContext {
         this.merges = new MergeQueue(settings.smallMergeEntries());
         this.metrics = ports.meter().metrics().get();
         writer.onDiskSpace(ports.events()::onDiskSpace);
-        manifest.retryWhenFull(this::isDiskFull, this::runAfterDelay);
+        manifest.retryWhenFull(this::isOutOfSpace, this::runAfterDelay);
     }
 
     EngineSettings settings() {
@@ -167,16 +167,16 @@ final class EngineContext {
         });
     }
 
-    /** Whether the disk is almost full, in which case a failed write is retried later. */
-    boolean isDiskFull() {
-        return wasDiskFull(Long.MAX_VALUE);
+    /** Whether a lack of space explains a failed write, which is then retried later. */
+    boolean isOutOfSpace() {
+        return wasOutOfSpace(Long.MAX_VALUE);
     }
 
-    /** Whether the disk is almost full now or was with {@code freeBytes} free, before a failed write's cleanup. */
-    boolean wasDiskFull(long freeBytes) {
+    /** The same, also if only {@code freeBytes} were free before the failed write's cleanup. */
+    boolean wasOutOfSpace(long freeBytes) {
         try {
             Files.Space space = ports.files().space();
-            return Math.min(freeBytes, space.bytesForNewFiles()) < Math.max(MIN_FREE_BYTES, space.totalBytes() / 200);
+            return DiskHeadroom.explainsFailedWrite(Math.min(freeBytes, space.bytesForNewFiles()), space.totalBytes());
         } catch (IOException e) {
             return false;
         }
@@ -211,7 +211,7 @@ final class EngineContext {
             GroupTrees.save(ports.files(), group, encoded);
         } catch (IOException e) {
             // Without the saved trees, the next start recomputes them from the index.
-            if (!isDiskFull()) {
+            if (!isOutOfSpace()) {
                 stopNode("the trees of group " + group + " could not be saved", e);
             }
         }

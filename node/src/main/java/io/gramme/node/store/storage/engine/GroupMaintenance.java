@@ -150,7 +150,7 @@ final class GroupMaintenance {
             context.runOnLoop(group.number, () -> onBuilt(build, active.flushedState()));
         } else if (progress instanceof RunBuild.InputDamaged inputDamaged) {
             context.runOnLoop(group.number, () -> onInputDamaged(build, inputDamaged.damage()));
-        } else if (progress instanceof RunBuild.DiskFailed failure && context.wasDiskFull(failure.freeBytes())) {
+        } else if (progress instanceof RunBuild.DiskFailed failure && context.wasOutOfSpace(failure.freeBytes())) {
             context.runAfterDelay(() -> context.runOnLoop(group.number, () -> retry(build, active)));
         } else if (progress instanceof RunBuild.DiskFailed failure) {
             context.stopNode("an index run of group " + group.number + " could not be written", failure.cause());

@@ -21,7 +21,7 @@ final class ManifestWriter {
     private final FatalHandler fatal;
     private final List<Runnable> waiting = new ArrayList<>();
     private Runnable afterWrite = () -> {};
-    private BooleanSupplier isDiskFull = () -> false;
+    private BooleanSupplier isOutOfSpace = () -> false;
     private Consumer<Runnable> retryScheduler = task -> {};
     private Manifest manifest;
     private long durablePosition;
@@ -43,7 +43,7 @@ final class ManifestWriter {
 
     /** Sets how a full disk is detected and the write retried. The old manifest remains in place meanwhile. */
     void retryWhenFull(BooleanSupplier diskFullCheck, Consumer<Runnable> afterDelay) {
-        isDiskFull = diskFullCheck;
+        isOutOfSpace = diskFullCheck;
         retryScheduler = afterDelay;
     }
 
@@ -119,7 +119,7 @@ final class ManifestWriter {
         try {
             cell.write(manifest.encode());
         } catch (IOException e) {
-            if (isDiskFull.getAsBoolean()) {
+            if (isOutOfSpace.getAsBoolean()) {
                 waiting.addAll(0, callbacks);
                 writeQueued = true;
                 retryScheduler.accept(this::write);

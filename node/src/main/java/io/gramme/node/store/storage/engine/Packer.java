@@ -113,7 +113,7 @@ final class Packer {
         private Plan(SegmentSelector survey, int requestedSegment) {
             this.survey = survey;
             this.requestedSegment = requestedSegment;
-            this.goesFirst = survey.isNearWatermark() || expansionBytes >= segmentBytes;
+            this.goesFirst = survey.headroom().needsEarlyPacking(segmentBytes) || expansionBytes >= segmentBytes;
             this.due = !canPack()
                     ? List.of()
                     : context.segments().all().stream().filter(this::isDue).toList();
@@ -141,14 +141,14 @@ final class Packer {
         }
 
         boolean limitsWriters() {
-            return survey.isVeryNearWatermark()
+            return survey.headroom().needsUrgentPacking(segmentBytes)
                     && due.stream().mapToLong(segment -> segment.bytes).sum()
                             > (long) TOLERATED_SEGMENTS * segmentBytes;
         }
 
         /** Whether a segment cannot be relocated for as long as the disk is this full. */
         boolean pins(SegmentCatalog.Segment segment) {
-            return survey.isNearWatermark() && !canPack() && survey.expansionBytes(segment) > 0;
+            return survey.headroom().needsEarlyPacking(segmentBytes) && !canPack() && survey.expansionBytes(segment) > 0;
         }
 
         boolean allowsRelocation(SegmentCatalog.Segment segment) {
@@ -161,13 +161,13 @@ final class Packer {
                 due.stream().filter(segment -> !segment.busy).findFirst().ifPresent(Packer.this::start);
             }
             if (packing != null) {
-                packing.proceed(survey.isNearWatermark() || (goesFirst && context.isCompactionUrgent()));
+                packing.proceed(survey.headroom().needsEarlyPacking(segmentBytes) || (goesFirst && context.isCompactionUrgent()));
             } else if (goesFirst && due.isEmpty()) {
                 // Whatever can still be recovered is in the active segment.
                 expansionBytes = Math.min(expansionBytes, LogPosition.offset(survey.committedEnd()));
                 if (!isRelocating
                         && canPack()
-                        && survey.isDiskFull()
+                        && survey.headroom().needsUrgentCompaction()
                         && expansionBytes >= segmentBytes / SEAL_DIVISOR) {
                     expansionBytes = 0;
                     context.writer().seal(() -> {});

@@ -1,5 +1,6 @@
 package io.gramme.node.store.storage.engine;
 
+import io.gramme.node.base.runtime.DiskHeadroom;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.store.storage.RunRemovals;
 import io.gramme.node.store.storage.log.LogPosition;
@@ -36,9 +37,6 @@ final class SegmentSelector {
 
     private static final double FULL_DISK_LIVE_RATIO = 0.98;
 
-    /** The headroom, as a fraction of the space above the watermark, below which the disk counts as full. */
-    private static final double FULL_DISK_HEADROOM = 0.1;
-
     private static final int MAX_MOVE_RATIO = 16;
     /** The approximate size of a removal in the log and the index together. */
     private static final long REMOVAL_BYTES = 100;
@@ -57,7 +55,7 @@ final class SegmentSelector {
 
     private final ToDoubleFunction<SegmentCatalog.Segment> requestedLiveRatio;
     private final Files.Space space;
-    private final long requiredBytes;
+    private final DiskHeadroom headroom;
     private @Nullable Set<String> linkedSegments;
     private long committedEnd;
     private long indexBytes;
@@ -66,7 +64,7 @@ final class SegmentSelector {
         this.context = context;
         this.requestedLiveRatio = requestedLiveRatio;
         this.space = context.space();
-        this.requiredBytes = context.settings().log().disk().ordinaryFreeBytes(space.totalBytes());
+        this.headroom = new DiskHeadroom(space, context.settings().log().disk().ordinaryFreeBytes(space.totalBytes()));
         this.flushed =
                 context.segments().sealedBefore(context.manifest().current().minPosition());
     }
@@ -142,34 +140,12 @@ final class SegmentSelector {
         long unitBytes =
                 Math.max(settings.maxUnflushedLogBytes(), 4L * settings.log().segmentBytes());
         return new CompactionBacklog(
-                bytes, unflushedBytes, liveBytes, headroomBytes(), Math.min(unitBytes, MAX_UNIT_BYTES));
+                bytes, unflushedBytes, liveBytes, headroom.bytes(), Math.min(unitBytes, MAX_UNIT_BYTES));
     }
 
-    /** The free disk space below the high watermark, or {@link Long#MAX_VALUE} if it is unknown. */
-    private long headroomBytes() {
-        return space.totalBytes() == 0 ? Long.MAX_VALUE : Math.max(0, space.freeBytes() - requiredBytes);
-    }
-
-    boolean isDiskFull() {
-        return headroomBytes() < FULL_DISK_HEADROOM * requiredBytes;
-    }
-
-    /** Whether unpacked data may fill the disk before it has aged. */
-    boolean isNearWatermark() {
-        return headroomBytes() < packingMarginBytes();
-    }
-
-    boolean isVeryNearWatermark() {
-        return headroomBytes() < packingMarginBytes() / 2;
-    }
-
-    private long packingMarginBytes() {
-        return Math.max(space.totalBytes() / 10, 4L * context.settings().log().segmentBytes());
-    }
-
-    /** Compares the log's logical size, because retirement copies records uncompressed. */
-    boolean isDiskTight() {
-        return headroomBytes() < Math.min(space.totalBytes() / 4, logBytes() / 2);
+    /** The disk's state when the survey began. */
+    DiskHeadroom headroom() {
+        return headroom;
     }
 
     /** The bytes on disk for each logical byte of the sealed segments. */
@@ -180,7 +156,7 @@ final class SegmentSelector {
         return diskBytes == 0 ? 1 : Math.min(1, (double) diskBytes / logBytes());
     }
 
-    private long logBytes() {
+    long logBytes() {
         return context.segments().all().stream()
                 .mapToLong(segment -> segment.bytes)
                 .sum();
@@ -188,7 +164,7 @@ final class SegmentSelector {
 
     /** Whether work is about to free space. Moved records leave stale index entries, which only a merge removes. */
     boolean isFreeingSpace() {
-        return hasPendingDeletion() || (isDiskFull() && context.merges().isBusy());
+        return hasPendingDeletion() || (headroom.needsUrgentCompaction() && context.merges().isBusy());
     }
 
     private boolean hasPendingDeletion() {
@@ -256,7 +232,7 @@ final class SegmentSelector {
             }
             double costlyRatio = Math.max(pressureRatio, requestedLiveRatio.applyAsDouble(segment));
             boolean worthwhile = ratio < context.settings().liveRatio()
-                    ? !(isDiskFull() && isLinked(segment))
+                    ? !(headroom.needsUrgentCompaction() && isLinked(segment))
                     : allowsCostly
                             && liveBytes < costlyRatio * (segment.bytes - segment.framingBytes)
                             && !isLinked(segment);
@@ -271,10 +247,10 @@ final class SegmentSelector {
     /** Rises from the configured ratio once the headroom is smaller than the space above the watermark. */
     private double liveRatioUnderPressure() {
         double configured = context.settings().liveRatio();
-        if (headroomBytes() >= requiredBytes) {
+        if (headroom.bytes() >= headroom.requiredBytes()) {
             return configured;
         }
-        double pressure = Math.min(1, (1 - (double) headroomBytes() / requiredBytes) / (1 - FULL_DISK_HEADROOM));
+        double pressure = Math.min(1, (1 - (double) headroom.bytes() / headroom.requiredBytes()) / (1 - DiskHeadroom.URGENT_FRACTION));
         return configured + pressure * (FULL_DISK_LIVE_RATIO - configured);
     }
 

@@ -1,5 +1,6 @@
 package io.gramme.node.store.storage.log;
 
+import io.gramme.node.base.runtime.DiskHeadroom;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.store.storage.Storage.WriteKind;
 import java.util.Locale;
@@ -38,7 +39,7 @@ public record DiskSpaceState(Level level, Files.Space space, long requiredBytes,
         long limitBytes = limits.ordinaryFreeBytes(space.totalBytes());
         long thresholdBytes = previous.level == Level.AMPLE ? limitBytes : limitBytes + limitBytes / HYSTERESIS_DIVISOR;
         long reserveBytes = limits.reserveBytes(space.totalBytes());
-        Level level = space.freeBytes() < thresholdBytes ? Level.RELIEF_ONLY : Level.AMPLE;
+        Level level = new DiskHeadroom(space, thresholdBytes).rejectsWrites() ? Level.RELIEF_ONLY : Level.AMPLE;
         boolean exhausted = space.outOfInodes() || space.freeBytes() < floorBytes(reserveBytes, 2);
         return new DiskSpaceState(exhausted ? Level.NONE : level, space, thresholdBytes, reserveBytes);
     }
@@ -85,10 +86,9 @@ public record DiskSpaceState(Level level, Files.Space space, long requiredBytes,
         return level != Level.AMPLE;
     }
 
-    /** Whether less than a hundredth of the disk is left for ordinary writes, or less if its headroom is capped. */
+    /** Whether the disk is full or {@linkplain DiskHeadroom#pausesIndexBuilds about to be}. */
     public boolean isNearlyFull() {
-        long marginBytes = Math.min(space.totalBytes() / 100, Math.max(requiredBytes, 1L << 30));
-        return isFull() || space.freeBytes() - requiredBytes < marginBytes;
+        return isFull() || new DiskHeadroom(space, requiredBytes).pausesIndexBuilds();
     }
 
     /** Describes the free and the required space, for messages. */

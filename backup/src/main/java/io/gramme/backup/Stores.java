@@ -1,5 +1,8 @@
-package io.gramme.backup.store;
+package io.gramme.backup;
 
+import io.gramme.backup.store.BoundedDirectory;
+import io.gramme.backup.store.ObjectStore;
+import io.gramme.backup.store.S3Settings;
 import io.gramme.backup.store.s3.S3Store;
 import java.io.IOException;
 import java.io.InterruptedIOException;
