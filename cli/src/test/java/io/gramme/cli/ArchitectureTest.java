@@ -67,6 +67,9 @@ class ArchitectureTest {
                 .should()
                 .beFreeOfCycles()
                 .check(new ClassFileImporter()
-                        .importUrl(ObjectStore.class.getProtectionDomain().getCodeSource().getLocation()));
+                        .importUrl(ObjectStore.class
+                                .getProtectionDomain()
+                                .getCodeSource()
+                                .getLocation()));
     }
 }

@@ -148,6 +148,25 @@ class RestoreIndexesIT {
     }
 
     @Test
+    void restoresTheRulesOfAnOlderIndexOrWarnsThatTheyAreUnknown() throws IOException {
+        backup.indexes(
+                index("nested", "old", "/a/b").replace("}", ",'entersArrays':false}"),
+                index("nested", "present", "/a/c").replace("}", ",'entersArrays':true}"),
+                index("nested", "unknown", "/a/d"),
+                index("nested", "flat", "/e"));
+        backup.commit(then, value("nested", "k", "v"));
+
+        Result result = succeed("backup restore nested --latest --into nested-copy -y" + backup.options());
+
+        assertThat(send(0, CliRequest.get("/v1/indexes/nested-copy")).findValuesAsText("entersArrays"))
+                .containsExactly("true", "false", "true", "true");
+        assertThat(result.err().lines().filter(line -> line.startsWith("! ") && line.contains("inside arrays")))
+                .singleElement()
+                .asString()
+                .contains("index unknown");
+    }
+
+    @Test
     void restoresTheKeysOfABucketThatHasNoRoomForItsIndex() throws IOException {
         backup.indexes(index("crowded", "saved", "/a"));
         backup.commit(then, value("crowded", "k", "v"));

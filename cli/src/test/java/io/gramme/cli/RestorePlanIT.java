@@ -7,87 +7,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.cli.InProcessCli.Result;
 import io.gramme.cli.api.StrongSupport;
-import io.gramme.cli.output.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The decisions of a restore that depend on time, with a fake node whose clock the tests set. */
-class RestorePlanIT {
-    private static final long BEFORE = 1_767_225_600_000L;
-    private static final long ACCIDENT = BEFORE + 1_000;
-    private static final long UNTIL = BEFORE + 2_000;
-    private static final long NOW = BEFORE + 600_000;
+class RestorePlanIT extends FakeNodeRestore {
     private static final String UNDO = "b --in-place --dry-run -v --at " + BEFORE + " --until " + UNTIL;
     private static final String TOKENS = "POST /v1/admin/backup/tokens";
     private static final String LACKS_CHANGES = "may lack changes after ";
-
-    @TempDir
-    Path directory;
-
-    private FakeNode node;
-    private WrittenBackup backup;
-
-    @BeforeEach
-    void start() throws IOException {
-        System.setProperty("gramme.dir", directory.resolve("home").toString());
-        node = new FakeNode();
-        backup = new WrittenBackup(directory, "ours");
-        setRing("");
-        setTime(NOW);
-        setLiveKeys("");
-        on("GET /v1/buckets/b", "{}");
-    }
-
-    @AfterEach
-    void stop() {
-        node.close();
-        System.clearProperty("gramme.dir");
-    }
-
-    private void on(String request, String json) {
-        node.on(request, 200, Map.of(), json.replace('\'', '"'));
-    }
-
-    private void setRing(String members) {
-        on(
-                "GET /v1/ring",
-                "{'cluster':'ours','n':1,'rows':[[0]]%s,'members':[{'index':0,'id':'1','name':'n1','state':'alive',"
-                                .formatted(members)
-                        + "'data':'%1$s','admin':'%1$s'}]}".formatted(node.address()));
-    }
-
-    private void setTime(long millis) {
-        on("GET /v1/admin/backup/source", "{'time':" + millis + ",'regionLagMillis':{'west':0}}");
-    }
-
-    private void setLiveKeys(String entries) {
-        on("GET /v1/kv/b", "{'keys':[" + entries + "]}");
-    }
-
-    private Result restore(String arguments) {
-        return InProcessCli.run(
-                List.of(("backup restore " + arguments + backup.options() + " -e " + node.address()).split(" ")));
-    }
-
-    private static String sibling(String text, long millis) {
-        return "{'text':'" + text + "','lastModified':'" + Instant.ofEpochMilli(millis) + "'}";
-    }
-
-    private static String deletedAt(String key, long millis) {
-        return deleted("b", "'key':'" + key + "','lastModified':'" + Instant.ofEpochMilli(millis) + "'");
-    }
 
     @Test
     void doesNotOverwriteAKeyWithSiblingsThatCannotBeStoredTogether() throws IOException {
@@ -323,77 +257,6 @@ class RestorePlanIT {
 
         assertThat(result.code()).as("%s", result).isEqualTo(isRefused ? 1 : 0);
         assertThat(result.err().contains("another region is cut off or behind")).isEqualTo(isRefused);
-    }
-
-    @Test
-    void resumesIntoABucketOnlyWithinADayOfTheLastRun() throws IOException {
-        backup.commit(BEFORE, value("saved", "k", "old"));
-        on("POST /v1/batch", "{'results':[{'status':412}]}");
-        String arguments = "saved --into b -y --at " + BEFORE;
-        assertThat(restore(arguments).err()).contains("the restore is incomplete");
-        setLiveKeys("{'key':'other','siblings':[{'text':'of a client'}]}");
-
-        for (int hours : List.of(20, 40)) {
-            setTime(NOW + Duration.ofHours(hours).toMillis());
-            assertThat(restore(arguments).err()).contains("resuming", "the restore is incomplete");
-        }
-        setTime(NOW + Duration.ofHours(65).toMillis());
-        assertThat(restore(arguments).err()).contains("is not resumed", "is not empty");
-    }
-
-    /** Otherwise a restore that takes over a day could never be resumed. */
-    @Test
-    void countsTheDayForResumingFromTheWritesOfTheLastRunNotFromItsStart() throws IOException {
-        backup.commit(BEFORE, value("saved", "k", "old"));
-        on("POST /v1/batch", "{'results':[{'status':412}]}");
-        String arguments = "saved --into b -y --at " + BEFORE;
-        assertThat(restore(arguments).err()).contains("the restore is incomplete");
-
-        setTime(NOW + Duration.ofDays(1).toMillis());
-
-        assertThat(restore(arguments).err()).contains("resuming");
-    }
-
-    private List<String> bodies(String request) {
-        return node.requests.stream()
-                .filter(sent -> sent.line().startsWith(request))
-                .map(FakeNode.Request::body)
-                .toList();
-    }
-
-    private static String session(long expiryMillis) {
-        return "{'text':'signed in','expires':'" + Instant.ofEpochMilli(expiryMillis) + "'}";
-    }
-
-    @Test
-    void aShiftedLifetimeCountsFromTheWriteHoweverLongTheDownloadTakes() throws IOException {
-        backup.commit(BEFORE, event("saved", "k", session(BEFORE + 11_000)));
-        long afterDownload = NOW + 3_600_000;
-        node.enqueue("GET /v1/admin/backup/source", 200, Map.of(), "{\"time\":" + afterDownload + "}");
-        on("POST /v1/batch", "{'results':[{'status':204}]}");
-
-        Result result = restore("saved --into b -y --shift-ttl --at " + BEFORE);
-
-        assertThat(result.out()).as("%s", result).contains("keys written: 1");
-        assertThat(Instant.parse(Json.read(bodies("POST /v1/batch").get(0))
-                        .at("/0/expires")
-                        .asText()))
-                .isBetween(
-                        Instant.ofEpochMilli(afterDownload + 11_000), Instant.ofEpochMilli(afterDownload + 3_600_000));
-    }
-
-    @Test
-    void aResumedRestoreRecognizesTheLifetimesThatItShifted() throws IOException {
-        String saved = session(BEFORE + 600_000);
-        backup.commit(BEFORE, event("saved", "written", saved), event("saved", "renewed", saved));
-        on("POST /v1/batch", "{'results':[{'status':412},{'status':412}]}");
-        String arguments = "saved --into b -y --shift-ttl --at " + BEFORE;
-        restore(arguments);
-        setTime(NOW + 60_000);
-        setLiveKeys("{'key':'written','siblings':[" + session(NOW + 630_000) + "]},{'key':'renewed','siblings':["
-                + session(NOW + 700_000) + "]}");
-
-        assertThat(restore(arguments).err()).contains("spared: 1, unchanged: 1", "conflict: b/renewed");
     }
 
     @Test

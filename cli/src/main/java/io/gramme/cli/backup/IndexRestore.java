@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -22,20 +23,33 @@ final class IndexRestore {
     private final Console console;
     private final List<Missing> missing = new ArrayList<>();
 
-    private record Missing(String bucket, String name, IndexDefinition fields) {}
+    private record Missing(String bucket, String name, SavedIndex saved) {}
+
+    /** @param entersArrays {@code null} in the backups of releases up to 0.6.0, which did not record it */
+    record SavedIndex(IndexDefinition fields, @Nullable Boolean entersArrays) {
+        static SavedIndex of(JsonNode index) {
+            JsonNode rule = index.path("entersArrays");
+            return new SavedIndex(IndexDefinition.of(index), rule.isBoolean() ? rule.booleanValue() : null);
+        }
+
+        /** Only a nested field can be inside an array. */
+        boolean dependsOnArrayRule() {
+            return !fields.ignoresCase() && fields.fields().stream().anyMatch(field -> field.lastIndexOf('/') > 0);
+        }
+    }
 
     /** The indexes at a restore point, by bucket and name. */
-    record Saved(Map<String, Map<String, IndexDefinition>> byBucket) {
+    record Saved(Map<String, Map<String, SavedIndex>> byBucket) {
         static Saved read(Repository repository, RestorePoint point) throws IOException {
-            Map<String, Map<String, IndexDefinition>> byBucket = new TreeMap<>();
+            Map<String, Map<String, SavedIndex>> byBucket = new TreeMap<>();
             for (JsonNode index : point.readIndexes(repository)) {
                 byBucket.computeIfAbsent(String.valueOf(JsonNames.get(index, "bucket")), bucket -> new TreeMap<>())
-                        .put(index.path("name").asText(), IndexDefinition.of(index));
+                        .put(index.path("name").asText(), SavedIndex.of(index));
             }
             return new Saved(byBucket);
         }
 
-        Map<String, IndexDefinition> of(String bucket) {
+        Map<String, SavedIndex> of(String bucket) {
             return byBucket.getOrDefault(bucket, Map.of());
         }
     }
@@ -53,7 +67,8 @@ final class IndexRestore {
         for (String bucket : buckets) {
             String target = command.targetOf(bucket);
             Map<String, IndexDefinition> live = saved.of(bucket).isEmpty() ? Map.of() : cluster.indexes(target);
-            saved.of(bucket).forEach((name, fields) -> {
+            saved.of(bucket).forEach((name, index) -> {
+                IndexDefinition fields = index.fields();
                 IndexDefinition liveFields = live.get(name);
                 if (liveFields != null && !liveFields.equals(fields)) {
                     console.warn(describe(target, name) + " keeps the fields " + liveFields + ", although it had "
@@ -63,7 +78,7 @@ final class IndexRestore {
                         && until.of(bucket).containsKey(name)) {
                     console.warn(describe(target, name) + " was dropped after --until, and is not restored");
                 } else if (liveFields == null) {
-                    missing.add(new Missing(target, name, fields));
+                    missing.add(new Missing(target, name, index));
                 }
             });
         }
@@ -80,14 +95,30 @@ final class IndexRestore {
     /** One line for each index to create. */
     String planText() {
         return missing.stream()
-                .map(index -> describe(index.bucket, index.name) + ": " + index.fields + "\n")
+                .map(index -> describe(index.bucket, index.name) + ": " + index.saved.fields + "\n")
                 .collect(Collectors.joining());
     }
 
     void execute() {
-        missing.forEach(index -> cluster.createIndex(index.bucket, index.name, index.fields));
+        missing.forEach(this::create);
         if (!missing.isEmpty()) {
             console.note("the nodes build the indexes in the background; gramme index list BUCKET shows the progress");
+        }
+    }
+
+    private void create(Missing index) {
+        Boolean wanted = index.saved.entersArrays;
+        JsonNode status =
+                cluster.createIndex(index.bucket, index.name, index.saved.fields, Boolean.FALSE.equals(wanted));
+        boolean entersArrays = status.path("entersArrays").asBoolean();
+        if (!status.isMissingNode() && index.saved.dependsOnArrayRule() && !Objects.equals(wanted, entersArrays)) {
+            console.warn(describe(index.bucket, index.name) + (entersArrays ? " finds" : " does not find")
+                    + " fields inside arrays, "
+                    + (wanted == null
+                            ? "and the backup does not record whether the saved one did (only if created at feature"
+                                    + " level 6 or later), so its finds may return other rows"
+                            : "unlike the saved one, so its finds may return other rows; this cluster needs an upgrade"
+                                    + " to restore it exactly"));
         }
     }
 }

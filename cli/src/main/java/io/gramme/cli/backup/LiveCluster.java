@@ -2,6 +2,7 @@ package io.gramme.cli.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.gramme.backup.catalog.Catalog;
 import io.gramme.backup.catalog.RestorePoint;
 import io.gramme.backup.format.BackupException;
@@ -226,18 +227,22 @@ final class LiveCluster {
                 .collect(Collectors.toMap(index -> index.path("name").asText(), IndexDefinition::of));
     }
 
-    void createIndex(String bucket, String name, IndexDefinition index) {
-        JsonNode definition = index.toJson();
+    /** Returns the status of the index, or a missing node if the cluster has no room for it. */
+    JsonNode createIndex(String bucket, String name, IndexDefinition index, boolean skipsArrays) {
+        JsonNode definition = skipsArrays ? index.toJson().put("entersArrays", false) : index.toJson();
         CliResponse response =
                 send(CliRequest.json("PUT", indexesPath(bucket) + "/" + KeyName.percentEncode(name), definition));
-        if (response.status() == HttpURLConnection.HTTP_CONFLICT) {
+        if (skipsArrays && response.status() == HttpURLConnection.HTTP_BAD_REQUEST) {
+            // Nodes before release 0.7.0 choose the rule themselves.
+            return createIndex(bucket, name, index, false);
+        } else if (response.status() == HttpURLConnection.HTTP_CONFLICT) {
             // An index can be created later, so a limit on their number must not keep the data from being restored.
             cli.console()
                     .warn("the index " + name + " is not restored: "
                             + response.failure().getMessage());
-        } else {
-            response.orFail();
+            return MissingNode.getInstance();
         }
+        return response.orFail().json();
     }
 
     private static String indexesPath(String bucket) {

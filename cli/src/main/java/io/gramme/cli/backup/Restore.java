@@ -19,6 +19,7 @@ import io.gramme.cli.output.Json;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -48,8 +49,8 @@ final class Restore {
     private final @Nullable LaterChanges later;
     private final RestoreNote note;
 
-    /** The options with which a repeated command selects the same times. */
-    private final String times;
+    /** The command that continues this restore on any machine. */
+    private final String resume;
 
     /** The refusal of a target that is not empty, which may turn out to lack only the tokens. */
     private @Nullable CommandFailure notEmpty;
@@ -73,13 +74,20 @@ final class Restore {
             checkInPlace();
         }
         this.point = selection.point(catalog, startMillis);
-        this.later = command.until == null ? null : findLaterChanges(point, untilMillis);
-        this.times = "--at " + PointInTime.format(point.atMillis())
+        // In place, the token also identifies the first run to one with a corrected time.
+        String target =
+                Arrays.asList(cluster.id(), repository.cluster(), selection.name, selection.prefix, command.into)
+                        + (command.inPlace ? "" : " " + point.atMillis());
+        ResumeToken given = command.resume == null ? null : ResumeToken.parse(command.resume, target);
+        this.later = command.until == null ? null : findLaterChanges(point, untilMillis, given);
+        String times = "--at " + PointInTime.format(point.atMillis())
                 + (later == null ? "" : " --until " + PointInTime.format(untilMillis))
                 + (point.isInGap() ? " --allow-gap" : "");
         String job = Arrays.asList(selection.name, selection.prefix, times, command.into)
                 .toString();
-        this.note = new RestoreNote(console, startMillis, repository.cluster(), cluster.id(), job);
+        this.note = new RestoreNote(console, startMillis, given, repository.cluster(), cluster.id(), job);
+        ResumeToken token = given == null ? new ResumeToken(note.firstRunMillis, point.atMillis(), untilMillis) : given;
+        this.resume = command.resumeCommand(times, token.format(target));
     }
 
     private void checkInPlace() {
@@ -98,13 +106,17 @@ final class Restore {
         }
     }
 
-    private LaterChanges findLaterChanges(RestorePoint saved, long untilMillis) throws IOException {
+    private LaterChanges findLaterChanges(RestorePoint saved, long untilMillis, @Nullable ResumeToken token)
+            throws IOException {
         BackupSelection.require(
                 untilMillis > saved.atMillis(),
                 "--until is " + PointInTime.format(untilMillis) + ", but must be after "
                         + PointInTime.format(saved.atMillis()));
         BackupSelection.awaitCommit(catalog, command.noUndo ? untilMillis : startMillis, startMillis);
-        return new LaterChanges(repository, untilMillis, selection.allowGap, history.runs());
+        List<RestoreHistory.Run> runs = token == null
+                ? history.runs()
+                : history.runsWith(token.toRun(startMillis, selection.keyFilter(), !command.noStrong));
+        return new LaterChanges(repository, untilMillis, selection.allowGap, runs);
     }
 
     int run() throws IOException {
@@ -190,7 +202,8 @@ final class Restore {
                         "restore into an empty " + (selection.all ? "cluster" : "bucket")
                                 + (repository.cluster().equals(cluster.id()) ? ", use --in-place on a bucket" : "")
                                 + ", or resume a restore with the command that it printed"
-                                + (command.tokens ? "; to restore only the tokens: " + command.tokensCommand() : ""));
+                                + "\nto keep its keys, and add the missing ones and the saved settings: " + resume
+                                + (command.tokens ? "\nto restore only the tokens: " + command.tokensCommand() : ""));
                 if (!command.tokens) {
                     throw notEmpty;
                 }
@@ -275,7 +288,7 @@ final class Restore {
         }
         if (later != null && plan.count(RestoreAction.SPARE) > 0) {
             console.warn("keys that changed after --until are left as they are (" + plan.count(RestoreAction.SPARE)
-                    + "); -v names them. If another user or machine has restored them, run this command there");
+                    + "); -v names them. If a restore on another machine wrote them, add the --resume that it printed");
         }
         if (plan.expiredKeys > 0) {
             console.warn("values that have expired since are left out; --shift-ttl restores them"
@@ -293,7 +306,6 @@ final class Restore {
                     .atMillis();
             console.note("the backup has the present state, at " + PointInTime.format(beforeMillis));
         }
-        String resume = command.resumeCommand(times);
         console.note("if the restore is interrupted, resume it with: " + resume);
         long writingSinceMillis = cluster.timeMillis();
         Conflicts conflicts;

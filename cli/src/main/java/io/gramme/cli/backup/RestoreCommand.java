@@ -88,6 +88,13 @@ final class RestoreCommand implements Callable<Integer> {
             description = "With --in-place, does not wait until the backup has the state that will be overwritten.")
     boolean noUndo;
 
+    @Option(
+            names = "--resume",
+            paramLabel = "ID",
+            description = "Continues the restore that printed this id, on any machine, even if the target has keys.")
+    @Nullable
+    String resume;
+
     @Mixin
     BackupOptions backup = new BackupOptions();
 
@@ -102,6 +109,7 @@ final class RestoreCommand implements Callable<Integer> {
                     selection.at == null
                             && formatOptions(SELECTION_OPTIONS).isEmpty()
                             && until == null
+                            && resume == null
                             && formatOptions(MODE_OPTIONS).equals(" --tokens"),
                     "--tokens alone restores the newest tokens, and takes no time and no option for keys");
             return backup.withRepository(
@@ -149,10 +157,11 @@ final class RestoreCommand implements Callable<Integer> {
         return "gramme backup restore --tokens" + connectionOptions();
     }
 
-    /** This command with absolute times. */
-    String resumeCommand(String times) {
+    /** This command with absolute times and a {@link ResumeToken}. */
+    String resumeCommand(String times, String token) {
         return commandWith(formatOptions(MODE_OPTIONS) + " " + times
-                + (selection.allowGap && !times.endsWith("--allow-gap") ? " --allow-gap" : ""));
+                + (selection.allowGap && !times.endsWith("--allow-gap") ? " --allow-gap" : "")
+                + " --resume " + token);
     }
 
     /** The command that reverts the changes of the same selection between two times, and spares later ones. */

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.stream.Stream;
 
 /** This user's last restores in place of one bucket, so that a later one can tell their writes from clients'. */
 final class RestoreHistory {
@@ -49,6 +50,16 @@ final class RestoreHistory {
                 .flatMap(start -> parse(start, saved.getProperty(start, "")).stream())
                 .sorted(Comparator.comparingLong(Run::startMillis).reversed())
                 .toList();
+    }
+
+    /** Adds a run that is known from a token, unless this machine has recorded it with its exact end. */
+    List<Run> runsWith(Run reported) {
+        List<Run> runs = runs();
+        boolean isKnown = runs.stream()
+                .anyMatch(run -> run.atMillis == reported.atMillis && run.startMillis >= reported.startMillis);
+        return isKnown
+                ? runs
+                : Stream.concat(runs.stream(), Stream.of(reported)).toList();
     }
 
     /** Adds a run, or replaces the one with the same start. */

@@ -5,10 +5,11 @@ import io.gramme.cli.output.Console;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Properties;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Lets an interrupted restore resume. A rerun computes the differences again, so the note only admits a target that is
- * no longer empty, and remembers when the first run began.
+ * Lets a repeated command resume on the same machine, without a {@link ResumeToken}. A rerun computes the differences
+ * again, so the note only admits a target that is no longer empty, and remembers when the first run began.
  */
 final class RestoreNote {
     /**
@@ -22,14 +23,18 @@ final class RestoreNote {
     private final ResumeCheckpoint checkpoint;
 
     /** @param job has absolute times, so that an old note never changes the meaning of a relative time */
-    RestoreNote(Console console, long nowMillis, String... job) {
+    RestoreNote(Console console, long nowMillis, @Nullable ResumeToken token, String... job) {
         checkpoint = new ResumeCheckpoint(console, "restore", job);
         Properties saved = checkpoint.load();
-        long startedMillis = millisOf(saved, "started");
-        isResuming = startedMillis > 0 && nowMillis - millisOf(saved, "lastRun") < RESUME_MILLIS;
+        long startedMillis = token == null ? millisOf(saved, "started") : token.startMillis();
+        boolean isRecent = nowMillis - Math.max(startedMillis, millisOf(saved, "lastRun")) < RESUME_MILLIS;
+        isResuming = startedMillis > 0 && (isRecent || token != null);
         firstRunMillis = isResuming ? startedMillis : nowMillis;
         String earlier = "the restore that began at " + PointInTime.format(startedMillis);
-        if (isResuming) {
+        if (isResuming && !isRecent) {
+            console.warn("resuming " + earlier + ", over a day ago; keys that have been deleted or have expired since"
+                    + " may return");
+        } else if (isResuming) {
             console.note("resuming " + earlier);
         } else if (startedMillis > 0) {
             console.note(earlier + " is not resumed, because it was interrupted over a day ago");

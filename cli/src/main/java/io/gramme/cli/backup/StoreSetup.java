@@ -15,6 +15,7 @@ import io.gramme.cli.api.ConfirmationPrompt;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import java.io.IOException;
+import java.io.Serial;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,8 +71,31 @@ record StoreSetup(
                     cli, KeyFile.warning(keyFile), "have you saved a copy?", "to start once you have saved a copy");
         }
         Repository repository = Repository.create(store, key, Runnable::run, cluster);
-        test(store, !keep.equals(AgentOptions.FOREVER), cli.console()::warn);
+        try {
+            test(store, !keep.equals(AgentOptions.FOREVER), cli.console()::warn);
+        } catch (WriteFailed failure) {
+            if (wasEmpty) {
+                throw failure;
+            }
+            tolerateIfFreeingSpace(failure, keep);
+        }
         return identify(repository, wasEmpty);
+    }
+
+    /**
+     * A full store must not prevent the shorter retention that would free it. Stores report a lack of space in too many
+     * ways to recognize it, so this accepts any failed write, provided that deletes are allowed.
+     */
+    private void tolerateIfFreeingSpace(WriteFailed failure, String keep) throws IOException {
+        if (AgentOptions.keepMillis(keep)
+                >= AgentOptions.keepMillis(previous.getOrDefault(KEEP, AgentOptions.FOREVER))) {
+            throw new IOException(
+                    failure.getMessage() + "; if the store is full, enlarge it, or pass a shorter --keep", failure);
+        }
+        store.delete(testObjectName());
+        cli.console()
+                .warn(failure.getMessage() + "; the agent deletes what --keep " + keep + " no longer needs, but always"
+                        + " leaves two generations, so enlarge the store if it stays full");
     }
 
     private JsonNode status() {
@@ -121,11 +145,29 @@ record StoreSetup(
         return StoreId.assign(store, new SecureRandom());
     }
 
-    /** The object's name is unique, because a write-once store refuses to replace one. */
+    /** The store did not accept the test object. */
+    private static final class WriteFailed extends IOException {
+        @Serial
+        private static final long serialVersionUID = 1;
+
+        WriteFailed(IOException cause) {
+            super(cause.getMessage(), cause);
+        }
+    }
+
+    /** The name is unique, because a write-once store refuses to replace an object. */
+    private static String testObjectName() {
+        return "gramme-store-test-" + UUID.randomUUID();
+    }
+
     static void test(ObjectStore store, boolean deletes, Consumer<String> warn) throws IOException {
-        String name = "gramme-store-test-" + UUID.randomUUID();
+        String name = testObjectName();
         byte[] content = "gramme backup start tests the store with this object.\n".getBytes(StandardCharsets.UTF_8);
-        store.put(name, content);
+        try {
+            store.put(name, content);
+        } catch (IOException e) {
+            throw new WriteFailed(e);
+        }
         if (!Arrays.equals(store.get(name, 1, 2), Arrays.copyOfRange(content, 1, 3))) {
             throw new IOException(store.location() + " returned wrong bytes for a ranged read");
         } else if (!store.list(name).containsKey(name)) {

@@ -4,6 +4,7 @@ import static io.gramme.cli.backup.BackupOperator.assertExit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchIOException;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.gramme.backup.agent.AgentSettings;
@@ -17,14 +18,18 @@ import io.gramme.cli.ClosedPort;
 import io.gramme.cli.FakeNode;
 import io.gramme.cli.Gramme;
 import io.gramme.cli.InProcessCli.Result;
+import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.Credentials;
 import io.gramme.cli.api.TargetCluster;
 import io.gramme.cli.command.CliDirectory;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -36,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -245,6 +251,25 @@ class BackupCommandsIT {
             assertThat(BackupOptions.failure(thrown).exitCode())
                     .isEqualTo(cause == denied ? ExitCodes.ERROR : ExitCodes.UNAVAILABLE);
         }
+    }
+
+    @Test
+    void shortensTheRetentionOfAStoreThatIsFull() throws IOException {
+        operator.prepare();
+        ObjectStore full = failingAt("put", new IOException("no space is left"));
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        PrintStream printer = new PrintStream(output, true, StandardCharsets.UTF_8);
+        Function<String, Throwable> startWithKeep = keep -> catchThrowable(() -> new StoreSetup(
+                        new CliContext(printer, printer),
+                        full,
+                        Json.object().put("cluster", "ours"),
+                        Map.of(StoreOptions.KEEP, keep),
+                        Map.of(StoreOptions.KEEP, "14d"))
+                .prepare(Map.of(StoreOptions.KEEP, keep, StoreOptions.KEY_FILE, key.toString()), key.toString()));
+
+        assertThat(startWithKeep.apply("1d")).isNull();
+        assertThat(output.toString(StandardCharsets.UTF_8)).contains("no space is left", "the agent deletes");
+        assertThat(startWithKeep.apply("14d")).hasMessageContainingAll("no space is left", "shorter --keep");
     }
 
     private ObjectStore failingAt(String method, Throwable failure) throws IOException {

@@ -212,9 +212,11 @@ final class SnapshotCommand {
             IndexRegistry.definitionsIn(cells).forEach((index, spec) -> {
                 String bucket = new String(index.bucket(), StandardCharsets.UTF_8);
                 String command = "gramme index create " + (spec.ignoresCase() ? "--ignore-case " : "") + "-- ";
+                String change = spec.entersArrays() ? "" : ", and a new one will also find fields inside arrays";
                 notes.add(Stream.concat(Stream.of(bucket, index.name()), spec.fields().stream())
                         .map(RestoreTarget::shellQuote)
-                        .collect(Collectors.joining(" ", "the export has no indexes; run: " + command, "")));
+                        .collect(Collectors.joining(
+                                " ", "the export has no indexes" + change + "; run: " + command, "")));
             });
         } catch (IOException | IllegalArgumentException e) {
             notes.add("the export has no indexes, and their definitions cannot be read: " + e.getMessage());

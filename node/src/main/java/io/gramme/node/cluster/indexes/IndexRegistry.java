@@ -201,6 +201,7 @@ public final class IndexRegistry {
                     ? null
                     : new Refused(name + " already exists with the fields " + String.join(" ", current.fields())
                             + (current.ignoresCase() == spec.ignoresCase() ? "" : letterCase)
+                            + (current.entersArrays() && !spec.entersArrays() ? ", and enters arrays" : "")
                             + "; drop it first, or choose another name");
         }
         boolean isNewName = !map.entries().containsKey(name);

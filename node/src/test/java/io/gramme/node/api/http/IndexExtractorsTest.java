@@ -86,6 +86,23 @@ class IndexExtractorsTest {
         assertThat(finds.keys("sku", "eq=['x']")).containsExactly("new", "object", "old");
     }
 
+    @Test
+    void aBackupsDefinitionCreatesAnIndexWithTheSameRules() {
+        startAt(6);
+        finds.put("array", "{'items':[{'sku':'x'}]}");
+        finds.put("object", "{'items':{'sku':'x'}}");
+        String create = "PUT /v1/indexes/b/sku {\"fields\":[\"/items/sku\"],\"entersArrays\":false";
+        client.expectRejected(400, "invalid-parameter", create + ",\"ignoreCase\":true}");
+        client.expect(201, create + "}");
+        finds.awaitReady("sku");
+
+        assertThat(finds.keys("sku", "eq=['x']")).containsExactly("object");
+        assertThat(new SimHttpClient(finds.cluster().admin(0))
+                        .expect(200, "GET /v1/admin/backup/source")
+                        .text())
+                .contains("\"entersArrays\":false");
+    }
+
     /** Writes 11 siblings with distinct fields to each of 17 keys, and returns the statuses. */
     private List<Integer> putSiblings() {
         finds.create("abc", "/a", "/b", "/c");

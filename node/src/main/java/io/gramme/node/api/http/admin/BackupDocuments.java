@@ -169,6 +169,7 @@ public final class BackupDocuments {
             ObjectNode index = indexes.addObject();
             Json.putBytes(index, "bucket", spec.bucket());
             spec.fields().forEach(index.put("name", name).putArray("fields")::add);
+            index.put("entersArrays", spec.entersArrays());
             if (spec.ignoresCase()) {
                 index.put("ignoreCase", true);
             }

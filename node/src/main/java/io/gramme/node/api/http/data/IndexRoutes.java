@@ -163,11 +163,17 @@ public final class IndexRoutes {
         List<String> fields = new ArrayList<>();
         json.path("fields").forEach(field -> fields.add(field.textValue()));
         JsonNode ignoreCase = json.path("ignoreCase");
-        if (json.size() != (ignoreCase.isBoolean() ? 2 : 1)
+        JsonNode entersArrays = json.path("entersArrays");
+        if (json.size() != 1 + (ignoreCase.isBoolean() ? 1 : 0) + (entersArrays.isBoolean() ? 1 : 0)
                 || !json.path("fields").isArray()
                 || fields.contains(null)) {
             throw new IllegalArgumentException("the body must have the member fields, with an array of strings, and may"
                     + " have ignoreCase, with true or false, as in {\"fields\":[\"/city\"],\"ignoreCase\":true}");
+        } else if (!entersArrays.asBoolean(true)) {
+            if (ignoreCase.booleanValue()) {
+                throw new IllegalArgumentException("an index that ignores letter case always enters arrays");
+            }
+            return new IndexSpec(bucket, fields, Extractor.OBJECTS_ONLY);
         }
         return new IndexSpec(bucket, fields, ignoreCase.booleanValue() ? Extractor.IGNORE_CASE : Extractor.STANDARD);
     }

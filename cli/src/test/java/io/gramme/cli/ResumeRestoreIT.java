@@ -1,0 +1,156 @@
+package io.gramme.cli;
+
+import static io.gramme.cli.WrittenBackup.event;
+import static io.gramme.cli.WrittenBackup.value;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.cli.InProcessCli.Result;
+import io.gramme.cli.output.Json;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** How an interrupted restore continues, on the same machine or on another. */
+class ResumeRestoreIT extends FakeNodeRestore {
+    @Test
+    void resumesIntoABucketOnlyWithinADayOfTheLastRun() throws IOException {
+        backup.commit(BEFORE, value("saved", "k", "old"));
+        on("POST /v1/batch", "{'results':[{'status':412}]}");
+        String arguments = "saved --into b -y --at " + BEFORE;
+        assertThat(restore(arguments).err()).contains("the restore is incomplete");
+        setLiveKeys("{'key':'other','siblings':[{'text':'of a client'}]}");
+
+        for (int hours : List.of(20, 40)) {
+            setTime(NOW + Duration.ofHours(hours).toMillis());
+            assertThat(restore(arguments).err()).contains("resuming", "the restore is incomplete");
+        }
+        setTime(NOW + Duration.ofHours(65).toMillis());
+        assertThat(restore(arguments).err()).contains("is not resumed", "is not empty");
+    }
+
+    /** Otherwise a restore that takes over a day could never be resumed. */
+    @Test
+    void countsTheDayForResumingFromTheWritesOfTheLastRunNotFromItsStart() throws IOException {
+        backup.commit(BEFORE, value("saved", "k", "old"));
+        on("POST /v1/batch", "{'results':[{'status':412}]}");
+        String arguments = "saved --into b -y --at " + BEFORE;
+        assertThat(restore(arguments).err()).contains("the restore is incomplete");
+
+        setTime(NOW + Duration.ofDays(1).toMillis());
+
+        assertThat(restore(arguments).err()).contains("resuming");
+    }
+
+    /** Runs the command that an earlier run has printed, without any of that run's files. */
+    private Result followOnAnotherMachine(String printed) {
+        System.setProperty(
+                "gramme.dir", directory.resolve("home" + node.requests.size()).toString());
+        return InProcessCli.run(ShellWords.of(printed + " -y"));
+    }
+
+    private static String commandAfter(String label, Result result) {
+        assertThat(result.err()).contains(label + ": gramme ");
+        return result.err().replaceFirst("(?s).*" + label + ": gramme ([^\n]*).*", "$1");
+    }
+
+    @Test
+    void thePrintedCommandResumesOnAnotherMachineWithTheSameShiftOfLifetimes() throws IOException {
+        backup.commit(BEFORE, event("b", "written", session(BEFORE + 600_000)), value("b", "missing", "v"));
+        on("POST /v1/batch", "{'results':[{'status':412},{'status':412}]}");
+        String printed = commandAfter("resume it with", restore("--all --latest --shift-ttl -y"));
+        setTime(NOW + 60_000);
+        setLiveKeys("{'key':'written','siblings':[" + session(NOW + 630_000) + "]}");
+        on("POST /v1/batch", "{'results':[{'status':204}]}");
+
+        Result resumed = followOnAnotherMachine(printed);
+
+        assertThat(resumed.code()).as("%s", resumed).isZero();
+        assertThat(resumed.err()).contains("creates: 1", "unchanged: 1").doesNotContain("over a day");
+        setTime(NOW + Duration.ofDays(2).toMillis());
+        assertThat(followOnAnotherMachine(printed + " --dry-run").err()).contains("over a day");
+    }
+
+    @Test
+    void thePrintedCommandResumesNeitherInAnotherClusterNorAtAnotherTime() throws IOException {
+        backup.commit(BEFORE, value("b", "k", "old"));
+        backup.commit(UNTIL);
+        on("POST /v1/batch", "{'results':[{'status':412}]}");
+        String printed = commandAfter("resume it with", restore("--all -y --at " + BEFORE));
+        String later = printed.replace(Instant.ofEpochMilli(BEFORE).toString(), Long.toString(UNTIL));
+
+        assertThat(followOnAnotherMachine(later).err()).contains("belongs to another restore");
+        setRing(",'cluster':'another'");
+        assertThat(followOnAnotherMachine(printed).err()).contains("belongs to another restore");
+        assertThat(bodies("POST /v1/batch")).hasSize(1);
+    }
+
+    @Test
+    void anEarlyWriteOfAnApplicationDoesNotBlockTheRestoreOfEverything() throws IOException {
+        backup.commit(BEFORE, value("b", "k", "old"));
+        setLiveKeys("{'key':'early','siblings':[{'text':'of a client'}]}");
+        on("POST /v1/batch", "{'results':[{'status':204}]}");
+
+        Result result = followOnAnotherMachine(commandAfter("saved settings", restore("--all --latest -y")));
+
+        assertThat(result.code()).as("%s", result).isZero();
+        assertThat(bodies("POST /v1/batch"))
+                .singleElement()
+                .asString()
+                .contains("\"k\"")
+                .doesNotContain("early");
+    }
+
+    @Test
+    void aCorrectedRestoreOnAnotherMachineOverwritesTheEarlierOneButNoClient() throws IOException {
+        backup.commit(BEFORE, value("b", "k", "good"), value("b", "changed", "good"));
+        backup.commit(ACCIDENT, value("b", "k", "bad"), value("b", "changed", "bad"));
+        backup.commit(UNTIL, deletedAt("k", UNTIL), deletedAt("changed", UNTIL));
+        on("POST /v1/batch", "{'results':[{'status':204},{'status':204}]}");
+        String printed = commandAfter(
+                "resume it with", restore("b --in-place --no-undo -y --at " + ACCIDENT + " --until " + UNTIL));
+        String restored = sibling("bad", NOW).replace("{", "{'contentType':'text/plain; charset=utf-8',");
+        String ofClient = sibling("of a client", NOW + 5_000);
+        backup.commit(NOW + 10_000, event("b", "k", restored), event("b", "changed", ofClient));
+        setTime(NOW + 10_000);
+        setLiveKeys("{'key':'k','siblings':[" + restored + "]},{'key':'changed','siblings':[" + ofClient + "]}");
+
+        Result corrected = followOnAnotherMachine(
+                printed.replace(Instant.ofEpochMilli(ACCIDENT).toString(), Long.toString(BEFORE)) + " --dry-run -v");
+
+        assertThat(corrected.err()).contains("replace b/k", "spare b/changed");
+    }
+
+    @Test
+    void aShiftedLifetimeCountsFromTheWriteHoweverLongTheDownloadTakes() throws IOException {
+        backup.commit(BEFORE, event("saved", "k", session(BEFORE + 11_000)));
+        long afterDownload = NOW + 3_600_000;
+        node.enqueue("GET /v1/admin/backup/source", 200, Map.of(), "{\"time\":" + afterDownload + "}");
+        on("POST /v1/batch", "{'results':[{'status':204}]}");
+
+        Result result = restore("saved --into b -y --shift-ttl --at " + BEFORE);
+
+        assertThat(result.out()).as("%s", result).contains("keys written: 1");
+        assertThat(Instant.parse(Json.read(bodies("POST /v1/batch").get(0))
+                        .at("/0/expires")
+                        .asText()))
+                .isBetween(
+                        Instant.ofEpochMilli(afterDownload + 11_000), Instant.ofEpochMilli(afterDownload + 3_600_000));
+    }
+
+    @Test
+    void aResumedRestoreRecognizesTheLifetimesThatItShifted() throws IOException {
+        String saved = session(BEFORE + 600_000);
+        backup.commit(BEFORE, event("saved", "written", saved), event("saved", "renewed", saved));
+        on("POST /v1/batch", "{'results':[{'status':412},{'status':412}]}");
+        String arguments = "saved --into b -y --shift-ttl --at " + BEFORE;
+        restore(arguments);
+        setTime(NOW + 60_000);
+        setLiveKeys("{'key':'written','siblings':[" + session(NOW + 630_000) + "]},{'key':'renewed','siblings':["
+                + session(NOW + 700_000) + "]}");
+
+        assertThat(restore(arguments).err()).contains("spared: 1, unchanged: 1", "conflict: b/renewed");
+    }
+}
