@@ -124,13 +124,19 @@ public final class PlanCommand {
         CliResponse response = send(connect(), kind, body);
         JsonNode plan = response.json();
         show(plan);
-        boolean needsAllowFewer = plan.path("needsAllowFewer").asBoolean();
         cli.console()
-                .suggestNext((needsAllowFewer
-                                ? "gramme plan clear, or gramme plan commit --allow-fewer"
-                                : "gramme plan commit")
-                        + "; the plan is stored only on " + AdminClient.responderName(response));
+                .suggestNext(nextStep(plan) + "; the plan is stored only on " + AdminClient.responderName(response));
         return ExitCodes.OK;
+    }
+
+    private static String nextStep(JsonNode plan) {
+        if (plan.has("unreplaced")) {
+            return "replace the next lost member with gramme plan replace "
+                    + plan.at("/unreplaced/0").asText() + " NEW";
+        }
+        return plan.path("needsAllowFewer").asBoolean()
+                ? "gramme plan clear, or gramme plan commit --allow-fewer"
+                : "gramme plan commit";
     }
 
     private AdminClient connect() {

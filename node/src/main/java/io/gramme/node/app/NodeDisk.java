@@ -128,6 +128,12 @@ record NodeDisk(
     static NodeDisk open(GrammeConfig config, NodePorts ports, EngineHooks hooks) throws IOException {
         try {
             return lockAndOpen(config, ports, hooks);
+        } catch (DurableCell.DamagedCell damage) {
+            throw new IOException(
+                    damage.getMessage() + "; check the disk, and do not delete only this file. If other nodes hold the"
+                            + " data, move the data directory aside, start the node again and run gramme plan replace;"
+                            + " otherwise restore a snapshot or a backup",
+                    damage);
         } catch (IOException fault) {
             throw explainIfDiskFull(ports.files(), fault);
         }

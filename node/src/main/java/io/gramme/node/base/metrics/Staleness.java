@@ -41,6 +41,13 @@ public record Staleness(Reads reads, int pairs, int uncomparedPairs, long oldest
                     ? OptionalDouble.of((double) superseded / sampled)
                     : OptionalDouble.empty();
         }
+
+        /** The superseded share of the reads whose comparison had a result. A few incomplete ones do not hide it. */
+        public OptionalDouble supersededShareOfCompared() {
+            return sampled > incomplete
+                    ? OptionalDouble.of((double) superseded / (sampled - incomplete))
+                    : OptionalDouble.empty();
+        }
     }
 
     /** Both owners of each pair have every write that either had this long ago, and this node has no older hint. */

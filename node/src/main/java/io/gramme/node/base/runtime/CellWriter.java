@@ -116,7 +116,8 @@ public final class CellWriter {
     private boolean isOutOfSpace() {
         Files cellFiles = files;
         try {
-            return cellFiles != null && DiskHeadroom.explainsFailedSmallWrite(cellFiles.space().bytesForNewFiles());
+            return cellFiles != null
+                    && DiskHeadroom.explainsFailedSmallWrite(cellFiles.space().bytesForNewFiles());
         } catch (IOException e) {
             return false;
         }

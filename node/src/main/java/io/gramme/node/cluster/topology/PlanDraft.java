@@ -43,11 +43,22 @@ sealed interface PlanDraft {
         if (change instanceof ChangeResult.Refused refused) {
             return new Invalid(refused.refusal());
         }
-        return new Valid(plan, Long.toHexString(RingCodec.hash(((ChangeResult.Changed) change).next())), tooFewNodes);
+        String etag = Long.toHexString(RingCodec.hash(((ChangeResult.Changed) change).next()));
+        return new Valid(plan, etag, tooFewNodes, tooFewNodes ? unreplaced(plan, edits) : List.of());
+    }
+
+    /** The region's lost members that no edit names. Every plan removes them all the same. */
+    private static List<String> unreplaced(Plan plan, List<Edit> edits) {
+        return plan.base().members().inRegion(plan.region().id()).stream()
+                .filter(member -> plan.base().isLost(member.index()))
+                .filter(member -> edits.stream()
+                        .noneMatch(edit -> edit instanceof Edit.OfMember named && named.node() == member.index()))
+                .map(Member::name)
+                .toList();
     }
 
     /** A plan that can be committed. */
-    record Valid(Plan plan, String etag, boolean needsAllowFewer) implements PlanDraft {
+    record Valid(Plan plan, String etag, boolean needsAllowFewer, List<String> unreplaced) implements PlanDraft {
         PlanView view(List<String> edits, SizeEstimates sizes) {
             boolean removesRegion =
                     RegionLossCheck.droppedBy(plan) != null || plan.region().state() == RegionState.LEAVING;
@@ -74,7 +85,8 @@ sealed interface PlanDraft {
                     cost,
                     sizes.diskBytes(cost.bytes()),
                     warnings,
-                    needsAllowFewer);
+                    needsAllowFewer,
+                    unreplaced);
         }
 
         private String regionName() {
@@ -92,7 +104,9 @@ sealed interface PlanDraft {
             if (activeInRing < replicas) {
                 warnings.add("only " + activeInRing + " nodes would be "
                         + (plan.addsRegion() ? "in the region" : "left") + " and N is " + replicas
-                        + ": every partition would have fewer than N owners; commit with --allow-fewer");
+                        + ": every partition would have fewer than N owners; "
+                        + (unreplaced.isEmpty() ? "" : "also replace " + String.join(" and ", unreplaced) + ", or ")
+                        + "commit with --allow-fewer");
             }
             int underSpread = countSetsWithFewZones(plan);
             if (underSpread > 0) {

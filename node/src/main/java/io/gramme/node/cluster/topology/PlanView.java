@@ -16,6 +16,7 @@ import java.util.List;
  * @param diskBytes the estimated space that the moved records and their index entries take after compression
  * @param warnings issues to review before committing
  * @param needsAllowFewer whether replica sets would have fewer than N owners
+ * @param unreplaced if so, the names of the lost members that no edit replaces or removes
  */
 public record PlanView(
         String etag,
@@ -25,11 +26,12 @@ public record PlanView(
         PlanCost cost,
         long diskBytes,
         List<String> warnings,
-        boolean needsAllowFewer) {
+        boolean needsAllowFewer,
+        List<String> unreplaced) {
     /** Returns a copy with additional warnings. */
     PlanView withWarnings(List<String> additional) {
         List<String> all = new ArrayList<>(warnings);
         all.addAll(additional);
-        return new PlanView(etag, base, region, edits, cost, diskBytes, List.copyOf(all), needsAllowFewer);
+        return new PlanView(etag, base, region, edits, cost, diskBytes, List.copyOf(all), needsAllowFewer, unreplaced);
     }
 }

@@ -26,6 +26,7 @@ public final class DamageReports implements EngineEvents {
     private @Nullable Runnable onLogDamage;
     private @Nullable DiskMonitor monitor;
     private @Nullable DiskSpaceState diskSpace;
+    private @Nullable IndexDamage rebuildCause;
     private boolean damageFound;
 
     /** @param onRecovery called directly, because the node does not exist yet during recovery */
@@ -48,6 +49,9 @@ public final class DamageReports implements EngineEvents {
                 logDamage.run();
             }
             damagedGroups.forEach(diskMonitor::onIndexDamage);
+            if (rebuildCause != null) {
+                diskMonitor.onIndexRebuild(rebuildCause);
+            }
             if (diskSpace != null) {
                 diskMonitor.onDiskSpace(diskSpace);
             }
@@ -82,6 +86,19 @@ public final class DamageReports implements EngineEvents {
             damageFound = true;
             if (onLogDamage != null) {
                 onLogDamage.run();
+            }
+        });
+    }
+
+    /** Only the first group is reported, because one cause usually affects all of them. */
+    @Override
+    public void onIndexRebuild(int group, IndexDamage cause) {
+        control.execute(() -> {
+            if (rebuildCause == null) {
+                rebuildCause = cause;
+                if (monitor != null) {
+                    monitor.onIndexRebuild(cause);
+                }
             }
         });
     }

@@ -4,6 +4,7 @@ import io.gramme.node.cluster.membership.ClusterEvents;
 import io.gramme.node.cluster.membership.ClusterViewPublisher;
 import io.gramme.node.cluster.membership.WriteBlock;
 import io.gramme.node.cluster.transport.Shards;
+import io.gramme.node.store.storage.IndexDamage;
 import io.gramme.node.store.storage.log.DiskSpaceState;
 
 /**
@@ -24,6 +25,11 @@ public final class DiskMonitor {
     void onIndexDamage(int group) {
         events.reportAlarm("a part of the index cannot be read: keys of partitions " + group + ", "
                 + (group + Shards.INDEX_GROUPS) + " and so on are unreadable until the next start rebuilds it");
+    }
+
+    void onIndexRebuild(IndexDamage cause) {
+        events.report("the index was missing or damaged at startup, and is rebuilt from the log (" + cause.reason()
+                + "); check the disk unless you removed the index");
     }
 
     void onDiskSpace(DiskSpaceState state) {

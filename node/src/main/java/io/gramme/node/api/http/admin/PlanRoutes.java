@@ -288,6 +288,7 @@ public final class PlanRoutes implements AdminRoutes {
         json.put("diskBytes", plan.diskBytes());
         json.put("seconds", Math.round(plan.cost().seconds() * 10) / 10.0);
         json.put("needsAllowFewer", plan.needsAllowFewer());
+        plan.unreplaced().forEach(name -> json.withArray("unreplaced").add(name));
         ArrayNode warnings = json.putArray("warnings");
         plan.warnings().forEach(warnings::add);
         ArrayNode nodes = json.putArray("nodes");

@@ -32,6 +32,11 @@ public interface EngineEvents {
      */
     void onIndexDamage(int group, IndexDamage damage);
 
+    /** Recovery has found a group's index unusable, and rebuilds it from the log, so its keys stay readable. */
+    default void onIndexRebuild(int group, IndexDamage cause) {
+        onIndexDamage(group, cause);
+    }
+
     /** Recovery is about to read the next segment. Called on the thread that opens the engine. */
     default void onRecovery(RecoveryProgress progress) {}
 

@@ -148,7 +148,9 @@ final class Packer {
 
         /** Whether a segment cannot be relocated for as long as the disk is this full. */
         boolean pins(SegmentCatalog.Segment segment) {
-            return survey.headroom().needsEarlyPacking(segmentBytes) && !canPack() && survey.expansionBytes(segment) > 0;
+            return survey.headroom().needsEarlyPacking(segmentBytes)
+                    && !canPack()
+                    && survey.expansionBytes(segment) > 0;
         }
 
         boolean allowsRelocation(SegmentCatalog.Segment segment) {
@@ -161,7 +163,8 @@ final class Packer {
                 due.stream().filter(segment -> !segment.busy).findFirst().ifPresent(Packer.this::start);
             }
             if (packing != null) {
-                packing.proceed(survey.headroom().needsEarlyPacking(segmentBytes) || (goesFirst && context.isCompactionUrgent()));
+                packing.proceed(survey.headroom().needsEarlyPacking(segmentBytes)
+                        || (goesFirst && context.isCompactionUrgent()));
             } else if (goesFirst && due.isEmpty()) {
                 // Whatever can still be recovered is in the active segment.
                 expansionBytes = Math.min(expansionBytes, LogPosition.offset(survey.committedEnd()));

@@ -93,7 +93,7 @@ final class Recovery {
     private void reportManifestLost(String reason) {
         manifestLost = true;
         for (int group = 0; group < IndexGroups.COUNT; group++) {
-            ports.events().onIndexDamage(group, new IndexDamage("all", IndexDamage.WHOLE_RUN, reason));
+            ports.events().onIndexRebuild(group, new IndexDamage("all", IndexDamage.WHOLE_RUN, reason));
         }
     }
 
@@ -114,7 +114,7 @@ final class Recovery {
         if (state.runs().isEmpty() && !state.liveBytes().isEmpty()) {
             // Releases up to 0.3.0 could write this during a clean stop, such as the one for an upgrade.
             String reason = "the manifest lists live data but no runs";
-            ports.events().onIndexDamage(state.group(), new IndexDamage("all", IndexDamage.WHOLE_RUN, reason));
+            ports.events().onIndexRebuild(state.group(), new IndexDamage("all", IndexDamage.WHOLE_RUN, reason));
             return emptyGroup(state.group());
         }
         IndexGroup index = IndexGroup.open(
@@ -128,7 +128,7 @@ final class Recovery {
             }
             damages = List.of(damage);
         }
-        damages.forEach(damage -> ports.events().onIndexDamage(state.group(), damage));
+        damages.forEach(damage -> ports.events().onIndexRebuild(state.group(), damage));
         index.close();
         return emptyGroup(state.group());
     }

@@ -164,7 +164,8 @@ final class SegmentSelector {
 
     /** Whether work is about to free space. Moved records leave stale index entries, which only a merge removes. */
     boolean isFreeingSpace() {
-        return hasPendingDeletion() || (headroom.needsUrgentCompaction() && context.merges().isBusy());
+        return hasPendingDeletion()
+                || (headroom.needsUrgentCompaction() && context.merges().isBusy());
     }
 
     private boolean hasPendingDeletion() {
@@ -250,7 +251,8 @@ final class SegmentSelector {
         if (headroom.bytes() >= headroom.requiredBytes()) {
             return configured;
         }
-        double pressure = Math.min(1, (1 - (double) headroom.bytes() / headroom.requiredBytes()) / (1 - DiskHeadroom.URGENT_FRACTION));
+        double pressure = Math.min(
+                1, (1 - (double) headroom.bytes() / headroom.requiredBytes()) / (1 - DiskHeadroom.URGENT_FRACTION));
         return configured + pressure * (FULL_DISK_LIVE_RATIO - configured);
     }
 
