@@ -46,9 +46,11 @@ interface ClusterDocument {
   healthy: boolean;
   strongKeys: boolean;
   partitions: {ok: number; degraded: number; withoutQuorum: number};
-  troubles: {member: string; reason: string; since: string; text: string; next: string}[];
+  troubles: {member: string; reason: string; since: string; text: string; next: string; warning?: boolean}[];
+  state?: "healthy" | "degraded" | "unavailable";
+  singleFailure?: {survivesNodeLoss: boolean; risks: {risk: string; text: string; next: string}[]};
   members: MemberDocument[];
-  replacement?: {spares: string[]; outage?: {text: string}};
+  replacement?: {spares: string[]; deadSpares?: string[]; outage?: {text: string; overdue: boolean}};
   withoutSeat: {name: string; zone: string}[];
 }
 
@@ -92,15 +94,17 @@ interface HintsDocument {
 
 interface TransfersDocument {
   pending: number;
+  arrived: number;
   bytesPerSecond: number;
   etaSeconds?: number;
-  incoming: {partition: number; copiedPercent?: number}[];
+  incoming: {partition: number; state: string; copiedPercent?: number}[];
 }
 
 interface EventDocument {
   sequence: number;
   at: string;
   alarm: boolean;
+  routine?: boolean;
   text: string;
 }
 

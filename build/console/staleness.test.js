@@ -24,10 +24,22 @@ test("counts are added, and the greatest age is shown", () => {
 });
 
 test("without evidence, no figure is zero", () => {
-  assert.match(describeStaleReads([report({})], []), /^unknown/u);
-  assert.match(describeStaleReads([report({sampledReads: 9, incompleteReads: 1})], []), /^unknown/u);
+  assert.match(describeStaleReads([report({})], []), /^not measured/u);
+  assert.match(describeStaleReads([report({sampledReads: 9, incompleteReads: 9})], []), /^unknown/u);
   assert.match(describeStaleReads([report({sampledReads: 9})], ["n2"]), /^unknown/u);
   assert.match(describeStaleReads([report({sampledReads: 1e6, supersededReads: 1})], []), /^under 0\.01%/u);
   assert.match(describeAgreement([report({agreedSecondsAgo: 5})], ["n2"]), /^unknown.* n2/u);
-  assert.match(describeAgreement([report({agreedSecondsAgo: 5}), report({uncomparedPairs: 1})], []), /^unknown/u);
+  assert.match(
+    describeAgreement([report({agreedSecondsAgo: 5}), report({uncomparedPairs: 1})], []),
+    /^being measured/u,
+  );
+});
+
+test("a few incomplete comparisons do not hide the share", () => {
+  assert.match(describeStaleReads([report({sampledReads: 18_123, incompleteReads: 274})], []), /^0%\. .* 274 reads/u);
+});
+
+test("an age of zero is shown as a bound", () => {
+  const reports = [report({sampledReads: 9, supersededReads: 1, oldestMissedMillis: 0})];
+  assert.match(describeStaleReads(reports, []), /under 1 ms behind/u);
 });

@@ -1,6 +1,7 @@
 /** The page for staging ring changes, reviewing their cost, committing them and following their progress. */
 import {queryNodes, fetchJson, send} from "./api.js";
 import {h} from "./lib/preact.module.js";
+import {moveProgress} from "./overview.js";
 import {
   buttonRow,
   selectField,
@@ -39,8 +40,6 @@ const ACTIONS = [
   ["weight", "Change the weight of"],
   ["zone", "Change the zone of"],
 ];
-/** The number of partitions to move when the change began, for the progress bar. */
-let initialMoveCount = 0;
 
 async function load() {
   const changeCountAtStart = changeCount;
@@ -141,33 +140,15 @@ async function cancel() {
 
 function progressSection() {
   const ring = appState.ring;
-  const remaining = ring?.targets?.filter((row) => row.length > 0).length ?? 0;
-  initialMoveCount = remaining === 0 ? 0 : Math.max(initialMoveCount, remaining);
-  if (!ring || remaining === 0) {
+  const progress = moveProgress();
+  if (!ring || !progress) {
     return null;
   }
   const moves = movesOf(ring);
-  const rate = Object.values(appState.transfers).reduce((sum, node) => sum + node.bytesPerSecond, 0);
-  const etaSeconds = Math.max(0, ...Object.values(appState.transfers).map((node) => node.etaSeconds ?? 0));
-  const incoming = Object.values(appState.transfers).flatMap((node) => node.incoming);
-  const copied =
-    incoming.reduce((sum, transfer) => sum + (transfer.copiedPercent ?? 0) / 100, 0) / Math.max(1, incoming.length);
   return section(
     "In progress",
-    h("progress", {
-      max: initialMoveCount,
-      value: initialMoveCount - remaining + remaining * copied,
-      "aria-label": "Partitions that have moved",
-    }),
-    h(
-      "p",
-      {role: "status"},
-      `${formatCount(remaining, "partition")} still to move`,
-      rate > 0 && `, ${formatBytes(rate)}/s`,
-      etaSeconds > 0 && `, about ${formatDuration(etaSeconds)}`,
-      ". ",
-      link("#/ring", "See them on the ring"),
-    ),
+    progress,
+    h("p", null, link("#/ring", "See them on the ring")),
     table(
       "Moves",
       ["From", "To", ".Partitions"],

@@ -3,6 +3,7 @@ import {RequestError, queryNodes, fetchJson, sleep, readStream} from "./api.js";
 import {loadBetween, parseScrape} from "./metrics.js";
 import {reachableNodes} from "./parts.js";
 import {updateState, appState} from "./state.js";
+import {withFinishedMoves} from "./summary.js";
 
 const CLUSTER_POLL_MILLIS = 2_000;
 const METRICS_POLL_MILLIS = 5_000;
@@ -76,7 +77,7 @@ async function pollMetrics() {
     samples: [...appState.samples, sample].slice(-MAX_SAMPLES),
     scrapes: {...appState.scrapes, ...metrics.responses},
     hints: hints.responses,
-    transfers: transfers.responses,
+    transfers: withFinishedMoves(appState.transfers, transfers.responses),
   });
   // Poll large clusters less often.
   await sleep(Math.min(10_000, nodes.length * 100));

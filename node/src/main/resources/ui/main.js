@@ -14,6 +14,7 @@ import {button, emptyNote, field, form, pageHeader, actionStatus, resetPageState
 import {requestsPage} from "./requests.js";
 import {ringPage} from "./ring.js";
 import {allows, updateState, setRenderer, redraw, appState} from "./state.js";
+import {describeHealth} from "./summary.js";
 import {formatTime} from "./text.js";
 import {tokensPage} from "./tokens.js";
 
@@ -73,14 +74,8 @@ function healthIndicator() {
   if (!cluster) {
     return null;
   }
-  const [colorClass, text] = cluster.healthy
-    ? cluster.troubles.length > 0
-      ? ["warning", "Backup problem"]
-      : ["good", "Healthy"]
-    : cluster.partitions.withoutQuorum > 0
-      ? ["bad", "No quorum for some keys"]
-      : ["warning", "Degraded"];
-  return h("a", {class: `health ${colorClass}`, href: "#/"}, text);
+  const {color, label} = describeHealth(cluster);
+  return h("a", {class: `health ${color}`, href: "#/"}, label);
 }
 
 function identityLabel() {

@@ -8,28 +8,8 @@ import {emptyNote, loadOnVisit, pageHeader, sortedMembers, section, link, note, 
 import {regionsSection} from "./regions.js";
 import {describeAgreement, describeStaleReads} from "./staleness.js";
 import {appState} from "./state.js";
+import {bySeverity, describeHealth, describeMoves, describeSpares, recentEvents, severityOf} from "./summary.js";
 import {formatLatency, formatCount, renderTime, renderText} from "./text.js";
-
-/** @param {ClusterDocument} cluster */
-function healthSummary(cluster) {
-  const {ok, degraded, withoutQuorum} = cluster.partitions;
-  const total = ok + degraded + withoutQuorum;
-  if (withoutQuorum > 0) {
-    return [
-      "No quorum for some keys",
-      `${withoutQuorum} of ${total} partitions have too few usable nodes for reads or writes with the default quorums.`,
-    ];
-  } else if (degraded > 0) {
-    return [
-      "Degraded, but serving",
-      `${degraded} of ${total} partitions are missing one of their ${cluster.n} replicas. Every key can be read and written.`,
-    ];
-  }
-  return [
-    cluster.healthy && cluster.troubles.length === 0 ? "The cluster is healthy" : "Serving, with warnings",
-    `${formatCount(total, "partition")} with ${formatCount(cluster.n, "replica")} each, on ${formatCount(cluster.members.length, "node")}.`,
-  ];
-}
 
 /** Lists the pending hints by storing node and target node. */
 export function pendingHints() {
@@ -57,18 +37,45 @@ const drainedNodeItems = () =>
     .map(({name}) =>
       h(
         "li",
-        {key: name},
+        {key: name, class: "notice"},
         `${name} is drained and serves no clients. `,
         link(`#/nodes/${encodeURIComponent(name)}`, "Undrain it"),
       ),
     );
 
-/** Renders the partition moves in progress. */
-function movesItem() {
+/** Renders the progress of the partition moves, if there are any. */
+export function moveProgress() {
   const moving = appState.ring?.targets?.filter((row) => row.length > 0).length ?? 0;
+  const {fraction, text} = describeMoves(Object.values(appState.transfers));
   return (
-    moving > 0 &&
-    h("li", null, `${formatCount(moving, "partition")} moving to other nodes. `, link("#/changes", "Show progress"))
+    moving > 0 && [
+      h("progress", {max: 1, value: fraction, "aria-label": "Share of the moving partitions that is copied"}),
+      h("p", {role: "status"}, `${formatCount(moving, "partition")} still to move: ${text}.`),
+    ]
+  );
+}
+
+function movesSection() {
+  const progress = moveProgress();
+  return progress && section("Moves", progress, h("p", null, link("#/changes", "Show the moves")));
+}
+
+/** Shows the spares, and which single failure the cluster would not survive or heal. @param {ClusterDocument} cluster */
+function redundancySection({singleFailure, replacement}) {
+  return section(
+    "Redundancy",
+    singleFailure?.survivesNodeLoss && h("p", null, h("b", null, "Single failure: "), "survives the loss of any node."),
+    singleFailure?.risks.map(({risk, text, next}) =>
+      h(
+        "div",
+        {key: `${risk} ${text}`},
+        h("b", null, "Risk: "),
+        renderText(text),
+        ".",
+        note("Remedy: ", renderText(next)),
+      ),
+    ),
+    h("p", null, h("b", null, "Spares: "), renderText(describeSpares(replacement))),
   );
 }
 
@@ -76,10 +83,11 @@ function movesItem() {
  * Renders a node's problem with its start time and remedy.
  * @param {ClusterDocument["troubles"][number]} trouble
  */
-export function problemItem({member, reason, since, text, next}) {
+export function problemItem(trouble) {
+  const {member, reason, since, text, next} = trouble;
   return h(
     "li",
-    {key: `${member} ${reason}`},
+    {key: `${member} ${reason}`, class: severityOf(trouble)},
     reason.startsWith("backup-")
       ? "Backup"
       : reason.startsWith("region-")
@@ -123,26 +131,36 @@ function stalenessSection() {
 
 export function overviewPage() {
   const cluster = /** @type {ClusterDocument} */ (appState.cluster);
-  const [title, summary] = healthSummary(cluster);
+  const {title, summary} = describeHealth(cluster);
   const pending = pendingHints();
   const hintCount = pending.reduce((sum, hint) => sum + hint.pending, 0);
   const hintTargets = [...new Set(pending.map((hint) => hint.node))].sort().join(", ");
-  const problems = cluster.troubles.map(problemItem);
+  const problems = bySeverity(cluster.troubles);
+  const withSeverity = (/** @type {string} */ severity) =>
+    problems.filter((problem) => severityOf(problem) === severity).map(problemItem);
   const slow = slowDiskWarning();
   const outage = cluster.replacement?.outage;
-  const notices = [
-    slow && h("li", {key: "slow"}, slow),
-    hintCount > 0 &&
-      h("li", null, `${formatCount(hintCount, "hint")} pending for ${hintTargets}. `, link("#/ring", "See where")),
-    outage && h("li", {key: "outage"}, renderText(outage.text)),
-    movesItem(),
+  const items = [
+    ...withSeverity("serious"),
+    outage && h("li", {key: "outage", class: outage.overdue ? "serious" : "degraded"}, renderText(outage.text)),
+    ...withSeverity("degraded"),
+    slow && h("li", {key: "slow", class: "degraded"}, slow),
+    ...withSeverity("notice"),
     ...drainedNodeItems(),
+    hintCount > 0 &&
+      h(
+        "li",
+        {key: "hints", class: "notice"},
+        `${formatCount(hintCount, "hint")} pending for ${hintTargets}. `,
+        link("#/ring", "See where"),
+      ),
   ].filter(Boolean);
-  const events = appState.events.slice(-6).reverse();
+  const events = recentEvents(appState.events);
   return [
     pageHeader(title, summary),
-    (problems.length > 0 || notices.length > 0) &&
-      h("ul", {class: "reasons", "aria-label": "Problems"}, problems, notices),
+    items.length > 0 && h("ul", {class: "reasons", "aria-label": "Problems"}, items),
+    movesSection(),
+    redundancySection(cluster),
     regionsSection(),
     backupSection(),
     loadCharts(),

@@ -14,15 +14,17 @@ export function describeStaleReads(reports, silentNodes) {
   const superseded = sum(reports, "supersededReads");
   const incomplete = sum(reports, "incompleteReads");
   if (sampled === 0) {
-    return "unknown, because no recent reads were sampled.";
+    return "not measured, because no recent reads were sampled.";
   }
   const percent = (100 * superseded) / sampled;
-  const known = superseded > 0 || (incomplete === 0 && silentNodes.length === 0);
+  const known = superseded > 0 || (incomplete < sampled && silentNodes.length === 0);
   const share = percent > 0 && percent < 0.01 ? "under 0.01" : formatNumber(percent, 2);
+  const oldestMillis = max(reports, "oldestMissedMillis");
+  const age = oldestMillis === 0 ? "under 1 ms" : `up to ${formatLatency(oldestMillis / 1000)}`;
   return [
     known ? `${share}%.` : "unknown.",
     `A late reply superseded ${formatNumber(superseded)} of ${formatCount(sampled, "read")} sampled in the last ${formatDuration(max(reports, "seconds"))}.`,
-    superseded > 0 && `They were up to ${formatLatency(max(reports, "oldestMissedMillis") / 1000)} behind.`,
+    superseded > 0 && `They were ${age} behind.`,
     incomplete > 0 && `${formatCount(incomplete, "read")} could not be compared with all owners.`,
   ]
     .filter(Boolean)
@@ -36,7 +38,7 @@ export function describeAgreement(reports, silentNodes) {
   if (silentNodes.length > 0) {
     return `unknown, without measurements from ${silentNodes.join(", ")}.`;
   } else if (uncompared > 0) {
-    return `unknown until anti-entropy has compared ${formatCount(uncompared, "more pair")} of replicas.`;
+    return `being measured; anti-entropy has yet to compare ${formatCount(uncompared, "pair")} of replicas.`;
   }
   // Rounded up, because it is a bound.
   const bound = seconds < 60 ? seconds : Math.ceil(seconds / 60) * 60;

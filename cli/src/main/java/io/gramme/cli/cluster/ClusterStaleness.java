@@ -76,6 +76,9 @@ final class ClusterStaleness {
         if (superseded > 0 || (sampled > 0 && incomplete == 0 && silentNodes.isEmpty())) {
             json.put("supersededShare", (double) superseded / sampled);
         }
+        if (sampled > incomplete && silentNodes.isEmpty()) {
+            json.put("supersededShareOfCompared", (double) superseded / (sampled - incomplete));
+        }
         if (superseded > 0) {
             json.put("oldestMissedMillis", max(reports, "oldestMissedMillis"));
         }
@@ -112,13 +115,16 @@ final class ClusterStaleness {
         String period = " in the last "
                 + MoveProgress.formatDuration(staleness.path("seconds").asLong());
         if (sampled == 0) {
-            return "unknown (no reads" + period + ")";
+            return "not measured (no reads" + period + ")";
         }
-        JsonNode share = staleness.path("supersededShare");
+        JsonNode share =
+                staleness.path(staleness.has("supersededShare") ? "supersededShare" : "supersededShareOfCompared");
         JsonNode oldest = staleness.path("oldestMissedMillis");
         return (share.isMissingNode() ? "unknown" : percent(share.asDouble()))
                 + " (" + staleness.path("supersededReads").asLong() + " of " + sampled + " sampled" + period
-                + (oldest.isMissingNode() ? "" : ", up to " + oldest.asLong() + " ms behind")
+                + (oldest.isMissingNode()
+                        ? ""
+                        : (oldest.asLong() == 0 ? ", under 1" : ", up to " + oldest.asLong()) + " ms behind")
                 + (incomplete == 0 ? "" : "; " + incomplete + " not compared with all owners")
                 + ")";
     }
@@ -139,7 +145,7 @@ final class ClusterStaleness {
         }
         return pairs == 0
                 ? "each key has only one replica"
-                : "unknown (anti-entropy has yet to compare "
+                : "being measured (anti-entropy has yet to compare "
                         + staleness.path("uncomparedPairs").asLong() + " of " + pairs + " pairs)";
     }
 }

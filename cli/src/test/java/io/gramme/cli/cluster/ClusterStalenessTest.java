@@ -34,10 +34,27 @@ class ClusterStalenessTest {
     }
 
     @Test
-    void showsZeroOnlyIfEverySampledReadWasCurrent() {
+    void keepsTheReleasedShareAndAddsThatOfTheComparedReads() {
+        JsonNode json = ClusterStaleness.combine(List.of(report(18_123, 0, 274)), List.of());
+        assertThat(json.has("supersededShare")).isFalse();
+        assertThat(json.path("supersededShareOfCompared").asDouble(-1)).isZero();
+        assertThat(ClusterStaleness.combine(List.of(report(5, 1, 1)), List.of())
+                        .path("supersededShareOfCompared")
+                        .asDouble())
+                .isEqualTo(0.25);
+    }
+
+    @Test
+    void showsNoAgeOfZero() {
+        assertThat(text(report(9, 1, 0).put("oldestMissedMillis", 0))).contains(", under 1 ms behind");
+    }
+
+    @Test
+    void showsZeroOnlyIfSomeReadsWereComparedAndAllOfThemWereCurrent() {
         assertThat(text(report(9, 0, 0))).startsWith("stale reads: 0.00% (");
-        assertThat(text(report(0, 0, 0))).startsWith("stale reads: unknown (");
-        assertThat(text(report(9, 0, 1))).startsWith("stale reads: unknown (");
+        assertThat(text(report(0, 0, 0))).startsWith("stale reads: not measured (");
+        assertThat(text(report(9, 0, 1))).startsWith("stale reads: 0.00% (");
+        assertThat(text(report(9, 0, 9))).startsWith("stale reads: unknown (");
         assertThat(text(report(1_000_000, 1, 0))).startsWith("stale reads: under 0.01% (");
     }
 
@@ -46,6 +63,6 @@ class ClusterStalenessTest {
         assertThat(text(
                         report(0, 0, 0).put("agreedSecondsAgo", 5),
                         report(0, 0, 0).put("uncomparedPairs", 3)))
-                .endsWith("replicas agree: unknown (anti-entropy has yet to compare 3 of 16 pairs)\n");
+                .endsWith("replicas agree: being measured (anti-entropy has yet to compare 3 of 16 pairs)\n");
     }
 }

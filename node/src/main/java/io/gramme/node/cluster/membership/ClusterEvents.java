@@ -38,18 +38,25 @@ public final class ClusterEvents {
      * @param sequence increases by one per event, and by more across a restart
      * @param wallMillis the time since the Unix epoch
      * @param alarm whether the event needs an operator's attention
+     * @param routine whether the event announces a ring version, of which one move has many
      */
-    public record Event(long sequence, long wallMillis, boolean alarm, String text) {}
+    public record Event(long sequence, long wallMillis, boolean alarm, boolean routine, String text) {}
 
     /** Records a normal event. */
     public void report(String text) {
-        add(false, text);
+        add(false, false, text);
+        LOG.info("{}", text);
+    }
+
+    /** Records a new ring version. */
+    public void reportRoutine(String text) {
+        add(false, true, text);
         LOG.info("{}", text);
     }
 
     /** Records an event that needs an operator's attention. */
     public void reportAlarm(String text) {
-        add(true, text);
+        add(true, false, text);
         LOG.warn("{}", text);
     }
 
@@ -63,11 +70,11 @@ public final class ClusterEvents {
         }
     }
 
-    private void add(boolean alarm, String text) {
+    private void add(boolean alarm, boolean routine, String text) {
         if (history.size() == MAX_EVENTS) {
             history.removeFirst();
         }
-        Event event = new Event(++sequence, clock.wallMillis(), alarm, text);
+        Event event = new Event(++sequence, clock.wallMillis(), alarm, routine, text);
         history.addLast(event);
         List.copyOf(followers).forEach(follower -> follower.accept(event));
     }

@@ -245,7 +245,7 @@ public final class RingStore {
         cell.write(RingCodec.encode(next.ring()), () -> {
             known = next;
             deltas.add(next.ring());
-            events.report("ring " + next.ring().epoch() + " is in force: "
+            events.reportRoutine("ring " + next.ring().epoch() + " is in force: "
                     + next.ring().members().active().size() + " nodes, "
                     + next.ring().ownership().movingCount() + " partitions to move");
             if (before != null

@@ -1632,6 +1632,7 @@ paths:
               properties:
                 fields: {type: array, minItems: 1, maxItems: 3, items: {type: string}, description: "JSON Pointers, such as `/address/city`. At an array, a number selects a position, and a name applies to each object."}
                 ignoreCase: {type: boolean, description: "Folds the letter case of all strings in terms and conditions."}
+                entersArrays: {type: boolean, description: "A restore sends `false` to recreate an index from below feature level 6."}
       responses:
         "200": {$ref: "#/components/responses/IndexStatus"}
         "201": {$ref: "#/components/responses/IndexStatus"}
@@ -2292,7 +2293,7 @@ paths:
     get:
       tags: [operations]
       operationId: events
-      summary: "Lists the cluster events that this node has observed, oldest first. With `Accept: text/event-stream`, it streams new events too."
+      summary: "Lists the cluster events that this node has observed, oldest first. With `Accept: text/event-stream`, it streams new events too. Those that announce a ring version have `routine: true`."
       parameters: [{name: after, in: query, schema: {type: integer, minimum: 0}, description: "Returns only events after this sequence number, which keeps rising across restarts. `Last-Event-ID` has the same effect."}]
       responses: {"200": {description: Events.}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples:
@@ -2983,6 +2984,7 @@ components:
         moves: {type: integer}
         bytes: {type: integer, description: "The estimated size of the records that move, which are sent uncompressed."}
         diskBytes: {type: integer, description: "The estimated disk space that they take, with their index entries, if they compress as they do on the responding node."}
+        unreplaced: {type: array, items: {type: string}, description: "The lost members that no edit names, if the plan leaves fewer than N nodes."}
         nodes: {type: array, items: {type: object}}
     PlannedNode:
       type: object
@@ -3148,7 +3150,7 @@ components:
         homeUnreachable: {type: boolean, description: "Present if the node is cut off from the home region, so that an agent must use another node."}
         requiredLocation: {type: string, description: "The location that an admin has set. Agents of other locations stay idle, and their reports are ignored."}
         buckets: {type: array, items: {type: object, required: [settings], properties: {bucket: {type: string}, bucketBase64: {type: string}, settings: {type: object}}}}
-        indexes: {type: array, items: {type: object, required: [name, fields], properties: {bucket: {type: string}, bucketBase64: {type: string}, name: {type: string}, fields: {type: array, items: {type: string}}, ignoreCase: {type: boolean}}}}
+        indexes: {type: array, items: {type: object, required: [name, fields], properties: {bucket: {type: string}, bucketBase64: {type: string}, name: {type: string}, fields: {type: array, items: {type: string}}, ignoreCase: {type: boolean}, entersArrays: {type: boolean}}}}
         tokens: {$ref: "#/components/schemas/BackupTokens"}
         regionLagMillis: {type: object, additionalProperties: {type: integer, format: int64}, description: "Each other region's lag towards the home region, if it is known."}
         backup: {$ref: "#/components/schemas/BackupStatus"}
@@ -3198,6 +3200,7 @@ components:
         supersededReads: {type: integer, description: Those whose response lacked a version that a late reply had.}
         incompleteReads: {type: integer, description: Those of the rest to which an owner did not reply.}
         supersededShare: {type: number, description: "From 0 to 1. Absent without reads, or if none was superseded but some were incomplete."}
+        supersededShareOfCompared: {type: number, description: "The same without the incomplete reads. Absent if no other was sampled."}
         oldestMissedMillis: {type: integer, description: The age of the oldest version that a response lacked.}
         pairs: {type: integer, description: The pairs of replicas whose anti-entropy this node initiates.}
         uncomparedPairs: {type: integer, description: Those without a complete exchange since this node started or the partition moved.}

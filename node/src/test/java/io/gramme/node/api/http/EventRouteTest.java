@@ -18,6 +18,9 @@ class EventRouteTest {
                 .as("above every sequence number of the previous process")
                 .isGreaterThan(1_000_000_000_000L);
         assertThat(events.findValuesAsText("text")).anyMatch(text -> text.contains("is in force"));
+        assertThat(events)
+                .allMatch(event ->
+                        event.has("routine") == event.path("text").asText().contains("is in force"));
         JsonNode later =
                 cluster.admin(0).get("/v1/admin/events?after=" + first).json().path("events");
         assertThat(later.get(0).path("sequence").asLong()).isEqualTo(first + 1);

@@ -112,6 +112,7 @@ class StalenessTest {
         cluster.nodes().kill(2);
         read(0, "k");
         assertThat(sampledSupersededIncomplete(0)).containsExactly(11, 0, 1);
+        assertThat(staleness(0).path("supersededShareOfCompared").asDouble(-1)).isZero();
         assertThat(staleness(0).has("supersededShare")).isFalse();
     }
 

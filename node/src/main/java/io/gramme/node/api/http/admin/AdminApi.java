@@ -348,6 +348,7 @@ public final class AdminApi {
                 .put("supersededReads", reads.superseded())
                 .put("incompleteReads", reads.incomplete());
         reads.supersededShare().ifPresent(share -> json.put("supersededShare", share));
+        reads.supersededShareOfCompared().ifPresent(share -> json.put("supersededShareOfCompared", share));
         if (reads.superseded() > 0) {
             json.put("oldestMissedMillis", reads.maxAgeMillis());
         }

@@ -140,10 +140,11 @@ public final class EventRoutes implements AdminRoutes {
     }
 
     private static ObjectNode document(Event event) {
-        return Json.object()
+        ObjectNode json = Json.object()
                 .put("sequence", event.sequence())
                 .put("at", Instant.ofEpochMilli(event.wallMillis()).toString())
                 .put("alarm", event.alarm())
                 .put("text", event.text());
+        return event.routine() ? json.put("routine", true) : json;
     }
 }
