@@ -410,3 +410,17 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="GrammeCopiesMissing", alertstate="firing", job="shop", severity="critical"}', value: 1}
       - {expr: 'ALERTS{alertstate="firing"}', eval_time: 16m, exp_samples: []}
+
+  - name: one cluster's spare crashes, and another cluster has never had one
+    interval: 1m
+    input_series:
+      - {series: 'gramme_member_warning{job="shop", instance="n1", member="n4", reason="spare-dead"}', values: "_x5 1x60"}
+      - {series: 'gramme_single_failure_risk{job="shop", instance="n1", risk="spare"}', values: "0x4 1x60"}
+      - {series: 'gramme_single_failure_risk{job="logs", instance="n1", risk="spare"}', values: "1x65"}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 9m, exp_samples: []}
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 40m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="GrammeWarning", alertstate="firing", job="shop", member="n4", reason="spare-dead", severity="warning"}', value: 1}
+          - {labels: 'ALERTS{alertname="GrammeRedundancyLost", alertstate="firing", job="shop", risk="spare", severity="warning"}', value: 1}

@@ -111,6 +111,24 @@ groups:
         annotations:
           summary: "{{ $labels.member }} is unhealthy: {{ $labels.reason }}"
           runbook: docs/how-to/runbook.md#grammenodeunwell
+      - alert: GrammeWarning
+        expr: max by (job, namespace, member, reason) (gramme_member_warning) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ or $labels.member $labels.job }} needs attention: {{ $labels.reason }}"
+          runbook: docs/how-to/runbook.md#grammewarning
+      # A risk that a cluster has always had is its operator's choice. Other alerts cover unavailable owners.
+      - alert: GrammeRedundancyLost
+        expr: |
+          max by (job, namespace, risk) (gramme_single_failure_risk) > 0
+            and min by (job, namespace, risk) (min_over_time(gramme_single_failure_risk[1d])) == 0
+            unless on (job, namespace) gramme_ring_partitions{state=~"degraded|without_quorum"} > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "the cluster would no longer survive or heal a single failure: {{ $labels.risk }}"
+          runbook: docs/how-to/runbook.md#grammeredundancylost
 
       # For these reasons, the member label names a region. Its nodes are not reported dead one by one.
       - alert: GrammeRegionUnreachable

@@ -33,7 +33,9 @@ public enum MemberFlag {
     /** Has keys whose work fails. */
     FAILING_KEYS(14),
     /** Has background work that makes no progress. */
-    WORK_STALLED(15);
+    WORK_STALLED(15),
+    /** The certificate that it presents to clients is not valid for its advertised host. */
+    CERTIFICATE_HOST(16);
 
     private final int bit;
 

@@ -81,7 +81,7 @@ class FrozenCodesTest {
             read, write, admin, backup
             read-only, disk-full, shard-stuck, draining, restored, clock-ahead, seatless-data, \
             certificate-files, certificate-ends, strong-rejoining, strong-needs-recovery, untrusted, failing-keys, \
-            work-stalled
+            work-stalled, certificate-host
             request, merge, size, index, handoff, transfer, repair, purge, expiry, restore, task
             running, cancelling, done, failed, cancelled
             stored 0, known 1, disk full 2, unreadable 3, too large 4, mark refused 5, hints full 6
@@ -93,6 +93,9 @@ class FrozenCodesTest {
             unknown-member, already-known, invalid-value, no-nodes, too-few-nodes, unsafe-row, no-index-left, \
             superseded, no-target, nothing-to-do, group-has-majority, still-needed, epochs-exhausted
             waiting, streaming, disk-full, checking, checked, over
+            quorum, voters, zone-quorum, zone-voters, spare, backup-agent
+            ring-conflict, reload-failed, log-file, wrong-region, unreadable-metadata, stray-node, \
+            copied-directory, settings-conflict
             """;
 
     @Test

@@ -73,6 +73,8 @@ public record FeatureLevel(int number, String release, long strongSince) {
 
     /** Quotas, shares and states of buckets, and tokens that pay for work. */
     public static final int TENANTS = 7;
+    /** The backup's state includes the release of the active agent, and whether another one stands by. */
+    public static final int BACKUP_AGENTS = 7;
 
     static final int MAX = 64;
     public static final int MAX_RELEASE_LENGTH = 64;

@@ -20,6 +20,7 @@ public final class Agent {
     private long pollDueMillis;
     private long reportDueMillis;
     private long lookupDueMillis;
+    private long standbyDueMillis = Long.MIN_VALUE;
     private String lookedUp = "";
     private boolean polling;
     private boolean takingOver;
@@ -109,6 +110,7 @@ public final class Agent {
         } else if (hasRival) {
             logState("Another agent has reported within the last "
                     + context.settings().takeoverMillis() / 1_000 + " s; waiting to take over.");
+            reportStandby(source);
         } else if (!takingOver && !stopping) {
             takeOver(source);
         }
@@ -165,6 +167,13 @@ public final class Agent {
             active.report(true);
         } else if (!active.isCommitting() && isReportDue()) {
             active.report(false);
+        }
+    }
+
+    private void reportStandby(Source source) {
+        if (source.countsStandbys() && context.isKeyUsable() && context.now() >= standbyDueMillis) {
+            standbyDueMillis = context.now() + context.settings().takeoverMillis();
+            context.report(JsonNodeFactory.instance.objectNode().put("standbyFor", source.agent()));
         }
     }
 

@@ -45,6 +45,10 @@ final class AgentContext {
         recordedLocation = location;
     }
 
+    boolean isKeyUsable() {
+        return keyProblem == null;
+    }
+
     void setKeyProblem(@Nullable String problem) {
         keyProblem = problem;
     }

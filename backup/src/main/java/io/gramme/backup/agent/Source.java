@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param metadata the bucket settings, index definitions and access tokens
  * @param requiredLocation the only location to which agents may write, if an admin has chosen one
  * @param agent the id of the agent that reported the last commit, {@code agentSilentMillis} ago
+ * @param countsStandbys whether the cluster accepts the reports of waiting agents
  * @param damaged the objects at which a verification has failed
  */
 record Source(
@@ -31,6 +32,7 @@ record Source(
         @Nullable String requiredLocation,
         @Nullable String agent,
         long agentSilentMillis,
+        boolean countsStandbys,
         Set<String> damaged) {
     private static final int MAX_PARTS = 16;
 
@@ -63,6 +65,7 @@ record Source(
                 json.path("requiredLocation").textValue(),
                 backup.path("agent").textValue(),
                 backup.path("agentSilentMillis").asLong(),
+                backup.has("standby"),
                 damaged);
     }
 }

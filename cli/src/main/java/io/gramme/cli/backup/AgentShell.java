@@ -1,6 +1,7 @@
 package io.gramme.cli.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.backup.agent.Agent;
 import io.gramme.backup.agent.AgentPorts;
 import io.gramme.backup.agent.AgentSettings;
@@ -8,6 +9,7 @@ import io.gramme.backup.agent.Home;
 import io.gramme.backup.format.BackupException;
 import io.gramme.backup.format.BackupKey;
 import io.gramme.backup.format.Repository;
+import io.gramme.cli.command.CliVersion;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import java.io.IOException;
@@ -192,7 +194,8 @@ final class AgentShell implements AgentPorts {
 
     @Override
     public void reportProgress(JsonNode progress) {
-        report(BackupRoutes.PROGRESS, progress, () -> {});
+        ObjectNode withRelease = progress.deepCopy();
+        report(BackupRoutes.PROGRESS, withRelease.put("release", CliVersion.version()), () -> {});
     }
 
     @Override

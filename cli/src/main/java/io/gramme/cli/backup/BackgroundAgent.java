@@ -7,6 +7,7 @@ import io.gramme.cli.api.Await;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.TargetCluster;
 import io.gramme.cli.command.CliDirectory;
+import io.gramme.cli.command.CliVersion;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.command.PrivateFiles;
 import io.gramme.cli.command.ShellQuoting;
@@ -75,10 +76,11 @@ record BackgroundAgent(CliContext cli, SavedBackup saved) {
                 + arguments().stream().map(ShellQuoting::quoteIfNeeded).collect(Collectors.joining(" ", "gramme ", ""));
     }
 
-    /** A hash of the secrets that the agent reads only when it starts. */
+    /** A hash of the release, and of the secrets that the agent reads only when it starts. */
     private String hashOfCredentials() throws IOException {
         Map<String, String> sources = new TreeMap<>(System.getenv());
         sources.keySet().removeIf(name -> !name.matches("AWS_.*|(?i)(https|no)_proxy"));
+        sources.put("release", CliVersion.version());
         String file = saved.settings().get(StoreOptions.CREDENTIALS);
         if (file != null) {
             sources.put(file, Files.readString(Path.of(file), StandardCharsets.ISO_8859_1));
@@ -88,7 +90,7 @@ record BackgroundAgent(CliContext cli, SavedBackup saved) {
     }
 
     /**
-     * Launches the agent, or replaces one that has other credentials or does not commit. Waits until the cluster has
+     * Launches the agent, or replaces one that has another release, has other credentials or does not commit. Waits until the cluster has
      * the report of a commit.
      */
     void ensureRunning(AdminClient admin) throws IOException {

@@ -74,6 +74,10 @@ final class BackupReport {
         if (BackupRoutes.isOn(report)) {
             String silence = formatSeconds(report.path("agentSilentMillis"));
             line(out, "agent", report.hasNonNull("agent") ? "reported " + silence + " ago" : "none is committing");
+            line(out, "standby", report.path("standby").asBoolean() ? "another agent is waiting" : "");
+            if (report.path("agentOutdated").asBoolean()) {
+                line(out, "release", report.path("agentRelease").asText("before 0.7.0") + ", older than the nodes'");
+            }
         }
         line(out, "copy", report.has("copied") ? formatCopied(report) : "");
         line(

@@ -41,6 +41,9 @@ final class StatusCommand implements Callable<Integer> {
             cli.console().suggestNext("gramme backup start LOCATION");
         } else if (lacksAgent) {
             cli.console().suggestNext("see the agent's log; gramme backup start restarts an agent that it launched");
+        } else if (report.path("agentOutdated").asBoolean()) {
+            cli.console()
+                    .suggestNext("upgrade the agent and restart it; gramme backup start restarts one that it launched");
         }
         boolean isOn = report.path("state").asText("on").equals("on");
         boolean isStalled = report.path("stalled").asBoolean()

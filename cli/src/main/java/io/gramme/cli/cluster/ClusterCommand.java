@@ -18,6 +18,7 @@ import io.gramme.cli.local.LocalNode;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.TextTable;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -74,9 +75,10 @@ public final class ClusterCommand {
                         document,
                         () -> summary(cluster, document)
                                 + DiskForecast.line(document.path("members"))
+                                + singleFailureLines(document.path("singleFailure"), cluster)
                                 + movesLine(admin, document)
                                 + replacementLine(document)
-                                + membersTable(cluster.membership(), spares(document)));
+                                + membersTable(cluster.membership(), document));
         advise(cluster, document.has("reasons"));
         adviseUnjoinedNodes(cluster.membership(), spares(document));
         if (allResponded && cluster.featureLevel() > 0) {
@@ -89,7 +91,7 @@ public final class ClusterCommand {
         ClusterStatus.Partitions partitions = cluster.partitions();
         String health = cluster.healthy()
                 ? cli.console().green("healthy")
-                : cli.console().bold("degraded");
+                : cli.console().bold(cluster.lacksQuorum() ? "unavailable" : "degraded");
         String strongKeys = cluster.hasStrongKeys() ? "enabled" : "not enabled";
         return "cluster " + (cluster.clusterName().isEmpty() ? "" : cluster.clusterName() + "  ")
                 + document.path("cluster").asText()
@@ -108,6 +110,17 @@ public final class ClusterCommand {
                         document.path(ClusterStaleness.FIELD),
                         cluster.membership().regions().size() > 1)
                 + regionLines(cluster.membership().regions());
+    }
+
+    /** During an outage, the next failure is not the question. */
+    private static String singleFailureLines(JsonNode failures, ClusterStatus cluster) {
+        StringBuilder lines = new StringBuilder();
+        if (failures.path("survivesNodeLoss").asBoolean()) {
+            lines.append("single failure: survives the loss of any node\n");
+        }
+        failures.path("risks")
+                .forEach(risk -> lines.append("risk: " + risk.path("text").asText() + "\n"));
+        return cluster.lacksQuorum() ? "" : lines.toString();
     }
 
     /** The problems that follow the table name the nodes that block a move. */
@@ -255,7 +268,8 @@ public final class ClusterCommand {
         }
     }
 
-    private static String membersTable(Membership membership, List<String> spares) {
+    private static String membersTable(Membership membership, JsonNode document) {
+        List<String> spares = spares(document);
         boolean showRegions = membership.regions().size() > 1
                 || membership.unjoined().stream()
                         .anyMatch(node -> !node.region().isEmpty());
@@ -273,6 +287,11 @@ public final class ClusterCommand {
         for (Member unjoined : Member.sortedByName(membership.unjoined())) {
             table.row(memberRow(
                     unjoined, spares.contains(unjoined.name()) ? "spare" : "not joined", showRegions ? "-" : null));
+        }
+        for (String name : Json.strings(document.at("/replacement/deadSpares"))) {
+            List<String> row = new ArrayList<>(List.of(name, "dead spare"));
+            row.addAll(Collections.nCopies(headers.size() - row.size(), "-"));
+            table.row(row.toArray());
         }
         return table.text();
     }
@@ -312,6 +331,10 @@ public final class ClusterCommand {
             response.orFail();
         }
         cli.console().document(document, () -> document.path("status").asText() + "\n");
+        if (document.path("state").asText().equals("unavailable")) {
+            cli.console()
+                    .warn("unavailable: " + document.at("/partitions/withoutQuorum") + " partitions lack a quorum");
+        }
         return response.isSuccess() ? ExitCodes.OK : ExitCodes.UNHEALTHY;
     }
 
@@ -319,7 +342,7 @@ public final class ClusterCommand {
     int members() {
         JsonNode document = AdminClient.of(cli).fetch(Membership.ROUTE);
         Membership membership = Membership.of(document);
-        cli.console().document(document, () -> membersTable(membership, spares(document)));
+        cli.console().document(document, () -> membersTable(membership, document));
         adviseUnjoinedNodes(membership, spares(document));
         return ExitCodes.OK;
     }

@@ -114,7 +114,7 @@ public final class NodeCommand {
     int config(@Parameters(arity = "0..1", paramLabel = "NODE", description = NODE_HELP) @Nullable String node) {
         CliResponse response = AdminClient.of(cli, node).get("/v1/admin/config").orFail();
         ObjectNode document = AdminClient.documentWithResponder(response);
-        document.setAll((ObjectNode) response.json());
+        document.set("settings", response.json().path("settings"));
         cli.console().document(document, () -> {
             TextTable table = new TextTable("SETTING", "VALUE", "FROM");
             document.path("settings")

@@ -1,5 +1,6 @@
 package io.gramme.cli.diagnostics;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.ClusterStatus;
@@ -7,6 +8,7 @@ import io.gramme.cli.api.Member;
 import io.gramme.cli.api.Metrics;
 import io.gramme.cli.cluster.FeatureLevel;
 import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.output.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -28,8 +30,10 @@ public final class ClusterChecks {
 
     List<Finding> runAll() {
         List<Finding> findings = new ArrayList<>();
-        ClusterStatus cluster = admin.fetchStatus();
+        JsonNode status = admin.fetch(ClusterStatus.ROUTE);
+        ClusterStatus cluster = ClusterStatus.of(status);
         findings.add(checkQuorum(cluster.partitions()));
+        findings.addAll(checkSingleFailures(status.path("singleFailure")));
         findings.addAll(checkPartitionCount(cluster));
         Map<String, List<String>> nodesByVersion = new TreeMap<>();
         Map<String, List<String>> nodesByClusterName = new TreeMap<>();
@@ -64,6 +68,8 @@ public final class ClusterChecks {
                             .add(name);
                 }
                 Metrics metrics = node.fetchMetrics();
+                findings.addAll(checkCounters(name, metrics));
+                findings.addAll(checkSetup(name, node.get("/v1/admin/config")));
                 skewSeconds = Math.max(skewSeconds, Math.abs(metrics.sum("gramme_clock_skew_seconds")));
                 pendingHints += Math.round(metrics.sum("gramme_hints_pending"));
             } catch (CommandFailure failure) {
@@ -87,7 +93,47 @@ public final class ClusterChecks {
                 alive
                         ? "alive, but " + failure.getMessage()
                         : member.state() + "; no response from " + member.adminAddress(),
-                alive && remedy != null ? remedy : "restart or replace the node");
+                alive && remedy != null ? remedy : "start the node, or check the network to it");
+    }
+
+    /** Running without a spare or a second backup agent is a common choice, so it is only mentioned. */
+    static List<Finding> checkSingleFailures(JsonNode failures) {
+        return Json.list(failures.path("risks"), risk -> {
+            String text = risk.path("text").asText();
+            String remedy = risk.path("next").asText();
+            return List.of("spare", "backup-agent").contains(risk.path("risk").asText())
+                    ? Finding.ok("single failure", text + " (" + remedy + ")")
+                    : Finding.warn("single failure", text, remedy);
+        });
+    }
+
+    /** The faults that a node only counts and logs. */
+    static List<Finding> checkCounters(String name, Metrics metrics) {
+        List<Finding> findings = new ArrayList<>();
+        long unreadable = Math.round(metrics.sum("gramme_storage_errors_total"));
+        if (unreadable > 0) {
+            findings.add(Finding.warn(
+                    "disk " + name,
+                    unreadable + " records or pages were unreadable since the node started",
+                    "gramme cluster events --node " + name + " --alarms, and dmesg and smartctl -a on its machine;"
+                            + " a restart rebuilds a damaged index"));
+        }
+        long dropped = Math.round(metrics.sum("gramme_trace_spans_dropped_total"));
+        if (dropped > 0) {
+            findings.add(Finding.warn(
+                    "traces " + name,
+                    dropped + " spans were dropped since the node started",
+                    "check traces.endpoint and the collector; the node's log has the cause"));
+        }
+        return findings;
+    }
+
+    /** The warnings that a node logged about its configuration and its machine. Each names its own remedy. */
+    private static List<Finding> checkSetup(String name, CliResponse config) {
+        return config.isSuccess()
+                ? Json.list(
+                        config.json().path("warnings"), warning -> Finding.warn("setup " + name, warning.asText(), ""))
+                : List.of();
     }
 
     /** The problems that a node reports. If its release provides a remedy, it follows after a line break. */

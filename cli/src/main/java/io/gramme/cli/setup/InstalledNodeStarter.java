@@ -44,6 +44,9 @@ final class InstalledNodeStarter {
     /** The hosts of the ring's members once the node has listed them, and until then the configured ones. */
     private List<String> clusterHosts;
 
+    /** Why the members refuse the node; empty if they do not. */
+    private String refusal = "";
+
     private boolean hasRing;
     private boolean needsPlan;
 
@@ -149,6 +152,12 @@ final class InstalledNodeStarter {
         Await.until(node.name() + " is not ready", ExitCodes.UNHEALTHY, timeout, () -> {
             requireRunning();
             String condition = unmetConditions();
+            if (!refusal.isEmpty()) {
+                throw new CommandFailure(
+                        ExitCodes.UNHEALTHY,
+                        node.name() + " is running, but waiting for " + refusal,
+                        "correct its configuration and restart it again; restart no other node until it is ready");
+            }
             if (!condition.isEmpty() && System.nanoTime() - startNanos > grace.toNanos() && (duringSetup || !hasRing)) {
                 missingHosts.addAll(findDownHosts());
             }
@@ -177,6 +186,9 @@ final class InstalledNodeStarter {
             CliResponse members = http.send(node.adminUri(), CliRequest.get(Membership.ROUTE));
             CliResponse readiness = http.send(node.adminUri(), CliRequest.get("/health/ready"));
             hasRing = members.isSuccess();
+            if (AdminClient.isWaitingFor(readiness, "refused")) {
+                refusal = AdminClient.describeUnmetConditions(readiness);
+            }
             if (AdminClient.isOutOfService(readiness)) {
                 cli.console().note(node.name() + " is waiting for " + AdminClient.describeUnmetConditions(readiness));
                 return "";

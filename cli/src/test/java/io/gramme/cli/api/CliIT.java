@@ -201,7 +201,7 @@ class CliIT {
             assertThat(stdout()).containsPattern("n1 +alive .* 7\n");
         });
         assertThat(stdout())
-                .contains("N=3 R=2 W=2  degraded")
+                .contains("N=3 R=2 W=2  unavailable")
                 .contains("56 without quorum")
                 .containsPattern("n2 +dead .* -\n");
         assertThat(stderr()).contains("n2 is dead");

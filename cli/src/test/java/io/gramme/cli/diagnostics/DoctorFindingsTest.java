@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.ClusterStatus;
+import io.gramme.cli.api.Metrics;
 import io.gramme.cli.output.Json;
 import java.util.List;
 import java.util.Map;
@@ -51,5 +52,25 @@ class DoctorFindingsTest {
             cluster.withArrayProperty("members").addObject().put("partitions", partitionsEach);
         }
         return ClusterStatus.of(cluster);
+    }
+
+    @Test
+    void warnsOfAnOutageButOnlyMentionsAMissingSpare() {
+        ObjectNode failures = Json.object();
+        failures.withArray("risks").addObject().put("risk", "voters");
+        failures.withArray("risks").addObject().put("risk", "spare");
+        assertThat(ClusterChecks.checkSingleFailures(failures))
+                .extracting(Finding::verdict)
+                .containsExactly(Finding.Verdict.WARN, Finding.Verdict.OK);
+    }
+
+    @Test
+    void warnsOfFaultsThatANodeOnlyCounts() {
+        String counters = "gramme_storage_errors_total 1\ngramme_trace_spans_dropped_total 1\n";
+        assertThat(ClusterChecks.checkCounters("n1", Metrics.parse(counters)))
+                .extracting(Finding::check)
+                .containsExactly("disk n1", "traces n1");
+        assertThat(ClusterChecks.checkCounters("n1", Metrics.parse(counters.replace('1', '0'))))
+                .isEmpty();
     }
 }

@@ -19,7 +19,8 @@ public final class BackupWiring {
                         node.indexes(0),
                         maps.tokens(),
                         node::regionStatus,
-                        () -> maxRecordBytes(node)));
+                        () -> maxRecordBytes(node),
+                        Version.TEXT));
     }
 
     private static int maxRecordBytes(Node node) {

@@ -1,5 +1,6 @@
 package io.gramme.node.app;
 
+import io.gramme.node.base.logging.Logging;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandleProxies;
 import java.lang.invoke.MethodHandles;
@@ -30,7 +31,7 @@ final class HangupSignal {
                     .invoke(null, signal.getConstructor(String.class).newInstance("HUP"), proxy);
         } catch (ReflectiveOperationException e) {
             LoggerFactory.getLogger("io.gramme")
-                    .warn("this JVM cannot handle SIGHUP, so that signal stops the node", e);
+                    .warn(Logging.SETUP, "this JVM cannot handle SIGHUP, so that signal stops the node", e);
         }
         return hangup;
     }

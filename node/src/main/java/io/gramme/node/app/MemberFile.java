@@ -1,6 +1,7 @@
 package io.gramme.node.app;
 
 import io.gramme.node.base.config.GrammeConfig;
+import io.gramme.node.base.logging.Logging;
 import io.gramme.node.cluster.topology.BootstrapGuard.FormerMembership;
 import io.gramme.node.cluster.transport.PeerAddress;
 import io.gramme.ring.NodeId;
@@ -69,7 +70,7 @@ final class MemberFile {
                 return null;
             }
         } catch (IOException | IllegalArgumentException e) {
-            LOG.warn("{} cannot be read: {}", file, e.toString());
+            LOG.warn(Logging.SETUP, "{} cannot be read: {}", file, e.toString());
         }
         return new FormerMembership(file.toString(), peers);
     }
@@ -151,7 +152,7 @@ final class MemberFile {
             String message = "cannot record this node's membership in {} ({}); set bootstrap.memberFile to a writable"
                     + " path outside the data disk, so that the node cannot bootstrap again after losing its data";
             if (config.bootstrap().memberFile().isPresent()) {
-                LOG.warn(message, file, fault.toString());
+                LOG.warn(Logging.SETUP, message, file, fault.toString());
             } else {
                 LOG.info(message, file, fault.toString());
             }

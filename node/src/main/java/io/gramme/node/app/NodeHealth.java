@@ -3,14 +3,17 @@ package io.gramme.node.app;
 import io.gramme.node.api.health.ClusterHealthGauges;
 import io.gramme.node.api.health.HealthInputs;
 import io.gramme.node.api.health.ReplicationLag;
+import io.gramme.node.api.health.SingleFailures;
 import io.gramme.node.api.health.UnmetCondition;
 import io.gramme.node.base.metrics.BucketUsage;
 import io.gramme.node.base.metrics.ClusterHealthSample;
 import io.gramme.node.base.metrics.Staleness;
+import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.topology.ReplacementStatus;
 import io.gramme.node.replication.handoff.HintTarget;
 import io.gramme.node.replication.repair.Agreement;
 import java.util.List;
+import java.util.Objects;
 
 /** Collects a node's signals from its components, for the admin routes, the metrics and the simulator. Control loop only. */
 public final class NodeHealth {
@@ -25,11 +28,7 @@ public final class NodeHealth {
     public static ClusterHealthSample sample(Node node) {
         ReplacementStatus.Outage outage = node.rebalancer().replacement().outage();
 
-        return ClusterHealthGauges.sample(
-                        node.views(0).current(),
-                        inputs(node),
-                        oldestHintSeconds(node),
-                        node.metadataMaps.backup().status())
+        return ClusterHealthGauges.sample(node.views(0).current(), inputs(node), oldestHintSeconds(node))
                 .with(node.shards.failingKeys().stream()
                         .map(ClusterHealthGauges::sampleOf)
                         .toList())
@@ -37,12 +36,25 @@ public final class NodeHealth {
                 .withUsage(node.shards.usage().existingBuckets());
     }
 
+    /** Returns the single failures that the cluster would not survive or not heal. The node must have a ring. */
+    public static SingleFailures singleFailures(Node node) {
+        ClusterView view = node.views(0).current();
+        return SingleFailures.of(view, Objects.requireNonNull(view.ring()), inputs(node));
+    }
+
     static HealthInputs inputs(Node node) {
         return new HealthInputs(
                 ShardAdapters.coordinatorSettings(node.config, node.ports.maxRecordBytes()),
                 node.membership().reports().unjoinedWithKeys(),
                 lag(node),
-                node.shards.usage().warnings());
+                node.rebalancer().replacement(),
+                node.metadataMaps.backup().status(),
+                new HealthInputs.Local(
+                        node.config.node().name(),
+                        Version.TEXT,
+                        node.shards.usage().warnings(),
+                        node.events().warnings(),
+                        node.audit().isFailing()));
     }
 
     /** Thread-safe. */

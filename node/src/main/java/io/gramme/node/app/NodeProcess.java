@@ -160,7 +160,7 @@ final class NodeProcess {
         // The event loops would keep a process alive whose start has failed.
         Thread.currentThread()
                 .setUncaughtExceptionHandler((thread, failure) -> FatalStop.halt("the start failed", failure));
-        loaded.warnings().forEach(warning -> LOG.warn("{}", warning));
+        loaded.warnings().forEach(warning -> LOG.warn(Logging.SETUP, "{}", warning));
         Running running = start(loaded, file, UnaryOperator.identity());
         CountDownLatch stopped = new CountDownLatch(1);
         Runtime.getRuntime()
@@ -328,6 +328,7 @@ final class NodeProcess {
         if (config.tls().isOn()) {
             CertificateReloader reloader = new CertificateReloader(
                     config.tls(),
+                    config.listen().clientHost(),
                     tls,
                     new CertificateReloader.Ports(
                             Main::readText,
@@ -361,8 +362,8 @@ final class NodeProcess {
                 new Snapshots.Ports(node::engine, node.tasks(), node.membership(), node.control(), background, clock),
                 Path.of(config.node().dataDir()),
                 SnapshotCells.ALL);
-        OperatorRoutes.Settings effectiveSettings =
-                new OperatorRoutes.Settings(loaded.settings(), Logging::setLevel, Logging::recentLines);
+        OperatorRoutes.Settings effectiveSettings = new OperatorRoutes.Settings(
+                loaded.settings(), Logging::setLevel, Logging::recentLines, Logging::setupWarnings);
         NodeHttpSource source = new NodeHttpSource(node, snapshots, effectiveSettings);
         metrics.setClusterHealthSource(source::healthSample);
         return source;

@@ -1,6 +1,7 @@
 package io.gramme.node.app;
 
 import io.gramme.node.base.config.GrammeConfig;
+import io.gramme.node.base.logging.Logging;
 import io.gramme.node.base.runtime.DurableCell;
 import io.gramme.node.cluster.buckets.StoredBuckets;
 import io.gramme.node.store.storage.engine.Compression;
@@ -89,7 +90,8 @@ record NodeStore(Engine engine, ClusterKeys keys) {
                 () -> hooks.level().allows(FeatureLevel.COMPRESSION),
                 settings.maxDecoders());
         if (compression.isUnavailable()) {
-            LOG.warn("this node stores its data without compression, because {}", compression.obstacle());
+            LOG.warn(
+                    Logging.SETUP, "this node stores its data without compression, because {}", compression.obstacle());
         }
         return compression;
     }

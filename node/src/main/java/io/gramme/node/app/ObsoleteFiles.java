@@ -1,5 +1,6 @@
 package io.gramme.node.app;
 
+import io.gramme.node.base.logging.Logging;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +33,7 @@ final class ObsoleteFiles {
             LOG.info("removed {}, which an earlier release left behind", directory);
         } catch (IOException fault) {
             LOG.warn(
+                    Logging.SETUP,
                     "cannot remove {}, which an earlier release left behind: {}; remove it manually",
                     directory,
                     fault.toString());

@@ -1,6 +1,7 @@
 package io.gramme.node.app;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.gramme.node.base.logging.Logging;
 import io.gramme.node.store.storage.log.SegmentFile;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -83,6 +84,7 @@ record OpenFiles(long limit, long open) {
         ConnectionLimits limits = current().allocate(countStoreFiles(directory), maxClients);
         if (limits.clients() < maxClients) {
             LOG.warn(
+                    Logging.SETUP,
                     "limits.connections is {}, but the open file limit is {}: accepting at most {} client connections;"
                             + " {}",
                     maxClients,

@@ -6,6 +6,7 @@ import io.gramme.node.cluster.membership.Condition;
 import io.gramme.node.cluster.membership.NodeProfile;
 import io.gramme.node.cluster.membership.OtherClusterEvidence.Caller;
 import io.gramme.node.cluster.membership.OwnerLiveness;
+import io.gramme.node.cluster.membership.RefusingMembers;
 import io.gramme.node.cluster.membership.WriteBlock;
 import io.gramme.node.cluster.topology.BootstrapStatus;
 import io.gramme.ring.Member;
@@ -40,6 +41,7 @@ final class Readiness {
             conditions.add(new UnmetCondition(code, "a ring: " + status.text()));
         } else {
             checkMembership(ring, view, node.membership().profile())
+                    .or(() -> checkRefusals(new RefusingMembers(view, ring)))
                     .or(() -> checkStall(node))
                     .or(() -> checkStartup(node, view))
                     .or(() -> checkRejoin(ring, view, node.shards.rejoins().partitionsToRejoin()))
@@ -58,6 +60,12 @@ final class Readiness {
             }
         }
         return conditions;
+    }
+
+    private static Optional<UnmetCondition> checkRefusals(RefusingMembers refusing) {
+        return refusing.isSelfExcluded()
+                ? unmet("refused", "an operator: it cannot connect to " + refusing.describe())
+                : Optional.empty();
     }
 
     /**

@@ -402,8 +402,8 @@ class ClusterRestoreSimTest {
                         .identity()
                         .current()
                         .mustAbstainAfter(restarted.knownRing().epoch().packed()))
-                .as("it abstains until a ring names it again")
-                .isTrue();
+                .as("it votes again, because the others have decided a new ring")
+                .isFalse();
     }
 
     /** Two of three voters are restored in turn, with no ring change in between. */

@@ -20,6 +20,7 @@ class SignalsReferenceTest {
             app/SignalsTest starting ring store disk-check settings tokens strong-rejoin drained
             app/ReadinessSimTest peers replacement refill
             app/SecondClusterSimTest bootstrap other-cluster
+            app/KnownCausesSimTest refused
             api/http/ServiceHealthTest shard-stuck removed
             """;
 
@@ -27,6 +28,9 @@ class SignalsReferenceTest {
             app/SignalsTest no-majority stopped unknown dead restored untrusted clock-ahead disk-full failing-keys
             app/SignalsTest certificate-files certificate-ends flapping unconnected no-datagrams lossy unheard deaf
             app/StalledWorkSimTest work-stalled
+            app/KnownCausesSimTest wrong-secret refused certificate-host ring-conflict unreadable-metadata stray-node
+            app/KnownCausesSimTest reload-failed log-file wrong-region copied-directory settings-conflict audit-failing
+            app/SingleFailureSimTest spare-dead backup-agent-outdated
             app/SecondClusterSimTest other-cluster
             app/ClusterRestoreSimTest seatless-data
             app/RegionRefillSimTest region-refilling

@@ -149,7 +149,8 @@ public final class SimNodes {
         NodeHttpSource source = new NodeHttpSource(
                 node,
                 snapshots,
-                new OperatorRoutes.Settings(loaded.settings(), Logging::setLevel, Logging::recentLines));
+                new OperatorRoutes.Settings(
+                        loaded.settings(), Logging::setLevel, Logging::recentLines, loaded::warnings));
         metrics.setClusterHealthSource(source::healthSample);
         GrammeConfig.Replication replication = config.replication();
         HttpAssembly.StaticServices services = new HttpAssembly.StaticServices(

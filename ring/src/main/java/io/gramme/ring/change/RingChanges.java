@@ -205,12 +205,17 @@ public final class RingChanges {
         if (voters == null) {
             return refused(Reason.NOTHING_TO_DO, "no exchange improves the voters of ring " + ring.epoch());
         }
-        ChangeResult change = nextRing(ring, ring.members(), Map.of(), Set.of());
+        ChangeResult change = advanceEpoch(ring);
         if (!(change instanceof ChangeResult.Changed changed)) {
             return change;
         }
         Ring next = changed.next();
         return new ChangeResult.Changed(next.with(next.epoch(), next.members(), next.regions(), voters));
+    }
+
+    /** Changes only the epoch, which lets restored members vote again. */
+    public static ChangeResult advanceEpoch(Ring ring) {
+        return nextRing(ring, ring.members(), Map.of(), Set.of());
     }
 
     /** Raises the feature level. The caller must check that all members support it. */

@@ -38,7 +38,7 @@ public final class AuditLog {
     private final SerialExecutor ioExecutor;
     private final long maxFileBytes;
     private Files.@Nullable AppendFile open;
-    private boolean failing;
+    private volatile boolean failing;
 
     /** @param ioExecutor the executor for blocking file I/O */
     public AuditLog(Files files, SerialExecutor ioExecutor) {
@@ -66,6 +66,11 @@ public final class AuditLog {
                 failing = true;
             }
         });
+    }
+
+    /** Whether the last line could not be written. */
+    public boolean isFailing() {
+        return failing;
     }
 
     /** Closes the current file. The next line starts a new one. */

@@ -3,6 +3,7 @@ package io.gramme.node.api.health;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.cluster.membership.OwnerLiveness;
+import io.gramme.node.cluster.membership.RefusingMembers;
 import io.gramme.ring.Member;
 import io.gramme.ring.MemberState;
 import io.gramme.ring.RegionState;
@@ -96,19 +97,21 @@ final class AbsentMembers {
             return START_HINT + "; it cannot be replaced or removed until a majority of the voters is reachable";
         }
         if (!canCommitPlan()) {
-            return START_HINT + "; only if these nodes will never return: " + recoverCommand(other -> true);
+            return START_HINT + recoverAdvice("; only if these nodes will never return: ", other -> true);
         }
         if (isRegionLeaving()) {
-            return START_HINT + "; only if these nodes will never return: "
-                    + recoverCommand(other -> ring.isLocal(other.index()));
+            return START_HINT
+                    + recoverAdvice("; only if these nodes will never return: ", other -> ring.isLocal(other.index()));
         }
         if (!member.isActive()) {
             return countPartitions(p -> ring.isOwner(p, member.index())
                                     && (owners.cannotRegainMajority(p) || owners.lacksIntactOwner(p)))
                             == 0
                     ? WAIT_COMMAND
-                    : START_HINT + "; if the moves do not end and these nodes will never return: "
-                            + recoverCommand(other -> !other.isActive());
+                    : START_HINT
+                            + recoverAdvice(
+                                    "; if the moves do not end and these nodes will never return: ",
+                                    other -> !other.isActive());
         }
         if (liveness == Liveness.LEFT) {
             return START_HINT + ", or gramme plan leave " + name + " to remove it permanently";
@@ -144,12 +147,13 @@ final class AbsentMembers {
         return !RegionHealth.unreachableRegions(view, ring).isEmpty();
     }
 
-    private String recoverCommand(Predicate<Member> included) {
-        return ring.members().all().stream()
+    private String recoverAdvice(String condition, Predicate<Member> included) {
+        String command = ring.members().all().stream()
                 .filter(member -> !owners.isUp(member.index()) && !ring.isLost(member.index()))
                 .filter(included)
                 .map(Member::name)
                 .collect(Collectors.joining(",", "gramme cluster recover --lost ", ""));
+        return new RefusingMembers(view, ring).lastResort(condition + command);
     }
 
     private long countPartitions(IntPredicate filter) {

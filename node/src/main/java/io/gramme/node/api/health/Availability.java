@@ -40,6 +40,11 @@ final class Availability {
 
     /** @param ring the ring as seen from the region to judge */
     Availability(ClusterView view, Ring ring, CoordinatorSettings quorums) {
+        this(view, ring, quorums, Set.of());
+    }
+
+    /** @param failed the members to treat as down */
+    Availability(ClusterView view, Ring ring, CoordinatorSettings quorums, Set<Integer> failed) {
         this.ring = ring;
         this.quorums = quorums;
         this.fullSize = ReplicaSetHealth.fullSize(ring, ring.region());
@@ -47,6 +52,7 @@ final class Availability {
         // A node that is cut off needs long to declare its peers dead, but knows at once that it lacks a majority.
         List<Member> up = ring.localMembers().stream()
                 .filter(member -> liveness.isUp(member.index()))
+                .filter(member -> !failed.contains(member.index()))
                 .filter(member -> !view.unreachableMembers().contains(member.name()))
                 .toList();
         up.forEach(member -> classify(member, view.peer(member.index())));
@@ -75,6 +81,15 @@ final class Availability {
     /** Whether default reads and writes of a partition succeed. */
     boolean isServed(int partition) {
         return !allDrained && isReadable(partition) && isWritable(partition);
+    }
+
+    /** Whether a moving partition's new owners can acknowledge writes without fallbacks. */
+    boolean hasTargetQuorum(int partition) {
+        ReplicaSet target = ring.target(partition);
+        return count(target, writers)
+                >= Math.min(
+                        target.size(),
+                        Quorums.defaultWrite(quorums, ring, partition).count());
     }
 
     /** Whether a partition has all its owners, and each of them serves reads and stores writes. */

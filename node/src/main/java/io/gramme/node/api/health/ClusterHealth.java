@@ -14,7 +14,8 @@ import java.util.List;
  * @param withoutQuorum the number of partitions whose default reads or writes fail
  * @param reasons the problems, by member
  */
-public record ClusterHealth(int healthy, int degraded, int withoutQuorum, List<HealthReason> reasons) {
+public record ClusterHealth(
+        int healthy, int degraded, int withoutQuorum, List<HealthReason> reasons, List<HealthWarning> warnings) {
     static ClusterHealth of(ClusterView view, Ring ring, HealthInputs inputs) {
         Availability local = new Availability(view, ring, inputs.quorums());
         List<Availability> serving = ring.regions().all().stream()
@@ -38,10 +39,20 @@ public record ClusterHealth(int healthy, int degraded, int withoutQuorum, List<H
                 degraded++;
             }
         }
-        return new ClusterHealth(healthy, degraded, noQuorum, HealthReasons.of(view, ring, inputs, local, allServed));
+        return new ClusterHealth(
+                healthy,
+                degraded,
+                noQuorum,
+                HealthReasons.of(view, ring, inputs, local, allServed),
+                HealthWarning.of(view, ring, inputs));
     }
 
     public boolean isHealthy() {
         return degraded == 0 && withoutQuorum == 0 && reasons.isEmpty();
+    }
+
+    /** The state's name in the API. Must never change. */
+    public String state() {
+        return withoutQuorum > 0 ? "unavailable" : isHealthy() ? "healthy" : "degraded";
     }
 }

@@ -1,6 +1,8 @@
 package io.gramme.node.api.health;
 
 import io.gramme.node.cluster.backup.BackupStatus;
+import io.gramme.node.cluster.membership.ClusterEvents;
+import io.gramme.node.cluster.topology.ReplacementStatus;
 import io.gramme.node.replication.coordinator.CoordinatorSettings;
 import java.util.List;
 
@@ -10,14 +12,29 @@ import java.util.List;
  * @param quorums this node's default quorums
  * @param unjoinedWithKeys the names of live nodes that hold keys but are not ring members
  * @param lag the replication lag between the regions
- * @param warnings this node's problems that leave the cluster healthy
  */
 public record HealthInputs(
         CoordinatorSettings quorums,
         List<String> unjoinedWithKeys,
         ReplicationLag lag,
-        List<BackupStatus.Alarm> warnings) {
+        ReplacementStatus replacement,
+        BackupStatus backup,
+        Local local) {
+    /**
+     * What only this node knows about itself.
+     *
+     * @param limits the limits on buckets that it has reached
+     */
+    public record Local(
+            String name,
+            String release,
+            List<BackupStatus.Alarm> limits,
+            List<ClusterEvents.Raised> raised,
+            boolean isAuditFailing) {
+        static final Local NONE = new Local("", "", List.of(), List.of(), false);
+    }
+
     public HealthInputs(CoordinatorSettings quorums, List<String> unjoinedWithKeys, ReplicationLag lag) {
-        this(quorums, unjoinedWithKeys, lag, List.of());
+        this(quorums, unjoinedWithKeys, lag, ReplacementStatus.NONE, BackupStatus.OFF, Local.NONE);
     }
 }

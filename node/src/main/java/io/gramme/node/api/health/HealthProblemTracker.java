@@ -4,7 +4,9 @@ import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.ring.Ring;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
@@ -30,7 +32,9 @@ public final class HealthProblemTracker {
     public ClusterHealth evaluate(ClusterView view, Ring ring) {
         ClusterHealth health = ClusterHealth.of(view, ring, inputs.get());
         Map<Cause, Long> current = new HashMap<>();
-        for (HealthReason reason : health.reasons()) {
+        List<HealthReason> reasons = new ArrayList<>(health.reasons());
+        health.warnings().forEach(warning -> reasons.add(warning.reason()));
+        for (HealthReason reason : reasons) {
             Cause cause = new Cause(reason.member(), reason.reason());
             current.put(cause, startMillisByCause.getOrDefault(cause, clock.wallMillis()));
         }

@@ -6,6 +6,7 @@ import io.gramme.node.cluster.membership.Condition;
 import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.cluster.membership.OtherClusterEvidence;
 import io.gramme.node.cluster.membership.PeerProblem;
+import io.gramme.node.cluster.membership.RefusingMembers;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
 import java.util.ArrayList;
@@ -30,7 +31,8 @@ final class HealthReasons {
             ClusterView view, Ring ring, HealthInputs inputs, Availability local, boolean allServed) {
         List<HealthReason> reasons = new ArrayList<>();
         String selfName = view.selfName();
-        // In these two states the node's verdicts on its peers are wrong, and would blame them or the network.
+        RefusingMembers refusing = new RefusingMembers(view, ring);
+        // In these states the node's verdicts on its peers are wrong, and would blame them or the network.
         if (view.otherClusterEvidence().isRemoved(ring, view.self())) {
             add(
                     reasons,
@@ -40,12 +42,27 @@ final class HealthReasons {
                     "stop it, and empty its data directory if it should join again");
         } else if (view.isStuck()) {
             addCondition(reasons, selfName, Condition.SHARD_STUCK);
+        } else if (refusing.isSelfExcluded()) {
+            boolean isSecret = refusing.hasOtherSecret(refusing.all().get(0));
+            addRefusal(reasons, selfName, isSecret, "cannot connect to " + refusing.describe());
         }
         if (reasons.isEmpty()) {
             addDrained(reasons, ring, local);
             reasons.addAll(ofCluster(view, ring, inputs, allServed));
         }
         return reasons;
+    }
+
+    private static void addRefusal(List<HealthReason> reasons, String member, boolean isSecret, String text) {
+        String remedy = isSecret
+                ? "give " + member + " the cluster.secret of the other nodes"
+                : "give " + member + " the release of the other nodes and a direct connection to them";
+        add(
+                reasons,
+                member,
+                isSecret ? "wrong-secret" : "refused",
+                text,
+                remedy + ", then gramme node restart on its machine; stop no other node");
     }
 
     private static void addDrained(List<HealthReason> reasons, Ring ring, Availability local) {
@@ -78,8 +95,14 @@ final class HealthReasons {
         reasons.addAll(regions.reasons(allServed));
         reasons.addAll(ReplicaSetHealth.reasons(ring));
         Map<Integer, AbsentMembers> absent = new HashMap<>();
+        RefusingMembers refusing = new RefusingMembers(view, ring);
         for (Member member : ring.members().all()) {
-            if (regions.isInUnreachableRegion(member)) {
+            if (refusing.contains(member)) {
+                String text =
+                        "is running, but " + selfName + " cannot connect to it, because " + refusing.cause(member);
+                addRefusal(reasons, member.name(), refusing.hasOtherSecret(member), text);
+                continue;
+            } else if (regions.isInUnreachableRegion(member)) {
                 continue;
             }
             PeerView peer = view.peer(member.index());
@@ -157,7 +180,7 @@ final class HealthReasons {
             String address = member.addresses().peer();
             if (member.index() != view.selfIndex()
                     && view.peer(member.index()).liveness() != Liveness.ALIVE
-                    && view.otherClusterEvidence().foreignAddresses().contains(address)) {
+                    && view.otherClusterEvidence().isForeign(member)) {
                 add(
                         reasons,
                         member.name(),
@@ -173,6 +196,8 @@ final class HealthReasons {
         return switch (condition) {
             // A node that has not joined the ring is reported separately, after the members.
             case READ_ONLY, DRAINING, SEATLESS_DATA -> "";
+            // See HealthWarning.
+            case CERTIFICATE_HOST -> "";
             // See StrongHealth.
             case STRONG_REJOINING, STRONG_NEEDS_RECOVERY -> "";
             case DISK_FULL ->
@@ -206,7 +231,7 @@ final class HealthReasons {
             case WORK_STALLED ->
                 "its log names the work; resolve any other problems first, then reduce the load or add nodes";
             case CLOCK_AHEAD -> "timedatectl on its machine; gramme doctor shows the difference";
-            case READ_ONLY, DRAINING, SEATLESS_DATA, STRONG_REJOINING, STRONG_NEEDS_RECOVERY -> "";
+            case READ_ONLY, DRAINING, SEATLESS_DATA, STRONG_REJOINING, STRONG_NEEDS_RECOVERY, CERTIFICATE_HOST -> "";
         };
     }
 

@@ -3,6 +3,7 @@ package io.gramme.node.api.health;
 import io.gramme.common.text.Units;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.OwnerLiveness;
+import io.gramme.node.cluster.membership.RefusingMembers;
 import io.gramme.node.replication.region.RegionLag;
 import io.gramme.node.replication.region.RegionProgress;
 import io.gramme.ring.Member;
@@ -85,8 +86,9 @@ public final class RegionHealth {
                 name,
                 "region-unreachable",
                 text,
-                "check its nodes and the network between the regions; only if the region will never return: "
-                        + dropCommand(region));
+                "check its nodes and the network between the regions"
+                        + new RefusingMembers(view, ring)
+                                .lastResort("; only if the region will never return: " + dropCommand(region)));
     }
 
     /** The command that drops an unreachable region for good. */

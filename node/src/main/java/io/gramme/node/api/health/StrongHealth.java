@@ -3,6 +3,7 @@ package io.gramme.node.api.health;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.Condition;
 import io.gramme.node.cluster.membership.OwnerLiveness;
+import io.gramme.node.cluster.membership.RefusingMembers;
 import io.gramme.ring.Member;
 import io.gramme.ring.Region;
 import io.gramme.ring.ReplicaSet;
@@ -10,6 +11,7 @@ import io.gramme.ring.Ring;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -48,7 +50,7 @@ final class StrongHealth {
         if (ring.regions().homeChange().isPending()) {
             return List.of(handoverReason());
         }
-        int[] withoutMajority = partitions(p -> !hasMajority(ring.current(p)) || !hasMajority(ring.target(p)));
+        int[] withoutMajority = partitions(p -> !hasMajorityWithout(p, Set.of()));
         if (withoutMajority.length > 0) {
             reasons.add(missingVotesReason(
                     "strong-no-majority", "the strong keys of %s partitions have no majority", withoutMajority));
@@ -79,8 +81,9 @@ final class StrongHealth {
     }
 
     private String reconnectOrDropRemedy(Region region) {
-        return "repair the link to " + region.name() + "; only if that region will never return: "
-                + regions.dropCommand(region);
+        return "repair the link to " + region.name()
+                + new RefusingMembers(view, ring)
+                        .lastResort("; only if that region will never return: " + regions.dropCommand(region));
     }
 
     /** The new owners need each other, and the former ones unless their region is lost. */
@@ -114,9 +117,15 @@ final class StrongHealth {
         return liveness.isUp(node) && !reports(node, Condition.RESTORED) && !reports(node, Condition.STRONG_REJOINING);
     }
 
-    private boolean hasMajority(ReplicaSet set) {
-        return set.isEmpty()
-                || Arrays.stream(set.toArray()).filter(this::canVote).count() > set.size() / 2;
+    /** Whether the strong keys of a partition, if it has any, keep their majorities without some members. */
+    boolean hasMajorityWithout(int partition, Set<Integer> failed) {
+        IntPredicate votes = node -> canVote(node) && !failed.contains(node);
+        return !ring.hasStrongKeys()
+                || (hasMajority(ring.current(partition), votes) && hasMajority(ring.target(partition), votes));
+    }
+
+    private static boolean hasMajority(ReplicaSet set, IntPredicate votes) {
+        return set.isEmpty() || Arrays.stream(set.toArray()).filter(votes).count() > set.size() / 2;
     }
 
     /**
@@ -189,9 +198,11 @@ final class StrongHealth {
         return !liveness.isUp(node) && !ring.isLost(node);
     }
 
-    private static String startOrDeclareLostRemedy(List<Member> down) {
-        return "start " + names(down, ", ") + "; only for nodes that will never return: gramme cluster recover --lost "
-                + names(down, ",");
+    private String startOrDeclareLostRemedy(List<Member> down) {
+        return "start " + names(down, ", ")
+                + new RefusingMembers(view, ring)
+                        .lastResort("; only for nodes that will never return: gramme cluster recover --lost "
+                                + names(down, ","));
     }
 
     private static String names(List<Member> members, String separator) {

@@ -31,12 +31,14 @@ public final class CertificateReloader {
     public static final long POLL_MILLIS = 5_000;
 
     private final Tls settings;
+    private final Optional<String> host;
     private final HttpTls http;
     private final Ports ports;
 
     private Map<String, String> lastContents = Map.of();
     private String lastError = "";
     private boolean errorReported;
+    private boolean isForOtherHost;
     private List<String> reportedWarnings = List.of();
     private List<Validity> chain = List.of();
     private List<Validity> monitored = List.of();
@@ -56,8 +58,10 @@ public final class CertificateReloader {
         void onCondition(Condition condition, boolean active);
     }
 
-    public CertificateReloader(Tls settings, HttpTls http, Ports ports) {
+    /** @param host the host that is advertised to clients; empty if it is unknown */
+    public CertificateReloader(Tls settings, Optional<String> host, HttpTls http, Ports ports) {
         this.settings = settings;
+        this.host = host;
         this.http = http;
         this.ports = ports;
     }
@@ -102,9 +106,11 @@ public final class CertificateReloader {
         reportedWarnings = warnings;
         boolean expiring = !warnings.isEmpty();
         boolean unusable = errorReported;
+        boolean wrongHost = isForOtherHost;
         ports.control.execute(() -> {
             ports.conditions.onCondition(Condition.CERTIFICATE_FILES, unusable);
             ports.conditions.onCondition(Condition.CERTIFICATE_ENDS, expiring);
+            ports.conditions.onCondition(Condition.CERTIFICATE_HOST, wrongHost);
         });
     }
 
@@ -147,6 +153,7 @@ public final class CertificateReloader {
         } catch (PemException e) {
             return "tls.cert " + e.description();
         }
+        isForOtherHost = host.isPresent() && !tlsFiles.get().credentials().isValidFor(host.get());
         chain = tlsFiles.get().chainValidity();
         monitored = tlsFiles.get().monitoredValidity();
         expiresAt = earliestExpiry(monitored);

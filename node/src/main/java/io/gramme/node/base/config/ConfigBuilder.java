@@ -79,7 +79,7 @@ final class ConfigBuilder {
                 values.get(Schema.REPLACE_AFTER));
     }
 
-    private Listen listen() {
+    Listen listen() {
         return new Listen(
                 values.get(Schema.LISTEN_DATA),
                 values.get(Schema.LISTEN_ADMIN),

@@ -97,9 +97,7 @@ public final class ConfigLoader {
         if (!tls.isOn()) {
             return List.of();
         }
-        Address data = values.get(Schema.LISTEN_DATA);
-        Optional<String> host =
-                values.get(Schema.ADVERTISE).or(() -> data.isWildcard() ? Optional.empty() : Optional.of(data.host()));
+        Optional<String> host = new ConfigBuilder(values).listen().clientHost();
         return TlsFiles.read(tls, files, values::reject)
                 .map(loaded -> loaded.warnings(now, host))
                 .orElse(List.of());

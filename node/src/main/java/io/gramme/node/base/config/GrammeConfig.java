@@ -82,7 +82,12 @@ public record GrammeConfig(
             Address peer,
             Optional<String> advertise,
             boolean insecure,
-            List<String> allowedOrigins) {}
+            List<String> allowedOrigins) {
+        /** The host that is advertised to clients; empty if it is unknown. */
+        public Optional<String> clientHost() {
+            return advertise.or(() -> data.isWildcard() ? Optional.empty() : Optional.of(data.host()));
+        }
+    }
 
     /**
      * The TLS settings of both HTTP ports. The files are in PEM format and are read at startup and whenever they

@@ -21,13 +21,19 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.LoggerFactory;
+import org.slf4j.Marker;
+import org.slf4j.MarkerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
 /** Configures logging for the process: everything goes to one stream, one line of text or JSON per event. */
 public final class Logging {
+    /** Marks a warning about the configuration or the machine, which holds until a restart and which doctor repeats. */
+    public static final Marker SETUP = MarkerFactory.getMarker("setup");
+
     private static final String GRAMME_LOGGER = "io.gramme";
     private static final RecentLogLines RECENT_LINES = new RecentLogLines();
 
+    private static final SetupWarnings SETUP_WARNINGS = new SetupWarnings();
     private static final String QUEUE = "gramme.queue";
     private static final int MAX_QUEUED_BYTES = 4 << 20;
     private static final long FLUSH_TIMEOUT_SECONDS = 2;
@@ -66,6 +72,12 @@ public final class Logging {
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
         configure(context, log, out);
         RECENT_LINES.attachTo(context);
+        SETUP_WARNINGS.attachTo(context);
+    }
+
+    /** The warnings that were marked with {@link #SETUP}, oldest first. */
+    public static List<String> setupWarnings() {
+        return SETUP_WARNINGS.messages();
     }
 
     /** The most recent log lines at info level or above, oldest first. Always text, regardless of the log format. */

@@ -1,6 +1,7 @@
 package io.gramme.node.base.metrics;
 
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +25,8 @@ public record ClusterHealthSample(
         List<KeyFailures> failingKeys,
         Staleness staleness,
         boolean copiesOverdue,
-        List<BucketUsage> buckets) {
+        List<BucketUsage> buckets,
+        Outlook outlook) {
     /** The value before anything is known. */
     public static final ClusterHealthSample NONE = new ClusterHealthSample(0, 0, 0, List.of(), 0, null);
 
@@ -46,7 +48,8 @@ public record ClusterHealthSample(
                 List.of(),
                 Staleness.UNKNOWN,
                 false,
-                List.of());
+                List.of(),
+                Outlook.NONE);
     }
 
     public ClusterHealthSample with(List<KeyFailures> keys) {
@@ -60,7 +63,8 @@ public record ClusterHealthSample(
                 keys,
                 staleness,
                 copiesOverdue,
-                buckets);
+                buckets,
+                outlook);
     }
 
     public ClusterHealthSample with(Staleness measured, boolean overdue) {
@@ -74,7 +78,8 @@ public record ClusterHealthSample(
                 failingKeys,
                 measured,
                 overdue,
-                buckets);
+                buckets,
+                outlook);
     }
 
     public ClusterHealthSample withUsage(List<BucketUsage> usage) {
@@ -88,7 +93,32 @@ public record ClusterHealthSample(
                 failingKeys,
                 staleness,
                 copiesOverdue,
-                usage);
+                usage,
+                outlook);
+    }
+
+    public ClusterHealthSample with(Outlook next) {
+        return new ClusterHealthSample(
+                fullyAvailable,
+                degraded,
+                withoutQuorum,
+                problems,
+                oldestHintSeconds,
+                backup,
+                failingKeys,
+                staleness,
+                copiesOverdue,
+                buckets,
+                next);
+    }
+
+    /**
+     * What leaves the cluster healthy, but may not do so for long.
+     *
+     * @param risks whether each kind of single failure would do harm
+     */
+    public record Outlook(List<MemberProblem> warnings, Map<String, Boolean> risks) {
+        static final Outlook NONE = new Outlook(List.of(), Map.of());
     }
 
     /** How often one kind of work has failed for a key on this node. */

@@ -3,7 +3,7 @@ package io.gramme.node.cluster.backup;
 import java.util.List;
 
 /**
- * One of the three registers of the backup's state. Each has its own kind of writer, so an agent's report can never
+ * One of the registers of the backup's state. Each has its own kind of writer, so an agent's report can never
  * replace an operator's decision. A timestamp only orders the writes of a register; ages come from the other times.
  */
 sealed interface BackupEntry {
@@ -33,5 +33,15 @@ sealed interface BackupEntry {
             implements BackupEntry {
         static final int KEY = 2;
         static final Damage NONE = new Damage(0, 0, "", List.of(), "");
+    }
+
+    /** The release of the last active agent; empty if that agent is too old to report it. */
+    record Release(long timestamp, String release) implements BackupEntry {
+        static final int KEY = 3;
+    }
+
+    /** The last report of an agent that waits to take over from {@code activeAgent}. */
+    record Standby(long timestamp, long receivedMillis, String activeAgent) implements BackupEntry {
+        static final int KEY = 4;
     }
 }

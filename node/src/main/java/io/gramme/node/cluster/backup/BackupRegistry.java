@@ -5,7 +5,9 @@ import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.backup.BackupEntry.Damage;
 import io.gramme.node.cluster.backup.BackupEntry.Progress;
+import io.gramme.node.cluster.backup.BackupEntry.Release;
 import io.gramme.node.cluster.backup.BackupEntry.Setting;
+import io.gramme.node.cluster.backup.BackupEntry.Standby;
 import io.gramme.node.cluster.backup.BackupStatus.Alarm;
 import io.gramme.node.cluster.backup.BackupStatus.State;
 import io.gramme.node.cluster.membership.Membership;
@@ -20,6 +22,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the backup's state in a {@link MetadataMap}, and reports its alarms as cluster events. Callers edit it only at
@@ -132,8 +135,21 @@ public final class BackupRegistry {
         });
     }
 
-    /** Records an agent's report. One for another location than the required one is ignored. */
-    public void onProgress(BackupReport report, Deadline deadline, Consumer<ReplicationResult> onReplicated) {
+    /** Records that an agent waits to take over. Needs the feature level of backup agents. */
+    public void onStandby(String activeAgent, Deadline deadline, Consumer<ReplicationResult> onReplicated) {
+        put(Standby.KEY, new Standby(map.nextTimestamp(), status().nowMillis(), activeAgent), deadline, onReplicated);
+    }
+
+    /**
+     * Records an agent's report. One for another location than the required one is ignored.
+     *
+     * @param release the agent's release, which may be empty; {@code null} below the feature level of backup agents
+     */
+    public void onProgress(
+            BackupReport report,
+            @Nullable String release,
+            Deadline deadline,
+            Consumer<ReplicationResult> onReplicated) {
         BackupStatus status = status();
         if (!status.requiredLocation().isEmpty() && !status.requiredLocation().equals(report.location())) {
             map.exchange(onReplicated);
@@ -145,11 +161,13 @@ public final class BackupRegistry {
                 ? status.nowMillis()
                 : Math.max(previous.advancedMillis(), previous.report().completeMillis());
         BackupReport completed = report.completedFrom(previous.report());
-        put(
-                Progress.KEY,
-                new Progress(map.nextTimestamp(), status.nowMillis(), completed, copied, advancedMillis),
-                deadline,
-                onReplicated);
+        SortedMap<Integer, BackupEntry> next = map.copy();
+        long timestamp = map.nextTimestamp();
+        next.put(Progress.KEY, new Progress(timestamp, status.nowMillis(), completed, copied, advancedMillis));
+        if (release != null && !report.agent().isEmpty()) {
+            next.put(Release.KEY, new Release(timestamp, release));
+        }
+        map.edit(next, deadline, onReplicated);
     }
 
     /** Merges the peers' copies first, so that the edit's timestamp exceeds theirs even after a clock was ahead. */

@@ -2,7 +2,9 @@ package io.gramme.node.cluster.backup;
 
 import io.gramme.node.cluster.backup.BackupEntry.Damage;
 import io.gramme.node.cluster.backup.BackupEntry.Progress;
+import io.gramme.node.cluster.backup.BackupEntry.Release;
 import io.gramme.node.cluster.backup.BackupEntry.Setting;
+import io.gramme.node.cluster.backup.BackupEntry.Standby;
 import io.gramme.node.cluster.backup.BackupReport.Range;
 import io.gramme.node.cluster.metadata.MetadataMap;
 import java.io.ByteArrayInputStream;
@@ -99,6 +101,11 @@ record BackupRules(Runnable onChange) implements MetadataMap.Rules<Integer, Back
                 out.writeUTF(object);
             }
             out.writeUTF(damage.detail());
+        } else if (entry instanceof Release release) {
+            out.writeUTF(release.release());
+        } else if (entry instanceof Standby standby) {
+            out.writeLong(standby.receivedMillis());
+            out.writeUTF(standby.activeAgent());
         }
     }
 
@@ -139,6 +146,8 @@ record BackupRules(Runnable onChange) implements MetadataMap.Rules<Integer, Back
             case Setting.KEY -> new Setting(timestamp, in.readBoolean(), in.readUTF(), in.readLong());
             case Progress.KEY -> new Progress(timestamp, in.readLong(), readReport(in), in.readDouble(), in.readLong());
             case Damage.KEY -> new Damage(timestamp, in.readLong(), in.readUTF(), readNames(in), in.readUTF());
+            case Release.KEY -> new Release(timestamp, in.readUTF());
+            case Standby.KEY -> new Standby(timestamp, in.readLong(), in.readUTF());
             default -> throw new IllegalArgumentException("unknown register " + key);
         };
     }

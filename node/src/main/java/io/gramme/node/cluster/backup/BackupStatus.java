@@ -2,13 +2,18 @@ package io.gramme.node.cluster.backup;
 
 import io.gramme.node.cluster.backup.BackupEntry.Damage;
 import io.gramme.node.cluster.backup.BackupEntry.Progress;
+import io.gramme.node.cluster.backup.BackupEntry.Release;
 import io.gramme.node.cluster.backup.BackupEntry.Setting;
+import io.gramme.node.cluster.backup.BackupEntry.Standby;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /** The state of the backup at one moment. Nodes compute it themselves, so they notice a dead agent too. Immutable. */
 public final class BackupStatus {
@@ -16,6 +21,9 @@ public final class BackupStatus {
     public static final BackupStatus OFF = new BackupStatus(Map.of(), 0);
 
     private static final long STALL_MILLIS = Duration.ofMinutes(5).toMillis();
+    /** Three of the intervals in which a waiting agent reports. */
+    private static final long STANDBY_MILLIS = 90_000;
+
     private static final long DAMAGE_MILLIS = Duration.ofHours(24).toMillis();
     /** How far another node's time may be ahead of this node's. */
     private static final long CLOCK_TOLERANCE_MILLIS = 5_000;
@@ -23,6 +31,8 @@ public final class BackupStatus {
     final Setting setting;
     final Progress progress;
     private final Damage damage;
+    private final @Nullable Release release;
+    private final @Nullable Standby standby;
     private final long nowMillis;
 
     /** Whether the cluster is backed up. */
@@ -50,6 +60,8 @@ public final class BackupStatus {
         this.setting = (Setting) entries.getOrDefault(Setting.KEY, Setting.NONE);
         this.progress = (Progress) entries.getOrDefault(Progress.KEY, Progress.NONE);
         this.damage = (Damage) entries.getOrDefault(Damage.KEY, Damage.NONE);
+        this.release = (Release) entries.get(Release.KEY);
+        this.standby = (Standby) entries.get(Standby.KEY);
         this.nowMillis = nowMillis;
     }
 
@@ -105,6 +117,34 @@ public final class BackupStatus {
     private long ageMillis(long timeMillis) {
         long age = nowMillis - timeMillis;
         return age < -CLOCK_TOLERANCE_MILLIS ? Math.max(STALL_MILLIS, -age) : Math.max(0, age);
+    }
+
+    /** Whether another agent waits to take over from the active one. */
+    public boolean hasStandby() {
+        return standby != null
+                && standby.activeAgent().equals(report().agent())
+                && ageMillis(standby.receivedMillis()) < STANDBY_MILLIS;
+    }
+
+    /** The last active agent's release: absent if it is not recorded, and an empty string for one before 0.7.0. */
+    public Optional<String> agentRelease() {
+        return Optional.ofNullable(release).map(Release::release);
+    }
+
+    /** Whether an agent is active, and its release is older than this one. */
+    public boolean isAgentOlderThan(String nodeRelease) {
+        return state() == State.ON
+                && !report().agent().isEmpty()
+                && release != null
+                && (release.release().isEmpty()
+                        || Arrays.compare(numbersOf(release.release()), numbersOf(nodeRelease)) < 0);
+    }
+
+    private static int[] numbersOf(String release) {
+        return Arrays.stream(release.split("[.-]", -1))
+                .takeWhile(part -> part.matches("[0-9]{1,9}"))
+                .mapToInt(Integer::parseInt)
+                .toArray();
     }
 
     public boolean isStalled() {

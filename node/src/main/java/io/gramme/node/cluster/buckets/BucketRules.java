@@ -3,6 +3,7 @@ package io.gramme.node.cluster.buckets;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.cluster.buckets.BucketSettings.Siblings;
 import io.gramme.node.cluster.membership.ClusterEvents;
+import io.gramme.node.cluster.membership.NodeWarning;
 import io.gramme.node.cluster.metadata.MetadataMap;
 import java.util.List;
 import java.util.Locale;
@@ -66,11 +67,14 @@ final class BucketRules implements MetadataMap.Rules<BucketName, BucketEntry> {
                 && local.siblings() != null
                 && remote.siblings() != null
                 && local.siblings() != remote.siblings()) {
-            events.reportAlarm("bucket " + name + ": siblings was set concurrently to "
-                    + lowerCaseName(local.siblings())
-                    + " and to "
-                    + lowerCaseName(remote.siblings()) + " on different nodes; " + lowerCaseName(combined.siblings())
-                    + " was set first and is kept");
+            events.raise(
+                    NodeWarning.SETTINGS_CONFLICT,
+                    "bucket " + name + ": siblings was set concurrently to "
+                            + lowerCaseName(local.siblings())
+                            + " and to "
+                            + lowerCaseName(remote.siblings()) + " on different nodes; "
+                            + lowerCaseName(combined.siblings())
+                            + " was set first and is kept");
         }
         if (local == null) {
             return;

@@ -4,7 +4,9 @@ import io.gramme.node.base.runtime.Clock;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +26,7 @@ public final class ClusterEvents {
     private final Clock clock;
     private final Deque<Event> history = new ArrayDeque<>();
     private final List<Consumer<Event>> followers = new ArrayList<>();
+    private final Map<NodeWarning, Raised> warnings = new EnumMap<>(NodeWarning.class);
     private long sequence;
 
     /** Starts the sequence at the wall clock's milliseconds, so that it keeps rising across restarts. */
@@ -42,6 +45,9 @@ public final class ClusterEvents {
      */
     public record Event(long sequence, long wallMillis, boolean alarm, boolean routine, String text) {}
 
+    /** The latest alarm of one kind, raised at a time of the wall clock and of the monotonic clock. */
+    public record Raised(NodeWarning warning, String text, long wallMillis, long monotonicMillis) {}
+
     /** Records a normal event. */
     public void report(String text) {
         add(false, false, text);
@@ -54,7 +60,23 @@ public final class ClusterEvents {
         LOG.info("{}", text);
     }
 
-    /** Records an event that needs an operator's attention. */
+    /** Records an alarm, which is also one of the {@link #warnings} until it is resolved or expires. */
+    public void raise(NodeWarning warning, String text) {
+        warnings.put(warning, new Raised(warning, text, clock.wallMillis(), clock.monotonicMillis()));
+        reportAlarm(text);
+    }
+
+    public void resolve(NodeWarning warning) {
+        warnings.remove(warning);
+    }
+
+    public List<Raised> warnings() {
+        long nowMillis = clock.monotonicMillis();
+        warnings.values().removeIf(raised -> raised.warning.hasExpiredAfter(nowMillis - raised.monotonicMillis));
+        return List.copyOf(warnings.values());
+    }
+
+    /** Records an alarm whose cause health reports by other means, or that needs no action. Otherwise use {@link #raise}. */
     public void reportAlarm(String text) {
         add(true, false, text);
         LOG.warn("{}", text);

@@ -35,7 +35,9 @@ public enum Condition {
     /** The node has keys whose work fails. */
     FAILING_KEYS("failing-keys", MemberFlag.FAILING_KEYS),
     /** A purge, an index build or a feed has been blocked for ten minutes. */
-    WORK_STALLED("work-stalled", MemberFlag.WORK_STALLED);
+    WORK_STALLED("work-stalled", MemberFlag.WORK_STALLED),
+    /** The certificate presented to clients is not valid for the advertised host. */
+    CERTIFICATE_HOST("certificate-host", MemberFlag.CERTIFICATE_HOST);
 
     private final String text;
     private final MemberFlag flag;

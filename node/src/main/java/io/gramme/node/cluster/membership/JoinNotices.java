@@ -30,7 +30,8 @@ final class JoinNotices {
                     + " and has not joined the ring; to replace that node, run gramme plan replace " + name + " "
                     + displayName);
         } else if (profile.region().isEmpty() && ring.regions().isMultiRegion()) {
-            events.reportAlarm(
+            events.raise(
+                    NodeWarning.WRONG_REGION,
                     "this node cannot join the ring, because the cluster has several regions and node.region is"
                             + " empty; set it and restart the node");
         } else if (!profile.region().isEmpty()
@@ -50,7 +51,8 @@ final class JoinNotices {
         String difference = "this node is in region " + ring.region().name() + " in the ring and in " + configured
                 + " in its configuration; the ring's region is in use";
         if (ring.regions().byName(configured).isPresent()) {
-            events.reportAlarm(
+            events.raise(
+                    NodeWarning.WRONG_REGION,
                     difference + "; correct node.region, or move the node: remove it with gramme plan leave, empty"
                             + " its data directory and let it join again");
         } else {

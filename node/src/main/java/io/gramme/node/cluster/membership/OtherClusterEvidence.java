@@ -1,23 +1,25 @@
 package io.gramme.node.cluster.membership;
 
+import io.gramme.node.cluster.transport.HandshakePolicy.Verdict;
 import io.gramme.ring.Epoch;
+import io.gramme.ring.Member;
 import io.gramme.ring.NodeId;
 import io.gramme.ring.Ring;
-import java.util.Set;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The recent evidence of a cluster that this node is not part of.
  *
  * @param caller the last node of such a cluster that mistook this node for one of its members, or {@code null}
- * @param foreignAddresses the peer addresses of ring members at which a node of another cluster responds
+ * @param refusals the reasons of failed handshakes, by the peer addresses of ring members
  * @param removal the last refusal of this node as removed, or {@code null}
  */
 public record OtherClusterEvidence(
         @Nullable Caller caller,
-        Set<String> foreignAddresses,
+        Map<String, Verdict> refusals,
         @Nullable Removal removal) {
-    public static final OtherClusterEvidence NONE = new OtherClusterEvidence(null, Set.of(), null);
+    public static final OtherClusterEvidence NONE = new OtherClusterEvidence(null, Map.of(), null);
 
     /**
      * A node that connected to this one.
@@ -43,6 +45,11 @@ public record OtherClusterEvidence(
     /** Whether a node's own ring, or the refusal of a member, shows that it was removed. */
     public boolean isRemoved(Ring ring, NodeId self) {
         return ring.members().hasDeparted(self) || removedBy(ring) != null;
+    }
+
+    /** Whether a node of another cluster responds at a member's address. */
+    public boolean isForeign(Member member) {
+        return refusals.get(member.addresses().peer()) == Verdict.OTHER_CLUSTER;
     }
 
     /** Returns the caller if it belongs to another cluster than this node, rather than one that it may have joined. */

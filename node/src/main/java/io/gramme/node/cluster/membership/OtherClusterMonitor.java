@@ -2,6 +2,7 @@ package io.gramme.node.cluster.membership;
 
 import io.gramme.node.cluster.membership.OtherClusterEvidence.Caller;
 import io.gramme.node.cluster.membership.OtherClusterEvidence.Removal;
+import io.gramme.node.cluster.transport.HandshakePolicy.Verdict;
 import io.gramme.node.cluster.transport.NodeTransport.OtherClusterListener;
 import io.gramme.node.cluster.transport.PeerAddress;
 import io.gramme.ring.Epoch;
@@ -10,13 +11,12 @@ import io.gramme.ring.NodeId;
 import io.gramme.ring.Ring;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the evidence that two clusters claim the same address, which happens if a node has lost its data and
- * bootstrapped again. Evidence expires when the contacts stop. It also records that a member has removed this
+ * bootstrapped again, and of members that refuse connections. Evidence expires when the contacts stop. It also records that a member has removed this
  * node, which does not expire. Confined to the control loop.
  */
 final class OtherClusterMonitor implements OtherClusterListener {
@@ -28,12 +28,14 @@ final class OtherClusterMonitor implements OtherClusterListener {
     private final ClusterViewPublisher.Ports ports;
     private final ClusterViews views;
     private final Consumer<OtherClusterEvidence> onChange;
-    private final Map<String, Long> foreignSeenMillis = new TreeMap<>();
+    private final Map<String, Refusal> refusals = new TreeMap<>();
     private @Nullable Caller caller;
     private long callerSeenMillis;
     private @Nullable Removal removal;
     private OtherClusterEvidence published = OtherClusterEvidence.NONE;
     private boolean expiryScheduled;
+
+    private record Refusal(int member, Verdict verdict, long seenMillis) {}
 
     OtherClusterMonitor(ClusterViewPublisher.Ports ports, ClusterViews views, Consumer<OtherClusterEvidence> onChange) {
         this.ports = ports;
@@ -52,14 +54,16 @@ final class OtherClusterMonitor implements OtherClusterListener {
     }
 
     @Override
-    public void onRefused(PeerAddress address) {
+    public void onRefused(PeerAddress address, Verdict verdict) {
         Ring ring = views.current().ring();
         if (ring == null) {
             return;
         }
         for (Member member : ring.members().all()) {
             if (PeerAddress.parse(member.addresses().peer()).equals(address)) {
-                foreignSeenMillis.put(member.addresses().peer(), ports.clock().monotonicMillis());
+                refusals.put(
+                        member.addresses().peer(),
+                        new Refusal(member.index(), verdict, ports.clock().monotonicMillis()));
                 publish();
             }
         }
@@ -80,13 +84,14 @@ final class OtherClusterMonitor implements OtherClusterListener {
     }
 
     private void publish() {
-        OtherClusterEvidence evidence =
-                new OtherClusterEvidence(caller, new TreeSet<>(foreignSeenMillis.keySet()), removal);
+        Map<String, Verdict> verdicts = new TreeMap<>();
+        refusals.forEach((address, refusal) -> verdicts.put(address, refusal.verdict));
+        OtherClusterEvidence evidence = new OtherClusterEvidence(caller, verdicts, removal);
         if (!evidence.equals(published)) {
             published = evidence;
             onChange.accept(evidence);
         }
-        if (!expiryScheduled && (caller != null || !foreignSeenMillis.isEmpty())) {
+        if (!expiryScheduled && (caller != null || !refusals.isEmpty())) {
             expiryScheduled = true;
             ports.timers().schedule(CHECK_INTERVAL_MILLIS, this::expire);
         }
@@ -95,7 +100,9 @@ final class OtherClusterMonitor implements OtherClusterListener {
     private void expire() {
         expiryScheduled = false;
         long cutoffMillis = ports.clock().monotonicMillis() - EXPIRY_MILLIS;
-        foreignSeenMillis.values().removeIf(millis -> millis < cutoffMillis);
+        refusals.values()
+                .removeIf(refusal -> refusal.seenMillis < cutoffMillis
+                        || views.current().peer(refusal.member).liveness() == Liveness.ALIVE);
         caller = callerSeenMillis < cutoffMillis ? null : caller;
         publish();
     }

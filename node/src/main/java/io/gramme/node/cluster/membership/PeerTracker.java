@@ -89,16 +89,22 @@ final class PeerTracker {
     }
 
     void onIdentityConflict(Effect.IdentityConflict conflict) {
-        parts.events()
-                .reportAlarm("two processes run as node " + conflict.known().node() + ": " + conflict.known() + " and "
-                        + conflict.newProcess() + ", which receives the verdict " + conflict.verdict()
-                        + "; a data directory was copied");
+        String text = "two processes run as node " + conflict.known().node() + ": " + conflict.known() + " and "
+                + conflict.newProcess() + ", which receives the verdict " + conflict.verdict()
+                + "; a data directory was copied";
+        if (conflict.verdict() == Effect.CloneVerdict.REFUSED) {
+            parts.events().raise(NodeWarning.COPIED_DIRECTORY, text);
+        } else {
+            parts.events().reportAlarm(text);
+        }
     }
 
     void onForeignCluster(Effect.ForeignClusterDetected foreign) {
         parts.events()
-                .reportAlarm("ignoring packets of another cluster, " + foreign.cluster() + ", from " + foreign.from()
-                        + "; check the seeds of both clusters");
+                .raise(
+                        NodeWarning.STRAY_NODE,
+                        "ignoring packets of another cluster, " + foreign.cluster() + ", from " + foreign.from()
+                                + "; check the seeds of both clusters");
     }
 
     private KnownPeerStore.@Nullable Snapshot snapshot() {

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,8 +47,12 @@ public final class Presence {
     /** A live node that has not joined the ring, and offers to replace a member that is down for its delay. */
     public record Spare(JoiningNode node, long delayMillis, long upMillis, Set<Condition> conditions) {}
 
-    /** The members by ascending index, and the spares by ascending id. */
-    public record Observation(Ring ring, List<Observed> members, List<Spare> spares) {}
+    /**
+     * The members by ascending index, and the spares by ascending id.
+     *
+     * @param deadSpares the names of the spares that have crashed or are cut off, and that no live node has taken
+     */
+    public record Observation(Ring ring, List<Observed> members, List<Spare> spares, List<String> deadSpares) {}
 
     /** A count continues while this is unchanged. A node that was up between two observations has a new incarnation. */
     private record Phase(boolean up, @Nullable ProcessId process, long incarnation) {}
@@ -61,14 +66,17 @@ public final class Presence {
         periods = new HashMap<>();
         Map<NodeId, MemberView> views = new HashMap<>();
         List<Spare> spares = new ArrayList<>();
+        Set<String> deadSpares = new TreeSet<>();
         for (MemberView view : nodes) {
             NodeId id = Membership.idOf(view);
             views.put(id, view);
             long delayMillis = AnnouncedFeatures.of(view.meta()).replaceAfterSeconds() * 1_000L;
-            if (delayMillis > 0
-                    && view.state().isPresent()
+            boolean isSpare = delayMillis > 0
                     && ring.members().byId(id).isEmpty()
-                    && !ring.members().hasDeparted(id)) {
+                    && !ring.members().hasDeparted(id);
+            if (isSpare && view.state() == MemberState.DEAD) {
+                deadSpares.add(view.meta().name());
+            } else if (isSpare && view.state().isPresent()) {
                 long upMillis = count(before, id, phaseOf(view), false);
                 spares.add(new Spare(
                         JoinCandidates.joiningNode(view),
@@ -77,6 +85,9 @@ public final class Presence {
                         Condition.of(view.meta())));
             }
         }
+        deadSpares.removeIf(name -> nodes.stream()
+                .anyMatch(view ->
+                        view.state() != MemberState.DEAD && view.meta().name().equals(name)));
         List<Observed> members = new ArrayList<>();
         for (Member member : ring.localMembers()) {
             MemberView view = views.get(member.id());
@@ -91,7 +102,7 @@ public final class Presence {
                                     Condition.of(view.meta()),
                                     SupportedLevels.levelOf(view)));
         }
-        return new Observation(ring, members, spares);
+        return new Observation(ring, members, spares, List.copyOf(deadSpares));
     }
 
     private static Phase phaseOf(@Nullable MemberView view) {

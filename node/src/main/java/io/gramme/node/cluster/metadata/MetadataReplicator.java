@@ -9,6 +9,7 @@ import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.ClusterViewPublisher;
 import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.cluster.membership.Membership;
+import io.gramme.node.cluster.membership.NodeWarning;
 import io.gramme.node.cluster.metadata.MetadataMap.ReplicationResult;
 import io.gramme.node.cluster.metadata.MetadataRollout.PushResult;
 import io.gramme.node.cluster.transport.Failure;
@@ -279,7 +280,10 @@ public final class MetadataReplicator {
             map.merge(encoded);
             return true;
         } catch (IllegalArgumentException e) {
-            ports.events().reportAlarm("a peer sent " + map.name() + " that cannot be read: " + e.getMessage());
+            ports.events()
+                    .raise(
+                            NodeWarning.UNREADABLE_METADATA,
+                            "a peer sent " + map.name() + " that cannot be read: " + e.getMessage());
             return false;
         }
     }

@@ -5,6 +5,7 @@ import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.membership.ClusterEvents;
 import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.cluster.membership.NodeProfile;
+import io.gramme.node.cluster.membership.NodeWarning;
 import io.gramme.node.cluster.membership.OtherClusterEvidence.Caller;
 import io.gramme.node.cluster.register.MessageCodec;
 import io.gramme.node.cluster.register.ProposalPlan;
@@ -293,9 +294,11 @@ final class BootstrapService {
         if (!request.name().equals(clusterName) && !request.name().equals(lastForeignName)) {
             lastForeignName = request.name();
             ports.events()
-                    .reportAlarm("a node whose cluster.name is " + request.name()
-                            + " tried to join this cluster, " + clusterName
-                            + ", and was not admitted; check its cluster.name and cluster.seeds");
+                    .raise(
+                            NodeWarning.STRAY_NODE,
+                            "a node whose cluster.name is " + request.name()
+                                    + " tried to join this cluster, " + clusterName
+                                    + ", and was not admitted; check its cluster.name and cluster.seeds");
         }
         responder.reply(new ClusterNameReply(clusterName));
     }

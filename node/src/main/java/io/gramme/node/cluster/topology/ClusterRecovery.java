@@ -5,6 +5,7 @@ import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.Condition;
 import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.cluster.membership.MemberReports.RingHolder;
+import io.gramme.node.cluster.membership.RefusingMembers;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Member;
@@ -95,7 +96,14 @@ final class ClusterRecovery {
         // Just after startup, a survivor that has not been seen yet may well be running.
         boolean anyUnseen = ring.members().active().stream()
                 .anyMatch(member -> !isLost.test(ring, member) && proposer.liveness(member) == Liveness.UNKNOWN);
-        if ((newerHolder != null || anyUnseen) && waitsLeft > 0) {
+        RefusingMembers refusing = proposer.refusingMembers(ring);
+        if (refusing.all().stream().anyMatch(member -> isLost.test(ring, member))) {
+            // Both sides could declare each other lost, and would continue as two clusters.
+            onResult.accept(new PlanResult.Refused(
+                    Refusal.Reason.STILL_NEEDED.text(),
+                    "this node cannot connect to " + refusing.describe()
+                            + "; these nodes are running, so correct that, or stop them and wait for two minutes"));
+        } else if ((newerHolder != null || anyUnseen) && waitsLeft > 0) {
             timers.schedule(WAIT_MILLIS, () -> withNewestRing(isLost, action, onResult, waitsLeft - 1));
         } else if (deadline.hasPassed()) {
             onResult.accept(new PlanResult.Late(deadline));

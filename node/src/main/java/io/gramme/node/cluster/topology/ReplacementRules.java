@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,8 @@ final class ReplacementRules {
     private static final double SPACE_FACTOR = 2.25;
 
     private static final int MIN_REPLICAS = 3;
+    private static final Brake NO_SPARE =
+            new Brake(Kind.NO_SPARE, "no spare is running; start a node with node.replaceAfter");
 
     private static final Set<Condition> UNFIT = EnumSet.of(
             Condition.DISK_FULL,
@@ -69,7 +72,8 @@ final class ReplacementRules {
     }
 
     /**
-     * Returns the rules for the member that has been down the longest, or empty if all are up.
+     * Returns the rules for the member that has been down the longest, or empty if all are up. Members that a plan
+     * removes come last.
      *
      * @param turn selects among equally suitable spares, so that one without space does not block the others
      * @param lastDelayMillis the delay that applies once no spare is left
@@ -77,8 +81,31 @@ final class ReplacementRules {
     static Optional<ReplacementRules> of(Observation observation, int turn, long lastDelayMillis) {
         return observation.members().stream()
                 .filter(Observed::isDown)
-                .max(Comparator.comparingLong(Observed::forMillis))
+                .max(Comparator.comparing((Observed each) -> !isBeingRemoved(observation.ring(), each.member()))
+                        .thenComparingLong(Observed::forMillis))
                 .map(down -> new ReplacementRules(observation, down, turn, lastDelayMillis));
+    }
+
+    /** Returns the brake that would hold if a member of the observation died now, or {@code null} if none would. */
+    static @Nullable Brake brakeIfDead(Observation observation, Observed member) {
+        if (observation.spares().isEmpty()) {
+            return NO_SPARE;
+        }
+        Observed dead = new Observed(member.member(), Liveness.DEAD, 0, Set.of(), member.level());
+        List<Observed> members = observation.members().stream()
+                .map(each -> each.equals(member) ? dead : each)
+                .toList();
+        Observation after = new Observation(observation.ring(), members, observation.spares(), List.of());
+        return new ReplacementRules(after, dead, 0, 0).brake();
+    }
+
+    /** A lost member keeps its state while a plan moves its partitions. */
+    private static boolean isBeingRemoved(Ring ring, Member member) {
+        return member.state() == MemberState.LEAVING
+                || (member.state() == MemberState.LOST
+                        && IntStream.range(0, ring.shape().partitions().count())
+                                .noneMatch(
+                                        p -> ring.ownership().targetOrCurrent(p).contains(member.index())));
     }
 
     /** A node that has returned with an empty disk replaces only its namesake, and excludes the other spares. */
@@ -140,26 +167,29 @@ final class ReplacementRules {
     }
 
     Outage outage() {
-        if (members.stream()
-                .filter(Observed::isDown)
-                .allMatch(each -> each.member().state() == MemberState.LEAVING)) {
+        if (isBeingRemoved(ring, down.member())) {
             return outage(Stage.MOVING, null, 0, "a plan removes it from the ring");
         }
-        Brake brake = checkRegion();
-        if (brake != null) {
-            return braked(brake);
-        } else if (spare == null) {
-            return braked(new Brake(Kind.NO_SPARE, "no spare is running; start a node with node.replaceAfter"));
-        }
-        brake = Optional.ofNullable(checkSpare(spare)).orElseGet(() -> checkSources(spare));
+        Brake brake = brake();
         if (brake != null) {
             return braked(brake);
         }
-        long remainingMillis = remainingMillis(spare);
+        long remainingMillis = remainingMillis(Objects.requireNonNull(spare));
         String replacement = spare.node().name() + " replaces it ";
         return remainingMillis > 0
                 ? outage(Stage.COUNTING, null, remainingMillis, replacement + "in " + format(remainingMillis))
                 : outage(Stage.DUE, null, 0, replacement + "once the first live member has committed the plan");
+    }
+
+    private @Nullable Brake brake() {
+        Brake brake = checkRegion();
+        if (brake != null) {
+            return brake;
+        } else if (spare == null) {
+            return NO_SPARE;
+        }
+        brake = checkSpare(spare);
+        return brake != null ? brake : checkSources(spare);
     }
 
     /** Describes a committed plan that has restored no copy for longer than the delay. */

@@ -1,17 +1,49 @@
 package io.gramme.node.cluster.topology;
 
+import io.gramme.node.cluster.membership.Presence.Observation;
+import io.gramme.node.cluster.membership.Presence.Observed;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The state of automatic replacement in this node's region.
  *
- * @param spares the names of the live spares
+ * @param observation {@code null} before the first check
  * @param outage {@code null} while every member is up
  */
 public record ReplacementStatus(
-        List<String> spares, @Nullable Outage outage) {
-    static final ReplacementStatus NONE = new ReplacementStatus(List.of(), null);
+        @Nullable Observation observation, @Nullable Outage outage) {
+    public static final ReplacementStatus NONE = new ReplacementStatus(null, null);
+
+    /** The names of the live spares. */
+    public List<String> spares() {
+        return observation == null
+                ? List.of()
+                : observation.spares().stream()
+                        .map(spare -> spare.node().name())
+                        .sorted()
+                        .toList();
+    }
+
+    public List<String> deadSpares() {
+        return observation == null ? List.of() : observation.deadSpares();
+    }
+
+    /** The live, active members that no spare would replace if they died now, by name. A spare's space is not checked. */
+    public SortedMap<String, Brake> unprotectedMembers() {
+        SortedMap<String, Brake> brakes = new TreeMap<>();
+        if (observation != null) {
+            for (Observed each : observation.members()) {
+                Brake brake = each.isDown() ? null : ReplacementRules.brakeIfDead(observation, each);
+                if (brake != null && each.member().isActive()) {
+                    brakes.put(each.member().name(), brake);
+                }
+            }
+        }
+        return brakes;
+    }
 
     /** The stages of a replacement. */
     public enum Stage {

@@ -86,12 +86,7 @@ public final class Replacer {
         if (outage != null && needsOperator(outage) && (before == null || !needsOperator(before))) {
             ports.events().reportAlarm(outage.text());
         }
-        status = new ReplacementStatus(
-                observation.spares().stream()
-                        .map(spare -> spare.node().name())
-                        .sorted()
-                        .toList(),
-                outage);
+        status = new ReplacementStatus(observation, outage);
         if (rules != null && edit != null && !attempting && clock.monotonicMillis() >= nextAttemptMillis) {
             nextAttemptMillis =
                     clock.monotonicMillis() + Math.min(MAX_RETRY_MILLIS, rules.delayMillis() / ATTEMPTS_PER_DELAY);

@@ -6,6 +6,7 @@ import io.gramme.node.cluster.membership.Condition;
 import io.gramme.node.cluster.membership.KnownRing;
 import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.cluster.membership.Membership;
+import io.gramme.node.cluster.membership.RefusingMembers;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
 import io.gramme.ring.change.ChangeResult;
@@ -69,6 +70,10 @@ public final class RingProposer {
         return nodes;
     }
 
+    RefusingMembers refusingMembers(Ring ring) {
+        return new RefusingMembers(publisher.current(), ring);
+    }
+
     /** Whether this node was removed from the ring, which may be newer than the given one. */
     boolean isRemoved(Ring ring) {
         return publisher.current().otherClusterEvidence().isRemoved(ring, membership.self());
@@ -102,6 +107,11 @@ public final class RingProposer {
     /** Returns the live voters that cannot vote because their disks were restored. */
     Set<Integer> abstainingVoters(Ring ring) {
         return register.abstainingVoters(ring);
+    }
+
+    /** Whether this member's disk was restored, so that it cannot vote on this ring's successor. */
+    boolean mustAbstain(Ring ring) {
+        return register.mustAbstain(ring);
     }
 
     /** Returns the unreliable members, and those that this node has not seen since it started. */

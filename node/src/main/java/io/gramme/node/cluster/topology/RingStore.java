@@ -4,6 +4,7 @@ import io.gramme.node.base.runtime.CellWriter;
 import io.gramme.node.base.runtime.FatalHandler;
 import io.gramme.node.cluster.membership.ClusterEvents;
 import io.gramme.node.cluster.membership.KnownRing;
+import io.gramme.node.cluster.membership.NodeWarning;
 import io.gramme.node.cluster.membership.RingDeltas;
 import io.gramme.ring.ClusterId;
 import io.gramme.ring.Epoch;
@@ -177,7 +178,7 @@ public final class RingStore {
     private void reportUnreadable(String problem) {
         if (!problem.equals(lastProblem)) {
             lastProblem = problem;
-            events.reportAlarm("a peer sent a ring that cannot be read: " + problem);
+            events.raise(NodeWarning.UNREADABLE_METADATA, "a peer sent a ring that cannot be read: " + problem);
         }
     }
 
@@ -209,7 +210,8 @@ public final class RingStore {
         KnownRing current = newest;
         if (current != null && current.ring().epoch().equals(epoch) && current.hash() != hash && !disputed) {
             disputed = true;
-            events.reportAlarm(
+            events.raise(
+                    NodeWarning.RING_CONFLICT,
                     "two rings of epoch " + epoch + " exist, with hashes " + Long.toHexString(current.hash()) + " and "
                             + Long.toHexString(hash)
                             + "; this node has suspended ring changes; compare `gramme cluster ring` on all"
@@ -218,7 +220,9 @@ public final class RingStore {
     }
 
     void onOtherCluster(ClusterId other) {
-        events.reportAlarm("a peer belongs to another cluster, " + other + "; check the seeds of both clusters");
+        events.raise(
+                NodeWarning.STRAY_NODE,
+                "a peer belongs to another cluster, " + other + "; check the seeds of both clusters");
     }
 
     private boolean failOnShapeMismatch(Ring first) {
@@ -239,6 +243,7 @@ public final class RingStore {
         KnownRing before = newest;
         if (before != null && next.ring().epoch().term() > before.ring().epoch().term()) {
             disputed = false;
+            events.resolve(NodeWarning.RING_CONFLICT);
             onNewTerm.accept(next.ring().epoch().term());
         }
         newest = next;

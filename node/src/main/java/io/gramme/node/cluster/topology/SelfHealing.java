@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 /**
  * Repairs the ring of this node's region without an operator: it exchanges dead voters, spreads the voters over the
  * zones, and drives the {@link Replacer}. Every member observes, and the first live one proposes. If two consider
- * themselves first, the ring's register decides. Confined to the control loop.
+ * themselves first, the ring's register decides. A restored member also regains its own vote here. Confined to the control loop.
  */
 public final class SelfHealing {
     private static final long CHECK_INTERVAL_MILLIS = 1_000;
@@ -29,6 +29,7 @@ public final class SelfHealing {
     private final Replacer replacer;
     private final Presence presence = new Presence();
     private long nextVoterCheckMillis = Long.MIN_VALUE;
+    private long nextVoteRenewalMillis = Long.MIN_VALUE;
     private boolean stopped;
 
     public SelfHealing(Clock clock, Timers timers, RingProposer proposer, Replacer.Ports replacerPorts) {
@@ -59,9 +60,23 @@ public final class SelfHealing {
         timers.schedule(CHECK_INTERVAL_MILLIS, this::check);
         Observation observation = observe();
         replacer.check(observation);
+        regainVote(observation.ring());
         if (isProposer(observation) && clock.monotonicMillis() >= nextVoterCheckMillis) {
             nextVoterCheckMillis = clock.monotonicMillis() + VOTER_RETRY_MILLIS;
             improveVoters(observation);
+        }
+    }
+
+    /**
+     * A restored member abstains until the ring changes, so one more failure could end all ring changes. It has the
+     * other voters decide an empty change while they still can. If they cannot, {@link RestoreTermProposer} applies.
+     */
+    private void regainVote(Ring ring) {
+        if (proposer.mustAbstain(ring)
+                && clock.monotonicMillis() >= nextVoteRenewalMillis
+                && proposer.canDecideWithout(ring, Set.of())) {
+            nextVoteRenewalMillis = clock.monotonicMillis() + VOTER_RETRY_MILLIS;
+            proposer.propose(RingChanges::advanceEpoch, result -> {});
         }
     }
 
@@ -69,7 +84,7 @@ public final class SelfHealing {
         Ring ring = Invariants.checkNotNull(proposer.ring(), "started without a ring");
         // The members ignore a removed node, so it would report all of them as down.
         return proposer.isRemoved(ring)
-                ? new Observation(ring, List.of(), List.of())
+                ? new Observation(ring, List.of(), List.of(), List.of())
                 : presence.observe(ring, proposer.membership().members(), clock.monotonicMillis());
     }
 

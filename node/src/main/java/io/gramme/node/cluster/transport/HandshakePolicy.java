@@ -45,6 +45,11 @@ public interface HandshakePolicy {
             this.description = description;
         }
 
+        /** Whether the two nodes stay apart until an operator changes one of them, or the network between them. */
+        public boolean isMisconfiguration() {
+            return this == OTHER_CLUSTER || this == WRONG_SECRET || this == WRONG_VERSION || this == WRONG_PROOF;
+        }
+
         /** The wire code, 0..255. */
         public int code() {
             return code;

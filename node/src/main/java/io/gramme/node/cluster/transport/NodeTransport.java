@@ -55,8 +55,8 @@ public interface NodeTransport {
          */
         void onInboundConnection(String sourceAddress, Epoch callerEpoch, boolean conflict);
 
-        /** The node at an address refused a connection because it belongs to another cluster. */
-        void onRefused(PeerAddress address);
+        /** The handshake of a connection that this node dialed ended in a refusal, by either side. */
+        void onRefused(PeerAddress address, HandshakePolicy.Verdict verdict);
 
         /** An authenticated peer refused a connection because its ring, of this epoch, has removed this node. */
         void onRemovedBy(NodeId peer, Epoch peerEpoch);

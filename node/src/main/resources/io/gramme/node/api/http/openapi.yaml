@@ -1948,7 +1948,7 @@ paths:
       tags: [operations]
       operationId: cluster
       summary: Returns this node's view of the cluster.
-      responses: {"200": {description: "Epoch, feature level, `strongKeys`, N, R, W, health, `staleness` as in /v1/admin/staleness, members, and `movingPartitions` while there are any. `replacement` has the region's `spares` and, while a member is down, an `outage` with `member`, `spare`, `stage` (counting, braked, due or moving), any `brake`, `downMillis`, `remainingMillis`, `overdue` and `text`."}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {description: "Epoch, feature level, `strongKeys`, N, R, W, health, `staleness` as in /v1/admin/staleness, members, and `movingPartitions` while there are any. `singleFailure` has `survivesNodeLoss` and the `risks`, each with `risk` (quorum, voters, zone-quorum, zone-voters, spare or backup-agent), `members`, `text` and `next`; risks do not affect health. `replacement` has the region's `spares`, any `deadSpares` and, while a member is down, an `outage` with `member`, `spare`, `stage` (counting, braked, due or moving), any `brake`, `downMillis`, `remainingMillis`, `overdue` and `text`."}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /v1/admin/cluster, status: 200, contains: '"healthy"'}]
   /v1/admin/staleness:
     parameters: [{$ref: "#/components/parameters/node"}]
@@ -2027,7 +2027,7 @@ paths:
     get:
       tags: [operations]
       operationId: config
-      summary: Returns the effective settings and the source of each. Secrets are hidden.
+      summary: Returns the effective settings, the source of each, and `warnings` about them and the machine. Secrets are hidden.
       responses: {"200": {description: Settings.}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /v1/admin/config, status: 200, contains: replication.n}]
   /v1/admin/log:
@@ -3096,6 +3096,8 @@ components:
       properties:
         location: {type: string, maxLength: 1000}
         agent: {type: string, maxLength: 200}
+        release: {type: string, maxLength: 200, description: The agent's release.}
+        standbyFor: {type: string, maxLength: 200, description: "The active agent, from which this one waits to take over. The other fields are then ignored. Needs feature level 7."}
         generation: {type: string, maxLength: 200}
         complete: {type: integer, format: int64}
         ranges: {$ref: "#/components/schemas/BackupRanges"}
@@ -3111,6 +3113,9 @@ components:
         location: {type: string, description: "May end in ` #ID`, which tells stores of the same name apart."}
         agent: {type: string, description: The id of the active agent.}
         agentSilentMillis: {type: integer, format: int64, description: The age of the last report.}
+        agentRelease: {type: string, description: Absent below feature level 7 and for agents before 0.7.0.}
+        agentOutdated: {type: boolean, description: "Present, and true, if the active agent's release is older than this node's."}
+        standby: {type: boolean, description: Whether another agent waits to take over. Absent below feature level 7.}
         generation: {type: string}
         complete: {type: integer, format: int64, description: The time up to which the backup is complete.}
         lagMillis: {type: integer, format: int64, description: "The age of `complete`; during the first copy, the time since it advanced."}
@@ -3177,6 +3182,7 @@ components:
       required: [status, partitions, reasons, troubles]
       properties:
         status: {type: string, enum: [healthy, degraded]}
+        state: {type: string, enum: [healthy, degraded, unavailable], description: "Like `status`, but `unavailable` if a partition lacks a quorum."}
         partitions: {type: object, properties: {ok: {type: integer}, degraded: {type: integer}, withoutQuorum: {type: integer}}}
         reasons: {type: array, items: {type: string}, description: Human-readable problems and their remedies.}
         troubles:
@@ -3187,7 +3193,8 @@ components:
             required: [member, reason, since, text, next]
             properties:
               member: {type: string, description: "A node's name, or a region's if the reason starts with `region-`. Empty if it starts with `backup-`; those problems leave the cluster healthy."}
-              reason: {type: string, description: "A code, such as `dead` or `disk-full`. `too-many-buckets` and `settings-full` leave the cluster healthy."}
+              reason: {type: string, description: "A code, such as `dead` or `disk-full`."}
+              warning: {type: boolean, description: "Present, and true, if the problem leaves the cluster healthy."}
               since: {type: string, format: date-time, description: The time when this node first observed the problem.}
               text: {type: string}
               next: {type: string, description: The suggested command.}

@@ -89,8 +89,10 @@ class AuditLogTest {
         log.append("before");
         disk.setCapacity(8);
         log.append("lost");
+        assertThat(log.isFailing()).isTrue();
         disk.setCapacity(Long.MAX_VALUE);
         log.append("after");
         assertThat(allLines(log)).contains("before", "after");
+        assertThat(log.isFailing()).isFalse();
     }
 }

@@ -103,6 +103,17 @@ class HealthProblemTrackerTest {
     }
 
     @Test
+    void aSingleFailureIsJudgedForEachNode() {
+        assertThat(SingleFailures.of(view(ALIVE, ALIVE), ring, inputs()).risks())
+                .isEmpty();
+        assertThat(SingleFailures.of(view(DEAD, ALIVE), ring, inputs()).risks())
+                .extracting(SingleFailures.Risk::text)
+                .containsExactly(
+                        "if n1 or n3 fails, some partitions have no quorum",
+                        "if n1 or n3 fails, too few voters remain to replace it");
+    }
+
+    @Test
     void everyDegradedStateNamesItsCauseAndRemedy() {
         for (Liveness liveness : List.of(Liveness.DEAD, Liveness.LEFT, Liveness.UNKNOWN)) {
             ClusterHealth health = ClusterHealth.of(view(new PeerView(liveness, false), ALIVE), ring, inputs());
@@ -113,8 +124,8 @@ class HealthProblemTrackerTest {
                 new PeerView(Liveness.ALIVE, true, Set.of(Condition.values()), Set.of(PeerProblem.values()));
         List<HealthReason> reasons = ClusterHealth.of(view(withAllProblems, DEAD), ring, inputs("n9"))
                 .reasons();
-        // Two conditions are deliberate, one is that of a node outside the ring, and two need strong keys.
-        assertThat(reasons).hasSize(Condition.values().length - 5 + PeerProblem.values().length + 2);
+        // Two conditions are deliberate, one is that of a node outside the ring, two need strong keys, and one warns.
+        assertThat(reasons).hasSize(Condition.values().length - 6 + PeerProblem.values().length + 2);
         assertThat(reasons).allSatisfy(reason -> {
             assertThat(reason.text()).startsWith(reason.member() + " ");
             assertThat(reason.remedy()).isNotBlank();

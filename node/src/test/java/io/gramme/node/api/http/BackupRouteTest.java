@@ -50,7 +50,7 @@ class BackupRouteTest {
     }
 
     private JsonNode report(int node, String members) {
-        return ok(node, "PUT", PROGRESS, "{'location':'/b'," + members + "}");
+        return ok(node, "PUT", PROGRESS, "{'location':'/b','release':'99.0.0'," + members + "}");
     }
 
     private JsonNode reportComplete(int node) {

@@ -31,6 +31,7 @@ class CertificateReloaderTest {
     private final ClusterEvents events = new ClusterEvents(new SystemClock());
     private final CertificateReloader reloader = new CertificateReloader(
             new Tls(TlsMode.ON, Optional.of("cert"), Optional.of("key"), Optional.empty()),
+            Optional.of("a"),
             new HttpTls(TlsMode.ON),
             new CertificateReloader.Ports(this::read, new SystemClock(), Runnable::run, events, this::onCondition));
     private final Set<Condition> conditions = EnumSet.noneOf(Condition.class);
@@ -193,6 +194,7 @@ class CertificateReloaderTest {
     void reportsTheClientCasWhenTheLastOneExpires() throws Exception {
         CertificateReloader mtlsReloader = new CertificateReloader(
                 new Tls(TlsMode.ON, Optional.of("cert"), Optional.of("key"), Optional.of("ca")),
+                Optional.of("a"),
                 new HttpTls(TlsMode.ON),
                 new CertificateReloader.Ports(this::read, new SystemClock(), Runnable::run, events, this::onCondition));
         write(CA.server(30, "a"));
@@ -203,6 +205,17 @@ class CertificateReloaderTest {
         assertThat(eventTexts(true)).singleElement().asString().contains("CN=clients in tls.clientCa");
         files.put("ca", files.get("ca") + CA.certificate());
         mtlsReloader.poll();
+        assertThat(conditions).isEmpty();
+    }
+
+    @Test
+    void reportsACertificateForAnotherHostUntilItIsReplaced() throws Exception {
+        write(CA.server(30, "former"));
+        reloader.loadInitial();
+        reloader.poll();
+        assertThat(conditions).containsExactly(Condition.CERTIFICATE_HOST);
+        write(CA.server(30, "a"));
+        reloader.poll();
         assertThat(conditions).isEmpty();
     }
 }

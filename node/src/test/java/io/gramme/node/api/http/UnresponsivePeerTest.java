@@ -67,7 +67,7 @@ class UnresponsivePeerTest {
                 List::of,
                 () -> new HealthInputs(CoordinatorSettings.DEFAULT, List.of(), ReplicationLag.NONE),
                 () -> Staleness.UNKNOWN,
-                () -> new ReplacementStatus(List.of(), null),
+                () -> ReplacementStatus.NONE,
                 () -> BackupStatus.OFF,
                 List::of,
                 new AdminServices.Quorum(OptionalInt.empty(), OptionalInt.empty()),

@@ -13,6 +13,8 @@ import io.gramme.ring.Ring;
 import io.gramme.ring.RingShape;
 import io.gramme.ring.change.ChangeResult;
 import io.gramme.ring.change.InitialRing;
+import io.gramme.ring.change.Recovery;
+import io.gramme.ring.change.RingChanges;
 import io.gramme.ring.plan.Edit;
 import io.gramme.ring.plan.JoiningNode;
 import java.util.HashMap;
@@ -49,7 +51,7 @@ class ReplacementRulesTest {
         Map<Integer, Long> free = new HashMap<>(Map.of(1, 0L, 2, 0L, 3, 0L, 4, 0L));
         free.put(ring.members().nextIndex(), freeBytes);
         PlanDraft.Valid draft = (PlanDraft.Valid) PlanDraft.of(ring, List.of(edit));
-        return ReplacementRules.of(new Observation(ring, members, List.of(spare)), 0, 0)
+        return ReplacementRules.of(new Observation(ring, members, List.of(spare), List.of()), 0, 0)
                 .orElseThrow()
                 .checkPlan(draft.plan(), new SizeEstimates(Map.of(0, 1_000L), free, 1, 2));
     }
@@ -76,5 +78,40 @@ class ReplacementRulesTest {
 
     private Ring withNextIndex(int next) {
         return ring.with(ring.epoch(), ring.members().withNextIndex(next), ring.regions(), ring.voters());
+    }
+
+    @Test
+    void aLostMemberIsMovingOnceAPlanReplacesIt() {
+        Ring lost = ((ChangeResult.Changed) Recovery.markLost(ring, Set.of(0), Set.of(0))).next();
+        assertThat(outage(lost, 0).overdue()).isTrue();
+
+        Ring replacing = commitReplacement(lost);
+        assertThat(outage(replacing, 0).stage()).isEqualTo(ReplacementStatus.Stage.MOVING);
+        assertThat(outage(replacing, 0).overdue()).isFalse();
+    }
+
+    @Test
+    void theOutageIsThatOfTheMemberThatNoPlanRemoves() {
+        assertThat(outage(commitReplacement(ring), 0, 1).member()).isEqualTo("n1");
+    }
+
+    private static Ring commitReplacement(Ring ring) {
+        PlanDraft.Valid draft = (PlanDraft.Valid) PlanDraft.of(ring, List.of(REPLACE));
+        return ((ChangeResult.Changed) RingChanges.commit(ring, draft.plan(), Set.of(0))).next();
+    }
+
+    /** The member with the lowest index has been down the longest. */
+    private static ReplacementStatus.Outage outage(Ring ring, Integer... down) {
+        List<Observed> members = ring.members().all().stream()
+                .map(member -> new Observed(
+                        member,
+                        List.of(down).contains(member.index()) ? Liveness.DEAD : Liveness.ALIVE,
+                        2 * DELAY_MILLIS - member.index(),
+                        Set.of(),
+                        1))
+                .toList();
+        return ReplacementRules.of(new Observation(ring, members, List.of(), List.of()), 0, DELAY_MILLIS)
+                .orElseThrow()
+                .outage();
     }
 }

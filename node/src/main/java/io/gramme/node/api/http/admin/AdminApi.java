@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.node.api.health.ClusterHealth;
 import io.gramme.node.api.health.HealthProblemTracker;
 import io.gramme.node.api.health.HealthReason;
+import io.gramme.node.api.health.HealthWarning;
+import io.gramme.node.api.health.SingleFailures;
 import io.gramme.node.api.health.UnmetCondition;
 import io.gramme.node.api.http.audit.AuditTrail;
 import io.gramme.node.api.http.data.RingRoutes;
@@ -25,6 +27,7 @@ import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.base.runtime.Worker;
 import io.gramme.node.cluster.backup.BackupStatus.Alarm;
 import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.topology.ReplacementStatus;
 import io.gramme.node.replication.handoff.HintTarget;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
@@ -36,8 +39,8 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 
 /** Serves the admin port: health, metrics and this node's view of the cluster. Confined to the control loop. */
@@ -223,34 +226,47 @@ public final class AdminApi {
 
     /** @param namesKeys whether the caller may read all buckets */
     private void putHealth(ObjectNode json, ClusterHealth health, boolean namesKeys) {
+        json.put("state", health.state());
         json.putObject("partitions")
                 .put("ok", health.healthy())
                 .put("degraded", health.degraded())
                 .put("withoutQuorum", health.withoutQuorum());
         ArrayNode reasons = json.putArray("reasons");
         ArrayNode problems = json.putArray("troubles");
-        ObjLongConsumer<HealthReason> add = (reason, sinceMillis) -> {
+        BiFunction<HealthReason, Long, ObjectNode> add = (reason, sinceMillis) -> {
             reasons.add(reason.textWithRemedy());
-            problems.addObject()
+            return problems.addObject()
                     .put("member", reason.member())
                     .put("reason", reason.reason())
                     .put("since", Instant.ofEpochMilli(sinceMillis).toString())
                     .put("text", reason.text())
                     .put("next", reason.remedy());
         };
-        health.reasons().forEach(reason -> add.accept(reason, healthTracker.sinceMillis(reason)));
+        health.reasons().forEach(reason -> add.apply(reason, healthTracker.sinceMillis(reason)));
         String self = services.nodeName();
         for (FailingKey key : namesKeys ? services.failingKeys().get() : List.<FailingKey>of()) {
-            add.accept(new HealthReason(self, "failing-key", self + ' ' + key.text(), key.remedy()), key.sinceMillis());
+            add.apply(new HealthReason(self, "failing-key", self + ' ' + key.text(), key.remedy()), key.sinceMillis());
         }
         // These leave the cluster healthy, because restarts and recoveries wait for that and need no backup.
         for (Alarm alarm : services.backup().get().alarms()) {
-            add.accept(new HealthReason("", alarm.reason(), alarm.text(), alarm.remedy()), alarm.sinceMillis());
+            add.apply(new HealthReason("", alarm.reason(), alarm.text(), alarm.remedy()), alarm.sinceMillis())
+                    .put("warning", true);
         }
-        for (Alarm alarm : services.health().get().warnings()) {
-            add.accept(
-                    new HealthReason(self, alarm.reason(), self + ' ' + alarm.text(), alarm.remedy()),
-                    alarm.sinceMillis());
+        for (HealthWarning warning : health.warnings()) {
+            if (warning.isPublic() || namesKeys) {
+                long sinceMillis = warning.sinceMillis().orElse(healthTracker.sinceMillis(warning.reason()));
+                add.apply(warning.reason(), sinceMillis).put("warning", true);
+            }
+        }
+    }
+
+    private static void putSingleFailures(ObjectNode document, SingleFailures failures) {
+        ObjectNode json = document.putObject("singleFailure").put("survivesNodeLoss", failures.survivesNodeLoss());
+        ArrayNode risks = json.putArray("risks");
+        for (SingleFailures.Risk risk : failures.risks()) {
+            ObjectNode entry = risks.addObject().put("risk", risk.kind().text());
+            risk.members().forEach(entry.putArray("members")::add);
+            entry.put("text", risk.text()).put("next", risk.remedy());
         }
     }
 
@@ -332,6 +348,8 @@ public final class AdminApi {
             ClusterHealth health = healthTracker.evaluate(view, ring);
             json.put("healthy", health.isHealthy());
             putHealth(json, health, true);
+            putSingleFailures(
+                    json, SingleFailures.of(view, ring, services.health().get()));
             json.set("staleness", staleness());
             MemberDocuments.putReplacement(json, services.replacement().get());
             MemberDocuments.putAll(json, view, ring, services.unjoinedNodes().get());
@@ -361,8 +379,9 @@ public final class AdminApi {
         withRing(exchange, (view, ring) -> {
             ObjectNode json = Json.object();
             MemberDocuments.putAll(json, view, ring, services.unjoinedNodes().get());
-            if (!services.replacement().get().spares().isEmpty()) {
-                MemberDocuments.putReplacement(json, services.replacement().get());
+            ReplacementStatus replacement = services.replacement().get();
+            if (!replacement.spares().isEmpty() || !replacement.deadSpares().isEmpty()) {
+                MemberDocuments.putReplacement(json, replacement);
             }
             exchange.json(200, json);
         });

@@ -21,6 +21,7 @@ import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.node.cluster.metadata.MetadataMap.ReplicationResult;
 import io.gramme.node.replication.region.RegionLag;
 import io.gramme.node.replication.region.RegionStatus;
+import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Region;
 import io.gramme.ring.Ring;
 import java.util.ArrayList;
@@ -57,7 +58,8 @@ public final class BackupDocuments {
             ShardIndexes indexes,
             AccessTokenEditor tokens,
             Supplier<RegionStatus> regions,
-            IntSupplier maxRecordBytes) {}
+            IntSupplier maxRecordBytes,
+            String release) {}
 
     public BackupDocuments(BackupRegistry backup, Sources sources) {
         this.backup = backup;
@@ -72,6 +74,13 @@ public final class BackupDocuments {
         putIfPresent(json, "location", status.location());
         putIfPresent(json, "agent", report.agent());
         status.agentSilentMillis().ifPresent(millis -> json.put("agentSilentMillis", millis));
+        putIfPresent(json, "agentRelease", status.agentRelease().orElse(""));
+        if (status.isAgentOlderThan(sources.release)) {
+            json.put("agentOutdated", true);
+        }
+        if (knowsAgents()) {
+            json.put("standby", status.hasStandby());
+        }
         putIfPresent(json, "generation", report.generation());
         if (report.completeMillis() > 0) {
             json.put("complete", report.completeMillis());
@@ -96,6 +105,10 @@ public final class BackupDocuments {
             }
         });
         return json;
+    }
+
+    private boolean knowsAgents() {
+        return ring().level().allows(FeatureLevel.BACKUP_AGENTS);
     }
 
     /** The backup copies the home region, so it lacks the writes that the others have not passed on. */
@@ -192,6 +205,11 @@ public final class BackupDocuments {
 
     /** Accepts the body of {@code PUT /v1/admin/backup/progress}. */
     public void reportProgress(JsonNode json, Deadline deadline, Consumer<ReplicationResult> onReplicated) {
+        if (json.hasNonNull("standbyFor")) {
+            require(knowsAgents(), "standbyFor needs feature level " + FeatureLevel.BACKUP_AGENTS);
+            backup.onStandby(name(json.path("standbyFor"), "standbyFor", MAX_NAME_LENGTH), deadline, onReplicated);
+            return;
+        }
         JsonNode copied = json.path("copied");
         boolean isFraction = copied.isNumber() && copied.asDouble() >= 0 && copied.asDouble() <= 1;
         require(isFraction || !json.hasNonNull("copied"), "copied must be a number from 0 to 1");
@@ -203,7 +221,8 @@ public final class BackupDocuments {
                 json.hasNonNull("ranges") ? list(json, "ranges", BackupDocuments::range) : null,
                 isFraction ? copied.asDouble() : BackupReport.NO_COPY,
                 message(json, "problem"));
-        backup.onProgress(report, deadline, onReplicated);
+        String release = json.hasNonNull("release") ? name(json.path("release"), "release", MAX_NAME_LENGTH) : "";
+        backup.onProgress(report, knowsAgents() ? release : null, deadline, onReplicated);
     }
 
     /** Accepts the body of {@code PUT /v1/admin/backup/verification}. */

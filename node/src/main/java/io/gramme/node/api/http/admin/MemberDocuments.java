@@ -34,6 +34,7 @@ final class MemberDocuments {
     static void putReplacement(ObjectNode document, ReplacementStatus status) {
         ObjectNode json = document.putObject("replacement");
         status.spares().forEach(json.putArray("spares")::add);
+        status.deadSpares().forEach(name -> json.withArray("deadSpares").add(name));
         ReplacementStatus.Outage outage = status.outage();
         if (outage == null) {
             return;

@@ -48,11 +48,13 @@ public final class OperatorRoutes implements AdminRoutes {
      * @param effective the effective settings in order, with secrets hidden
      * @param logLevelSetter sets a logger's level; an empty name selects all of the node's own loggers
      * @param recentLogLines the latest log lines, oldest first
+     * @param setupWarnings the warnings about the configuration and the machine
      */
     public record Settings(
             List<EffectiveSetting> effective,
             BiConsumer<String, LogLevel> logLevelSetter,
-            Supplier<List<String>> recentLogLines) {}
+            Supplier<List<String>> recentLogLines,
+            Supplier<List<String>> setupWarnings) {}
 
     public OperatorRoutes(Ports ports, Settings settings) {
         this.ports = ports;
@@ -153,6 +155,7 @@ public final class OperatorRoutes implements AdminRoutes {
                     .put("value", setting.text())
                     .put("origin", setting.origin());
         }
+        settings.setupWarnings().get().forEach(json.putArray("warnings")::add);
         exchange.json(200, json);
     }
 }

@@ -3,9 +3,7 @@ package io.gramme.node.base.metrics.dropwizard;
 import io.gramme.node.base.metrics.ClusterHealthSample;
 import io.gramme.node.base.metrics.ClusterHealthSample.KeyFailures;
 import io.gramme.node.base.metrics.ClusterHealthSample.MemberProblem;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 
 /** Publishes cluster health. A problem has a series only while it lasts, so a healthy cluster has none. */
 final class ClusterRecorder {
@@ -15,7 +13,8 @@ final class ClusterRecorder {
     private final Instruments.SettableGauge degraded;
     private final Instruments.SettableGauge withoutQuorum;
     private final Instruments.SettableGauge oldestHint;
-    private Set<MemberProblem> published = Set.of();
+    private List<MemberProblem> published = List.of();
+    private List<MemberProblem> publishedWarnings = List.of();
     private List<KeyFailures> publishedKeys = List.of();
 
     ClusterRecorder(Instruments instruments) {
@@ -33,16 +32,14 @@ final class ClusterRecorder {
         degraded.set(sample.degraded());
         withoutQuorum.set(sample.withoutQuorum());
         oldestHint.set(sample.oldestHintSeconds());
-        Set<MemberProblem> problems = new HashSet<>(sample.problems());
-        for (MemberProblem previous : published) {
-            if (!problems.contains(previous)) {
-                instruments.remove(Families.MEMBER_PROBLEMS, previous.member(), previous.reason());
-            }
-        }
-        problems.forEach(problem -> instruments
-                .settableGauge(Families.MEMBER_PROBLEMS, problem.member(), problem.reason())
-                .set(1));
-        published = problems;
+        published = replace(Families.MEMBER_PROBLEMS, published, sample.problems());
+        publishedWarnings = replace(
+                Families.MEMBER_WARNINGS, publishedWarnings, sample.outlook().warnings());
+        sample.outlook()
+                .risks()
+                .forEach((risk, exists) -> instruments
+                        .settableGauge(Families.SINGLE_FAILURE_RISKS, risk)
+                        .set(exists ? 1 : 0));
         publishedKeys.forEach(key -> instruments.remove(Families.FAILING_KEYS, key.bucket(), key.key(), key.work()));
         publishedKeys = sample.failingKeys();
         publishedKeys.forEach(key -> instruments
@@ -66,5 +63,15 @@ final class ClusterRecorder {
             instruments.settableGauge(Families.BACKUP_LAG).set(backup.lagSeconds());
             instruments.settableGauge(Families.BACKUP_DAMAGED).set(backup.damagedObjects());
         }
+    }
+
+    private List<MemberProblem> replace(Family family, List<MemberProblem> before, List<MemberProblem> problems) {
+        before.stream()
+                .filter(previous -> !problems.contains(previous))
+                .forEach(previous -> instruments.remove(family, previous.member(), previous.reason()));
+        problems.forEach(problem -> instruments
+                .settableGauge(family, problem.member(), problem.reason())
+                .set(1));
+        return problems;
     }
 }

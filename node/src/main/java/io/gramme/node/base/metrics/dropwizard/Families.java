@@ -277,6 +277,15 @@ final class Families {
             "1 for each current problem that this node sees on a member or region; absent if the cluster is healthy.",
             "member",
             "reason");
+    static final Family MEMBER_WARNINGS = Family.gauge(
+            "gramme_member_warning",
+            "1 for each current problem that needs an operator, but leaves the cluster healthy.",
+            "member",
+            "reason");
+    static final Family SINGLE_FAILURE_RISKS = Family.gauge(
+            "gramme_single_failure_risk",
+            "1 if the cluster would not survive, or not heal, one more failure of this kind.",
+            "risk");
     static final Family FAILING_KEYS = Family.gauge(
             "gramme_failing_key",
             "The failures of one kind of work on a key, for up to 16 keys; absent while no key fails on this node.",
@@ -427,6 +436,8 @@ final class Families {
             BACKGROUND_BUDGET,
             MEMBERS,
             MEMBER_PROBLEMS,
+            MEMBER_WARNINGS,
+            SINGLE_FAILURE_RISKS,
             REPLACEMENT_OVERDUE,
             FAILING_KEYS,
             BACKUP_LAG,

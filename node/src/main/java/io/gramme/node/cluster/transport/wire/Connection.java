@@ -56,7 +56,7 @@ final class Connection implements Pipe.Events {
     private long lastAdmittedMillis;
     private boolean receivedAny;
     private boolean encryptionMismatch;
-    private boolean otherCluster;
+    private @Nullable Verdict refusal;
 
     Connection(ShardTransport shard, Pipe pipe, Owner owner, Handshake handshake, boolean dialed) {
         this.shard = shard;
@@ -355,7 +355,7 @@ final class Connection implements Pipe.Events {
         Verdict verdict = failure.verdict();
         shard.metrics().handshakeRefused(verdict.text());
         encryptionMismatch = verdict == Verdict.NOT_ENCRYPTED;
-        otherCluster = verdict == Verdict.OTHER_CLUSTER;
+        refusal = verdict;
         if (verdict == Verdict.REMOVED && handshake.wasRefusedByAuthenticatedPeer()) {
             Hello remover = handshake.peer();
             shard.reportMembershipConflict(listener -> listener.onRemovedBy(
@@ -420,9 +420,10 @@ final class Connection implements Pipe.Events {
         return encryptionMismatch;
     }
 
-    /** Whether the handshake failed because the peer belongs to another cluster. */
-    boolean isOtherCluster() {
-        return otherCluster;
+    /** The reason why either side refused the handshake, if one did. */
+    @Nullable
+    Verdict refusal() {
+        return refusal;
     }
 
     private void markClosed() {

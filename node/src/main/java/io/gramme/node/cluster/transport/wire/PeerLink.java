@@ -5,6 +5,7 @@ import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.transport.Failure;
 import io.gramme.node.cluster.transport.Failure.Overloaded;
 import io.gramme.node.cluster.transport.Failure.Unreachable;
+import io.gramme.node.cluster.transport.HandshakePolicy.Verdict;
 import io.gramme.node.cluster.transport.PeerAddress;
 import io.gramme.node.cluster.transport.PeerDirectory;
 import io.gramme.node.cluster.transport.Request;
@@ -286,8 +287,9 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
         shard.forget(closed);
         if (closed == connection) {
             connection = null;
-            if (closed.isOtherCluster()) {
-                shard.reportMembershipConflict(listener -> listener.onRefused(address));
+            Verdict refusal = closed.refusal();
+            if (refusal != null && refusal.isMisconfiguration()) {
+                shard.reportMembershipConflict(listener -> listener.onRefused(address, refusal));
             }
             if (closed.hadEncryptionMismatch() && shard.encrypts() && trySwitchKind(closed)) {
                 dial();

@@ -36,7 +36,7 @@ class MonitoringReferenceTest {
             RULES.addAll((List<Map<String, Object>>) group.get("rules"));
         }
         try (Stream<Path> paths = Files.walk(Path.of("src/main/java/io/gramme/node"))) {
-            sources = paths.filter(path -> path.toString().matches(".*(metrics|http.admin|membership).*\\.java"))
+            sources = paths.filter(path -> path.toString().matches(".*(metrics|http.admin|health|membership).*\\.java"))
                     .map(MonitoringReferenceTest::text)
                     .collect(Collectors.joining());
         }

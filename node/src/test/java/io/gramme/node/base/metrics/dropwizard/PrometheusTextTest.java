@@ -164,6 +164,8 @@ class PrometheusTextTest {
                         60,
                         new ClusterHealthSample.Backup(12, 1))
                 .with(List.of(new ClusterHealthSample.KeyFailures("b", "k", "size", 4)))
+                .with(new ClusterHealthSample.Outlook(
+                        List.of(new ClusterHealthSample.MemberProblem("n4", "spare-dead")), Map.of("spare", true)))
                 .with(new Staleness(Staleness.Reads.NONE, 8, 0, 30), true));
         CoordinatorMetrics coordinator = metrics.coordinator();
         coordinator.finished(CoordinatorMetrics.Operation.GET, CoordinatorMetrics.Result.OK, 1_000_000);

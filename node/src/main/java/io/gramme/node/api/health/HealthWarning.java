@@ -1,0 +1,79 @@
+package io.gramme.node.api.health;
+
+import io.gramme.node.cluster.backup.BackupStatus;
+import io.gramme.node.cluster.membership.ClusterEvents;
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.membership.Condition;
+import io.gramme.ring.Member;
+import io.gramme.ring.Ring;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * A problem that needs an operator but leaves the cluster healthy, because restarts and recoveries wait for health.
+ *
+ * @param sinceMillis when it was raised; empty if only its observer knows
+ * @param isPublic whether the text may be shown without an access token
+ */
+public record HealthWarning(HealthReason reason, OptionalLong sinceMillis, boolean isPublic) {
+    static List<HealthWarning> of(ClusterView view, Ring ring, HealthInputs inputs) {
+        List<HealthWarning> warnings = ofThisNode(
+                view.selfIndex() == ClusterView.NOT_JOINED ? inputs.local().name() : view.selfName(), inputs.local());
+        for (Member member : ring.members().all()) {
+            if (view.peer(member.index()).conditions().contains(Condition.CERTIFICATE_HOST)) {
+                warnings.add(observed(
+                        member.name(),
+                        Condition.CERTIFICATE_HOST.text(),
+                        member.name() + " has a certificate that is not valid for its address, "
+                                + member.addresses().data() + ", so clients that connect there reject it",
+                        "replace its tls.cert with a certificate for that host, or correct its listen.advertise"));
+            }
+        }
+        for (String spare : inputs.replacement().deadSpares()) {
+            warnings.add(observed(
+                    spare,
+                    "spare-dead",
+                    spare + ", a spare, is dead or unresponsive, and replaces no member",
+                    "gramme node start on its machine; otherwise the cluster forgets it after three days"));
+        }
+        if (inputs.backup().isAgentOlderThan(inputs.local().release())) {
+            warnings.add(observed(
+                    "",
+                    "backup-agent-outdated",
+                    "the backup agent runs an older release than the nodes",
+                    "upgrade the agent and restart it; gramme backup start restarts one that it launched"));
+        }
+        return warnings;
+    }
+
+    private static List<HealthWarning> ofThisNode(String self, HealthInputs.Local local) {
+        List<HealthWarning> warnings = new ArrayList<>();
+        for (BackupStatus.Alarm limit : local.limits()) {
+            HealthReason reason = new HealthReason(self, limit.reason(), self + ' ' + limit.text(), limit.remedy());
+            warnings.add(new HealthWarning(reason, OptionalLong.of(limit.sinceMillis()), true));
+        }
+        for (ClusterEvents.Raised raised : local.raised()) {
+            HealthReason reason = new HealthReason(
+                    self,
+                    raised.warning().text(),
+                    self + " reports: " + raised.text(),
+                    raised.warning().remedy());
+            // These texts name buckets, files and addresses.
+            warnings.add(new HealthWarning(reason, OptionalLong.of(raised.wallMillis()), false));
+        }
+        if (local.isAuditFailing()) {
+            warnings.add(
+                    observed(
+                            self,
+                            "audit-failing",
+                            self + " could not write its last audit event",
+                            "check the space and permissions of audit/ in its data directory; its next event ends the warning"));
+        }
+        return warnings;
+    }
+
+    private static HealthWarning observed(String member, String code, String text, String remedy) {
+        return new HealthWarning(new HealthReason(member, code, text, remedy), OptionalLong.empty(), true);
+    }
+}

@@ -1,0 +1,72 @@
+package io.gramme.node.cluster.membership;
+
+import io.gramme.node.cluster.transport.HandshakePolicy.Verdict;
+import io.gramme.ring.Member;
+import io.gramme.ring.Ring;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The members that look absent, although a node runs at their address: it has another secret or an incompatible
+ * release, or a proxy terminates TLS. Such a member has its data, so it must not be given up. Pure.
+ */
+public record RefusingMembers(ClusterView view, Ring ring) {
+    public boolean contains(Member member) {
+        return verdict(member) != null;
+    }
+
+    public List<Member> all() {
+        return ring.members().all().stream().filter(this::contains).toList();
+    }
+
+    private @Nullable Verdict verdict(Member member) {
+        OtherClusterEvidence evidence = view.otherClusterEvidence();
+        return ring.isLost(member.index())
+                        || evidence.isForeign(member)
+                        || view.peer(member.index()).liveness() == Liveness.ALIVE
+                ? null
+                : evidence.refusals().get(member.addresses().peer());
+    }
+
+    public boolean hasOtherSecret(Member member) {
+        return verdict(member) == Verdict.WRONG_SECRET;
+    }
+
+    /** Explains the refusal of a member that this set contains. */
+    public String cause(Member member) {
+        return Objects.requireNonNull(verdict(member)).description();
+    }
+
+    /**
+     * Whether this node is probably the misconfigured one: it has met no member since its start, or more members of its
+     * region refuse it than are up.
+     */
+    public boolean isSelfExcluded() {
+        List<Member> refusing = all();
+        if (refusing.isEmpty()) {
+            return false;
+        }
+        OwnerLiveness liveness = new OwnerLiveness(view, ring);
+        long up = ring.localMembers().stream()
+                .filter(member -> liveness.isUp(member.index()) && !contains(member))
+                .count();
+        return refusing.stream().filter(member -> ring.isLocal(member.index())).count() > up
+                || ring.members().all().stream()
+                        .filter(member -> member.index() != view.selfIndex())
+                        .allMatch(member -> view.peer(member.index()).liveness() == Liveness.UNKNOWN);
+    }
+
+    /** Names the members, and the cause of the first one's refusal. There must be one. */
+    public String describe() {
+        List<Member> refusing = all();
+        return refusing.stream().map(Member::name).collect(Collectors.joining(", ")) + ", because "
+                + cause(refusing.get(0));
+    }
+
+    /** Returns advice that gives up nodes for good, or nothing while a member may only need its configuration fixed. */
+    public String lastResort(String advice) {
+        return all().isEmpty() ? advice : "";
+    }
+}
