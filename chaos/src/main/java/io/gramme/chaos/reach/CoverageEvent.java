@@ -50,6 +50,7 @@ public enum CoverageEvent {
     MEMBER_REMOVED("a member was removed from the ring"),
     SPARE_TOOK_OVER("a spare replaced a member without an operator"),
     HEALTH_CHECKED("a node reported full quorums during a lasting fault, and its requests succeeded"),
+    SINGLE_FAILURE_CHECKED("a member was killed whose failure a node claimed to survive"),
     LEVEL_RAISED("the feature level rose after an upgrade"),
     DIED_IN_MID_MOVE("a process died during a move"),
     GENERATION_RAISED("a node raised its generation"),

@@ -46,10 +46,22 @@ final class HealthCheck {
 
     void run() {
         Randomness random = run.simulation.fork("lasting faults");
-        if (random.nextInt(3) > 0) {
+        int choice = random.nextInt(3);
+        if (choice == 2) {
             return;
         }
         Ring ring = Objects.requireNonNull(cluster.newestRing());
+        ring.regions().all().forEach(region -> run.regionOracles.onFaultIn(region.name()));
+        run.workload.readCheck().responderTracker().onLocalFault();
+        if (choice == 0) {
+            checkWithLastingFaults(ring, random);
+        }
+        if (run.oracle.hasNoProblems()) {
+            new SingleFailureCheck(run, liveness).killOne(random);
+        }
+    }
+
+    private void checkWithLastingFaults(Ring ring, Randomness random) {
         List<Integer> members = new ArrayList<>(LivenessCheck.servingMembers(cluster));
         Map<String, Fault> faults = new TreeMap<>();
         Fault fault = randomFault(random);
@@ -69,8 +81,6 @@ final class HealthCheck {
         boolean isAnyMemberReachable =
                 !members.isEmpty() || faults.containsValue(Fault.DRAINED) || faults.containsValue(Fault.FULL);
         run.enterPhase("checking health with " + faults);
-        ring.regions().all().forEach(region -> run.regionOracles.onFaultIn(region.name()));
-        run.workload.readCheck().responderTracker().onLocalFault();
         cluster.run(SETTLE_TIME);
         IntStream.range(0, cluster.machines().size())
                 .filter(machine -> cluster.machine(machine).isRunning())

@@ -81,6 +81,7 @@ final class SwarmRun {
         runStage(run.collectionChecks::auditAll);
         runStage(run.tenantChecks::checkSettled);
         run.strong.checkHistory();
+        runStage(new SingleFailureCheck(run, liveness)::checkVotesReturn);
         runIf(!plan.hasRestorePhase() && !plan.losesNodes(), new HealthCheck(run, liveness)::run);
         runStage(run.limits::checkMemoryIsFree);
         checkUnexpectedStops();
