@@ -170,3 +170,22 @@ def test_members_of_the_clients_zone_get_all_calls_while_they_work(start):
         until(lambda: get() == near.address)
 
     run(gramme.Client, seed.address, scenario, zone="b")
+
+
+def test_configured_id_keeps_the_first_call_from_another_cluster(start):
+    stranger, member = start(cluster="theirs"), start()
+    with gramme.Client([stranger.address, member.address], cluster_id="ours", timeout=45, attempt_timeout=45) as db:
+        assert {db.bucket("b").get("k").value for _ in range(4)} == {member.address}
+
+
+def test_discovery_outlives_the_event_loop_of_a_call(start, caplog):
+    seed, member = start(), start()
+    db = gramme.AsyncClient(seed.address, zone="A", timeout=45, attempt_timeout=45)
+
+    async def get():
+        await db.bucket("b").get("k")
+
+    asyncio.run(get())
+    until(lambda: knows(db, member))
+    asyncio.run(db.close())
+    assert "no member is in the zone A" in caplog.text

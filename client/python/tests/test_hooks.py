@@ -42,3 +42,11 @@ def test_exception_of_a_hook_does_not_fail_the_call(node, caplog):
     with node.client(on_call=lambda _: 1 / 0) as db:
         db.bucket("b").put("k", 1)
     assert "ZeroDivisionError" in caplog.text
+
+
+def test_asynchronous_hook_is_refused():
+    async def hook(report):
+        pass
+
+    with pytest.raises(TypeError, match="plain functions"):
+        gramme.AsyncClient("localhost", on_call=hook)

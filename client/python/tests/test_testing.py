@@ -3,6 +3,7 @@
 import re
 import subprocess
 import sys
+import time
 from pathlib import Path
 
 import pytest
@@ -27,3 +28,14 @@ def test_missing_command_names_the_remedy(monkeypatch, tmp_path):
     monkeypatch.setenv("GRAMME_COMMAND", str(tmp_path / "absent"))
     with pytest.raises(RuntimeError, match="set GRAMME_COMMAND"), local_node():
         pass
+
+
+def test_node_ends_with_a_killed_process(tmp_path, monkeypatch):
+    monkeypatch.setenv("TMPDIR", str(tmp_path))
+    monkeypatch.setenv("PYTHONPATH", str(Path(gramme.__file__).parents[1]))
+    program = "import os, gramme.testing as t\nwith t.local_node(): os.kill(os.getpid(), 9)"
+    assert subprocess.run([sys.executable, "-c", program], check=False).returncode == -9
+    deadline = time.monotonic() + 120
+    while list(tmp_path.glob("gramme-*")):
+        assert time.monotonic() < deadline
+        time.sleep(0.1)

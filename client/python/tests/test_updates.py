@@ -2,6 +2,8 @@
 
 import asyncio
 import json
+import math
+import threading
 from dataclasses import dataclass, field, replace
 
 import pydantic
@@ -9,6 +11,7 @@ import pytest
 
 import gramme
 from gramme import _update
+from gramme._core import UpdateQueue
 from gramme._effects import Sleep
 
 every_kind = pytest.mark.parametrize("kind", ["plain", "strong", "document"])
@@ -164,3 +167,12 @@ def test_update_does_not_wait_for_one_that_makes_no_progress(node, monkeypatch):
         bucket = db.bucket("b")
         assert bucket.update("k", lambda _: bucket.update("k", lambda _: 1)) == 1
         assert not db._core.process.updates
+
+
+def test_only_one_waiter_goes_ahead_of_a_slow_update():
+    previous = threading.Event()
+    queue = UpdateQueue(previous)
+    first, second = (_update._await_turn(queue, previous, 1, math.inf) for _ in range(2))
+    assert all([next(first), next(second)])
+    assert next(first, None) is None
+    assert isinstance(next(second), Sleep)

@@ -52,6 +52,8 @@ export interface AttemptContext {
   readonly hedging: Hedging | undefined;
   readonly discovery: Discovery | undefined;
   readonly hooks: Hooks | undefined;
+  /** Whether requests may be resent without the client's knowledge (rule 12). */
+  readonly mayBeResent: boolean;
   readonly closed: AbortSignal;
   reportFailover(endpoint: Endpoint, reason: string): void;
   probeStalledEndpoints(time: number): void;
@@ -332,6 +334,9 @@ export class Attempts {
       return transportError(endpoint, `the response with status ${status} has no problem document`, "unknown");
     }
     const type = problem.type.slice(problem.type.lastIndexOf("/") + 1);
+    if (type === "wrong-cluster" && !this.#cluster.mayBeResent) {
+      Object.assign(problem, {outcome: "none"});
+    }
     this.#failsOver = NOT_SERVING.has(type);
     if (this.#failsOver) {
       endpoint.onFailed();

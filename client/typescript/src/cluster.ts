@@ -17,7 +17,7 @@ import {MAX_TIMER_MS, now, onAbort, sleep} from "./waiting.js";
 const SINCE_LIFETIME_MS = 5000;
 const checkOptions = only(
   "endpoints token tls timeoutMs attemptTimeoutMs maxAttempts hedging behindProxy fetch",
-  "discovery zone logger onCall onAttempt tracer",
+  "discovery clusterId zone logger onCall onAttempt tracer",
 );
 const checkTls = only("ca cert key");
 
@@ -32,7 +32,7 @@ export class Cluster implements AttemptContext {
   readonly budget = new RetryBudget();
   readonly updates = new Turns();
   readonly hedging: Hedging | undefined;
-  /** Is undefined if requests may be resent without the client's knowledge (rule 12). */
+  readonly mayBeResent: boolean;
   readonly senders: Senders | undefined;
   /** Is undefined with `fetch`, unless the user asks for it: a browser may reject further headers and origins. */
   readonly discovery: Discovery | undefined;
@@ -59,12 +59,14 @@ export class Cluster implements AttemptContext {
     this.hedging = (options.hedging ?? true) && this.endpoints.all.length > 1 ? new Hedging() : undefined;
     this.#token = typeof options.token === "string" ? checkToken(options.token) : options.token;
     this.transport = transportFor(options);
-    this.senders = options.behindProxy || this.transport.isFetch ? undefined : new Senders();
+    this.mayBeResent = Boolean(options.behindProxy) || this.transport.isFetch;
+    this.senders = this.mayBeResent ? undefined : new Senders();
     this.#logger = options.logger ?? console;
     const {onCall, onAttempt, tracer} = options;
     this.hooks = (onCall ?? onAttempt ?? tracer) && {onCall, onAttempt, tracer, warn: (text) => this.warn(text)};
-    const findsEndpoints = options.discovery ?? !(options.behindProxy || this.transport.isFetch);
-    this.discovery = findsEndpoints || !this.transport.isFetch ? new Discovery(this, findsEndpoints) : undefined;
+    const findsEndpoints = options.discovery ?? !this.mayBeResent;
+    const namesCluster = findsEndpoints || !this.transport.isFetch || options.clusterId;
+    this.discovery = namesCluster ? new Discovery(this, findsEndpoints, options.clusterId) : undefined;
   }
 
   /** Sends a call until it succeeds or may not be retried. Its error has the outcome of all attempts. */

@@ -26,7 +26,7 @@ interface Ring {
  * makes a discovered endpoint usable once a probe without the token has found the same cluster there.
  */
 export class Discovery {
-  /** The header with the cluster's id, from the first ring. */
+  /** The header with the cluster's id, from the options or the first ring. */
   readonly identity: Record<string, string> = {};
   readonly #client: DiscoveryContext;
   readonly #findsEndpoints: boolean;
@@ -40,7 +40,10 @@ export class Discovery {
   #checkDueAt = Infinity;
 
   /** @param findsEndpoints if false, it learns only the cluster's id */
-  constructor(client: DiscoveryContext, findsEndpoints: boolean) {
+  constructor(client: DiscoveryContext, findsEndpoints: boolean, clusterId: string | undefined) {
+    if (clusterId) {
+      this.identity["gramme-cluster"] = clusterId.trim().toLowerCase();
+    }
     this.#client = client;
     this.#findsEndpoints = findsEndpoints;
     for (const endpoint of client.endpoints.configured) {
@@ -87,6 +90,10 @@ export class Discovery {
     if (cluster !== undefined && this.#findsEndpoints) {
       const scheme = this.#client.endpoints.configured.some(({url}) => url.protocol === "https:") ? "https" : "http";
       this.#members = new Map(members.map(({data, zone}) => [new URL(`${scheme}://${data}`).origin, zone]));
+      const {zone} = this.#client.endpoints;
+      if (zone && this.#epoch === undefined && !members.some((member) => member.zone === zone)) {
+        this.#client.warn(`no member is in the zone ${zone}; gramme cluster status lists the zones`);
+      }
       this.#checkDueAt = now() + MAX_INTERVAL_MS;
       this.#update();
     }

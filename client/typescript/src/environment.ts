@@ -24,6 +24,7 @@ export function optionsFromEnvironment(): Partial<GrammeOptions> {
     maxAttempts: attempts === undefined ? undefined : Number(attempts),
     hedging: flag("GRAMME_HEDGING"),
     discovery: flag("GRAMME_DISCOVERY"),
+    clusterId: variable("GRAMME_CLUSTER_ID"),
     zone: variable("GRAMME_ZONE"),
   };
 }

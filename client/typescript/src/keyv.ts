@@ -121,6 +121,7 @@ export class KeyvGramme {
   /** Iterates over the keys of this namespace with their serialised values, in no order. */
   async *iterator<Value>(): AsyncGenerator<[string, Awaited<Value>], void> {
     const prefix = this.#prefix();
+    await this.#turns.run({writes: [NAMESPACE]}, () => Promise.resolve());
     for await (const {key: name, value = ""} of this.#bucket.entries({prefix})) {
       const start = typeof name === "string" ? 0 : value.indexOf("\n") + 1;
       const key = typeof name === "string" ? name.slice(prefix.length) : (JSON.parse(value.slice(0, start)) as string);
@@ -157,8 +158,9 @@ export class KeyvGramme {
   }
 
   #write<R>(keys: string[], write: (slots: Slot[]) => Promise<R>): Promise<R> {
-    const claim = {reads: [NAMESPACE], writes: keys.map((key) => this.#prefix() + key)};
-    return this.#turns.run(claim, async () => write(await this.#slots(keys)));
+    const ids = keys.map((key) => this.#prefix() + key);
+    const call = async () => write(await this.#slots(keys));
+    return this.#turns.run({reads: [NAMESPACE], writes: ids}, call, () => this.#markStale(ids));
   }
 
   /** First completes the failed deletions among the keys. */
@@ -200,14 +202,18 @@ export class KeyvGramme {
       slots.forEach(({id}) => this.#stale.delete(id));
       return deletes.length > 0;
     } catch (error) {
-      slots.forEach(({id}) => this.#stale.add(id));
-      for (const oldest of this.#stale) {
-        if (this.#stale.size <= MAX_STALE_KEYS) {
-          break;
-        }
-        this.#stale.delete(oldest);
-      }
+      this.#markStale(slots.map(({id}) => id));
       throw error;
+    }
+  }
+
+  #markStale(ids: string[]): void {
+    ids.forEach((id) => this.#stale.add(id));
+    for (const oldest of this.#stale) {
+      if (this.#stale.size <= MAX_STALE_KEYS) {
+        break;
+      }
+      this.#stale.delete(oldest);
     }
   }
 

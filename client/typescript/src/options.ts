@@ -35,6 +35,8 @@ export interface GrammeOptions {
   behindProxy?: boolean;
   /** Whether other members take over while an endpoint fails; true by default, except with `fetch` or `behindProxy`. */
   discovery?: boolean;
+  /** Nodes of other clusters refuse all calls. By default, it is the id of the first cluster that responds. */
+  clusterId?: string;
   /** The application's zone. With `discovery`, its members get all calls while one of them works. */
   zone?: string;
   /** Receives warnings, such as that of a failover; the console by default. */

@@ -1,7 +1,5 @@
+import {GrammeError, withOutcome} from "./errors.js";
 import {now, sleep} from "./waiting.js";
-
-const MAX_WAIT_MS = 30_000;
-const DEFAULT_PATIENCE_MS = 10_000;
 
 /** The unfinished calls on one key. */
 interface Line {
@@ -9,41 +7,62 @@ interface Line {
   lastWrite: Promise<void> | undefined;
   /** The reads since the last write. */
   reads: Set<Promise<void>>;
-  succeededAt: number;
+  /** When a call last succeeded or went ahead of its turn. */
+  progressAt: number;
+  /** The latest call that the cluster could not serve. */
+  outage: {error: GrammeError; startedAt: number; endedAt: number} | undefined;
 }
 
-/** The keys of a call, and what ends its wait. */
+/** The keys of a call. */
 export interface Claim {
   reads?: readonly string[];
   writes?: readonly string[];
-  /** The call goes ahead out of turn if no call on its keys has succeeded for this long. */
-  patienceMs?: number;
-  signals?: (AbortSignal | undefined)[];
+  /** Is set if turns only save work, so that the call may go ahead of a slow one. */
+  impatience?: Impatience;
+}
+
+interface Impatience {
+  /** How long the call waits while no other on its keys succeeds. */
+  patienceMs: number;
+  /** The time at which it fails, unless it has started. */
+  deadline: number;
+  signals: (AbortSignal | undefined)[];
 }
 
 /**
  * Runs the calls on each key in the order in which they were made, as one connection would. Reads may overlap each
- * other. No call waits beyond 30 seconds or its patience, so an outage does not build an endless queue.
+ * other. A call that has waited through the whole of another's outage fails too, so no endless queue builds up.
  */
 export class Turns {
   readonly #lines = new Map<string, Line>();
 
-  /** Takes the call's place at once, and runs it in its turn. */
-  async run<R>(claim: Claim, call: () => Promise<R>): Promise<R> {
+  /**
+   * Takes the call's place at once, and runs it in its turn.
+   * @param onSkipped is called in that turn instead, if the call fails because of an outage
+   */
+  async run<R>(claim: Claim, call: () => Promise<R>, onSkipped?: () => void): Promise<R> {
     let end = (): void => undefined;
     const ended = new Promise<void>((resolve) => (end = resolve));
     const writes = new Set(claim.writes);
     const lines = new Map([...writes, ...(claim.reads ?? [])].map((key) => [key, this.#line(key)]));
     const earlier = [...lines].flatMap(([key, line]) => enter(line, ended, writes.has(key)));
+    let hasRun = false;
     try {
-      if (earlier.length > 0) {
-        await wait(Promise.all(earlier), [...lines.values()], claim);
+      if (earlier.length > 0 && claim.impatience) {
+        await waitBriefly(Promise.all(earlier), [...lines.values()], claim.impatience);
+      } else if (earlier.length > 0) {
+        const queuedAt = now();
+        await Promise.all(earlier);
+        const outage = [...lines.values()].find((line) => line.outage && line.outage.startedAt > queuedAt)?.outage;
+        if (outage) {
+          onSkipped?.();
+          throw withOutcome(outage.error, "none");
+        }
       }
-      const result = await call();
-      lines.forEach((line) => (line.succeededAt = now()));
-      return result;
+      hasRun = true;
+      return await record(call, [...lines.values()]);
     } finally {
-      end();
+      void Promise.all(hasRun ? [] : earlier).then(end);
       for (const [key, line] of lines) {
         line.reads.delete(ended);
         line.lastWrite = line.lastWrite === ended ? undefined : line.lastWrite;
@@ -55,7 +74,13 @@ export class Turns {
   }
 
   #line(key: string): Line {
-    const line = this.#lines.get(key) ?? {calls: 0, lastWrite: undefined, reads: new Set(), succeededAt: -Infinity};
+    const line = this.#lines.get(key) ?? {
+      calls: 0,
+      lastWrite: undefined,
+      reads: new Set(),
+      progressAt: -Infinity,
+      outage: undefined,
+    };
     this.#lines.set(key, line);
     return line;
   }
@@ -74,16 +99,38 @@ function enter(line: Line, ended: Promise<void>, isWrite: boolean): Promise<void
   return earlier;
 }
 
-async function wait(earlier: Promise<unknown>, lines: Line[], claim: Claim): Promise<void> {
+async function record<R>(call: () => Promise<R>, lines: Line[]): Promise<R> {
+  const startedAt = now();
+  try {
+    const result = await call();
+    lines.forEach((line) => Object.assign(line, {progressAt: now(), outage: undefined}));
+    return result;
+  } catch (error) {
+    if (error instanceof GrammeError && error.retryable) {
+      lines.forEach((line) => (line.outage = {error, startedAt, endedAt: now()}));
+    }
+    throw error;
+  }
+}
+
+/** Behind a slow call, only one waiter goes ahead, because all together would race again. In an outage, all do. */
+async function waitBriefly(earlier: Promise<unknown>, lines: Line[], impatience: Impatience): Promise<void> {
   const turn = new AbortController();
   void earlier.then(() => turn.abort(null));
-  const signals = [turn.signal, ...(claim.signals ?? [])];
-  const {patienceMs = DEFAULT_PATIENCE_MS} = claim;
-  const end = now() + Math.max(MAX_WAIT_MS, patienceMs);
+  const {patienceMs, deadline} = impatience;
+  const signals = [turn.signal, ...impatience.signals];
   for (;;) {
     const since = now();
-    await sleep(Math.min(patienceMs, end - since), ...signals);
-    if (signals.some((signal) => signal?.aborted) || now() >= end || lines.every((line) => line.succeededAt < since)) {
+    await sleep(Math.min(patienceMs, deadline - since), ...signals);
+    if (now() >= deadline) {
+      const failure = {type: "overloaded", outcome: "none", retryable: true} as const;
+      throw new GrammeError("timed out behind this client's earlier updates of the key", failure);
+    }
+    if (signals.some((signal) => signal?.aborted)) {
+      return;
+    }
+    if (lines.every((line) => line.progressAt < since)) {
+      lines.filter(({outage}) => !outage || outage.endedAt < since).forEach((line) => (line.progressAt = now()));
       return;
     }
   }

@@ -33,7 +33,8 @@ export function update<T>(
   {signal, timeoutMs = cluster.timeoutMs}: CallOptions,
 ): Promise<T> {
   const deadline = now() + Math.max(DEADLINE_MS, timeoutMs);
-  return cluster.updates.run({writes: [path], patienceMs: timeoutMs, signals: [signal, cluster.closed]}, async () => {
+  const impatience = {patienceMs: timeoutMs, deadline, signals: [signal, cluster.closed]};
+  return cluster.updates.run({writes: [path], impatience}, async () => {
     for (let tries = 1; ; tries++) {
       const step = await read();
       const changed = await updater(step.value);

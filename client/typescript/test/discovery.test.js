@@ -129,3 +129,14 @@ test("the members of the client's zone get all calls while they work", async (t)
   near.isDown = false;
   await until((server) => server === near.data);
 });
+
+test("a configured id keeps the first call from another cluster", async (t) => {
+  const [stranger, member] = [await cluster(t)({id: "theirs"}), await cluster(t)()];
+  const {servers} = connect(t, [stranger.data, member.data], {clusterId: "ours"});
+  assert.deepEqual(await servers(), [member.data]);
+});
+
+test("a zone without members is reported", async (t) => {
+  const {until, warnings} = connect(t, (await cluster(t)()).data, {zone: "A"});
+  await until(() => warnings.join().includes("no member is in the zone A"));
+});

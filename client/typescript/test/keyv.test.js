@@ -6,6 +6,7 @@ import Keyv5 from "keyv";
 import Keyv6 from "keyv6";
 import {Gramme} from "gramme-client";
 import {KeyvGramme} from "gramme-client/keyv";
+import {PATIENT, problem, serve} from "./servers.js";
 
 let isDown = false;
 const db = Gramme.fromEnv({
@@ -113,4 +114,28 @@ test("calls that are not awaited take effect in their order", async () => {
     assert.deepEqual(results, [true, true, undefined, true, [true], "2", true]);
   }
   assert.deepEqual(await rest, [["3", "3"], undefined, true, ["4", undefined]]);
+});
+
+test("an iterator follows the earlier calls", async () => {
+  const store = Object.assign(new KeyvGramme(db, bucket), {namespace: randomUUID()});
+  const calls = [store.set("old", "1"), store.clear(), store.set("new", "2")];
+  assert.deepEqual((await store.iterator().next()).value, ["new", "2"]);
+  await Promise.all(calls);
+});
+
+test("an outage fails the waiting calls in their order, without sending them", async (t) => {
+  const values = [];
+  const endpoints = await serve(t, ({method, url}) => {
+    if (url.startsWith("/v1/buckets")) {
+      return [200, {siblings: "lww"}];
+    }
+    values.push(...(method === "PUT" ? [url] : []));
+    return [503, problem("not-enough-replicas", "unknown", true)];
+  });
+  const down = new Gramme({endpoints, ...PATIENT, maxAttempts: 1});
+  t.after(() => down.close());
+  const store = new KeyvGramme(down, "b");
+  const results = await Promise.allSettled(Array.from({length: 10}, (_, i) => store.set("k", `${i}`)));
+  assert.ok(values.length <= 2);
+  assert.ok(results.slice(2).every(({reason}) => reason.type === "not-enough-replicas" && reason.outcome === "none"));
 });

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import {randomUUID} from "node:crypto";
 import {test} from "node:test";
+import {setTimeout as pause} from "node:timers/promises";
 import {Gramme} from "gramme-client";
 import {never, PATIENT, problem, serve} from "./servers.js";
 
@@ -36,4 +37,34 @@ test("an update does not wait for one that makes no progress", async (t) => {
   void bucket.update("other", never);
   // It has gone ahead, whether or not the cluster responds in this time.
   await bucket.update("other", () => 1, {timeoutMs: 50}).catch(({retryable}) => assert.ok(retryable));
+});
+
+test("only one update goes ahead of a slow one", async (t) => {
+  const endpoints = await serve(t, () => [200, 1, {etag: '"1"'}]);
+  const db = new Gramme({endpoints, ...PATIENT});
+  t.after(() => db.close());
+  const bucket = db.bucket("b");
+  let [running, most] = [0, 0];
+  const count = async () => {
+    most = Math.max(most, ++running);
+    await pause(50);
+    return running--;
+  };
+  void bucket.update("k", never);
+  // Each waits a second for the first, whose function never returns.
+  await Promise.allSettled(Array.from({length: 20}, () => bucket.update("k", count, {timeoutMs: 1000})));
+  assert.ok(most >= 1 && most <= 5, `${most} functions ran at once`);
+});
+
+test("a refusal by another cluster leaves no sibling", async (t) => {
+  const refusals = [
+    [421, problem("wrong-cluster", "unknown", true)],
+    [412, problem("precondition-failed", "unknown")],
+  ];
+  const endpoints = await serve(t, ({method}) => (method === "PUT" && refusals.shift()) || [200, 1, {etag: '"1"'}]);
+  const db = new Gramme({endpoints, ...PATIENT});
+  t.after(() => db.close());
+  const updater = t.mock.fn(() => 2);
+  await db.bucket("b").update("k", updater);
+  assert.equal(updater.mock.callCount(), 2);
 });

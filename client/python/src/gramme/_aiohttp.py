@@ -31,7 +31,7 @@ from ._effects import (
     explain_tls,
 )
 from ._settings import Settings
-from ._urllib3 import BlockingRuntime, resolve
+from ._urllib3 import BlockingRuntime
 
 _Sessions: TypeAlias = dict[Pool, aiohttp.ClientSession]
 _GRACE_SECONDS = 0.01
@@ -135,7 +135,7 @@ class AsyncioRuntime:
     def __init__(self, settings: Settings) -> None:
         self._settings = settings
         self._pid = os.getpid()
-        self._blocking: BlockingRuntime | None = None
+        self._blocking = BlockingRuntime(settings)
         self._sessions: dict[asyncio.AbstractEventLoop, tuple[_Sessions, AsyncGenerator[Any, None]]] = {}
         self._tasks: set[asyncio.Task[None]] = set()
         self._streams: weakref.WeakSet[_Stream] = weakref.WeakSet()
@@ -175,6 +175,9 @@ class AsyncioRuntime:
         self._tasks.add(task)
         task.add_done_callback(self._tasks.discard)
 
+    def detach(self, op: Op[None]) -> None:
+        self._blocking.spawn(op)
+
     def event(self) -> asyncio.Event:
         return asyncio.Event()
 
@@ -183,8 +186,7 @@ class AsyncioRuntime:
 
     def forget(self, endpoint: str) -> None:
         """aiohttp closes its own idle connections."""
-        if self._blocking:
-            self._blocking.forget(endpoint)
+        self._blocking.forget(endpoint)
 
     async def close(self, last: Op[None]) -> None:
         """Runs the last operation and disconnects. A cancellation takes effect afterwards."""
@@ -216,8 +218,7 @@ class AsyncioRuntime:
             for task in tasks:
                 task.cancel()
             await asyncio.wait(tasks)
-        if self._blocking:
-            self._blocking.close()
+        self._blocking.close()
         if loop in self._sessions:
             await self._sessions[loop][1].aclose()
 
@@ -261,8 +262,7 @@ class AsyncioRuntime:
             return await self._send(effect)
         if isinstance(effect, Read):
             return await cast("_Stream", effect.stream).read()
-        if isinstance(effect, Resolve):
-            return await asyncio.to_thread(resolve, effect)
+        assert not isinstance(effect, Resolve), "only detached work resolves names"
         if effect.until is None:
             return await asyncio.sleep(effect.seconds)
         waiter = asyncio.create_task(cast("asyncio.Event", effect.until).wait())
@@ -274,7 +274,6 @@ class AsyncioRuntime:
     async def _send(self, request: Send) -> Response | NoResponse:
         if not all(map(str.isascii, request.headers.values())):
             # aiohttp can write headers only as UTF-8, which would change the bytes of metadata.
-            self._blocking = self._blocking or BlockingRuntime(self._settings)
             return await asyncio.to_thread(self._blocking.send, request)
         loop = asyncio.get_running_loop()
         owned = self._sessions.get(loop) if self._pid == os.getpid() else None

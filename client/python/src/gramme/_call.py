@@ -162,6 +162,8 @@ class Attempts:
                 endpoint.rest, endpoint.is_reported = 0, False
                 return result
             error = _problem_in(result)
+            if error.type == "wrong-cluster" and not core.settings.behind_proxy:
+                error.outcome = "none"
             if error.type == "key-not-found" and call.kind is Kind.READ:
                 return result
         else:

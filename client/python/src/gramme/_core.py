@@ -43,7 +43,10 @@ class UpdateQueue:
 
     last: Event
     """Is set when the latest has ended."""
-    successes: int = 0
+    progress: int = 0
+    """Counts the updates that have succeeded or gone ahead of their turn."""
+    outages: int = 0
+    """Counts those that the cluster could not serve."""
 
 
 class Held(Protocol):

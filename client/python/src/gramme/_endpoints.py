@@ -75,8 +75,8 @@ class Endpoints:
     def __init__(self, settings: Settings, runtime: Runtime) -> None:
         self._settings, self._runtime = settings, runtime
         self.configured = [Endpoint(url) for url in settings.endpoints]
-        self.identity: dict[str, str] = {}
-        """The header with the cluster's id, from the first ring."""
+        self.identity: dict[str, str] = {"Gramme-Cluster": settings.cluster_id} if settings.cluster_id else {}
+        """The header with the cluster's id, from the settings or the first ring."""
         self._reserves: dict[str, Endpoint] = {}
         self._members: dict[str, str] = {}
         """The zone of each member, by its URL."""
@@ -92,9 +92,9 @@ class Endpoints:
     def candidates(self, tried: Sequence[str], now: float) -> list[Endpoint]:
         """Returns the endpoints that take turns for an attempt."""
         if now >= self._check_due:
-            # Times instead of flags, because a fork or a closed event loop can lose the work.
+            # Times instead of flags, because a fork can lose the work.
             self._checked, self._check_due = math.inf, now + _MAX_INTERVAL_SECONDS
-            self._runtime.spawn(self._check())
+            self._runtime.detach(self._check())
         if (zone := self._settings.zone) and (near := [each for each in self.usable if each.zone == zone]):
             return near if any(each.url not in tried and not each.is_avoided(now) for each in near) else self.usable
         if all(each.is_usable and not each.rest for each in self.configured) and len(tried) < len(self.configured):
@@ -106,7 +106,7 @@ class Endpoints:
         is_serving = response.status < 400 or response.status == 404
         if epoch != self._epoch and is_serving and now - self._fetched >= _MIN_INTERVAL_SECONDS:
             self._fetched = now
-            self._runtime.spawn(self._fetch_ring(endpoint))
+            self._runtime.detach(self._fetch_ring(endpoint))
 
     def on_failure(self, endpoint: Endpoint, is_gone: bool) -> None:
         """Brings the next check forward. A reserve whose node is gone must be confirmed again."""
@@ -141,6 +141,10 @@ class Endpoints:
                 return
             if self._settings.discovery:
                 self._members = {url: zone for url, zone in members.items() if re.fullmatch(r"\w+://[\w.:[\]-]+", url)}
+                if self._epoch is None and self._settings.zone not in (None, *members.values()):
+                    LOG.warning(
+                        "no member is in the zone %s; gramme cluster status lists the zones", self._settings.zone
+                    )
                 self._checked, self._check_due = monotonic(), monotonic() + _MAX_INTERVAL_SECONDS
                 self._update()
         self._epoch = epoch
@@ -181,7 +185,7 @@ class Endpoints:
         for reserve in reserves.values():
             reserve.zone = members.get(reserve.url)
             if not reserve.is_usable:
-                self._runtime.spawn(self._confirm(reserve))
+                self._runtime.detach(self._confirm(reserve))
 
     def _confirm(self, reserve: Endpoint) -> Op[None]:
         """Until the cluster's id is known, the only reserves are the addresses of names, and any node will do."""

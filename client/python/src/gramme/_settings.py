@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import inspect
 import os
 import re
 import ssl
@@ -47,6 +48,8 @@ class Options(TypedDict, total=False):
     """Set it if a proxy may resend requests. Patches then use request ids in place of senders."""
     discovery: bool
     """Whether other members take over while an endpoint fails; true by default, unless `behind_proxy` is set."""
+    cluster_id: str | None
+    """Nodes of other clusters refuse all calls. By default, it is the id of the first cluster that responds."""
     zone: str | None
     """The application's zone. With `discovery`, its members get all calls while one of them works."""
     on_call: Callable[[Report], object] | None
@@ -75,8 +78,11 @@ class Settings:
         self.hedging = options.get("hedging", True)
         self.behind_proxy = options.get("behind_proxy", False)
         self.discovery = options.get("discovery", not self.behind_proxy)
+        self.cluster_id = header_value((options.get("cluster_id") or "").strip().lower(), "cluster_id")
         self.zone = options.get("zone") or None
         hooks = options.get("on_call"), options.get("on_attempt"), options.get("tracer")
+        if any(inspect.iscoroutinefunction(hook) for hook in hooks):
+            raise TypeError("on_call and on_attempt must be plain functions; start a task from them if necessary")
         self.hooks = Hooks(*hooks) if any(hook is not None for hook in hooks) else None
         self.headers = {"Accept": "*/*", "Accept-Encoding": "identity", "User-Agent": "gramme-python"}
         token = options.get("token")
@@ -171,7 +177,9 @@ def read_environment(endpoints: str | Sequence[str] | None, overrides: Options) 
     variables = {name[7:].lower(): text for name, text in os.environ.items() if name.startswith("GRAMME_") and text}
     if endpoints is None and "endpoints" not in variables:
         raise ValueError("GRAMME_ENDPOINTS is not set: set it to the data addresses of some nodes, separated by commas")
-    options: Any = {name: variables[name] for name in ("token", "ca", "cert", "key", "zone") if name in variables}
+    options: Any = {
+        name: variables[name] for name in ("token", "ca", "cert", "key", "cluster_id", "zone") if name in variables
+    }
     if "token_file" in variables and "token" not in variables and "token" not in overrides:
         options["token"] = _TokenFile(variables["token_file"])
     for option, name in (("timeout", "request_timeout"), ("attempt_timeout", "attempt_timeout")):

@@ -10,9 +10,9 @@ from typing import Any, Generic
 from ._call import Call, Kind, administer, backoff
 from ._codecs import JSON, Codec, V
 from ._core import UpdateQueue
-from ._effects import Op, Sleep
+from ._effects import Event, Op, Sleep
 from ._entry import Entry
-from ._errors import ConflictError, GrammeError, KeyNotFoundError, PreconditionFailedError
+from ._errors import ConflictError, GrammeError, KeyNotFoundError, PreconditionFailedError, UnavailableError
 from ._json import ExactJson
 from ._keys import Keyspace, conditions, ttl_parameter
 from ._models import ModelCodec
@@ -34,6 +34,7 @@ def update(
 ) -> Op[V]:
     """Waits for the client's earlier updates of the key, for as long as they keep succeeding.
 
+    Behind a slow update, only one waiter goes ahead, because all together would race again. In an outage, all do.
     The queue has no lock. If threads race for it, their updates compete like those of two processes.
     """
     core, patience = keys._core, keys._timeout or keys._core.settings.timeout
@@ -42,17 +43,30 @@ def update(
     queue = queues.setdefault(name, UpdateQueue(ended))
     previous, queue.last = queue.last, ended
     try:
-        successes = None
-        while previous is not ended and not previous.is_set() and successes != queue.successes:
-            successes = queue.successes
-            yield Sleep(min(patience, deadline - monotonic()), previous)
+        if previous is not ended:
+            yield from _await_turn(queue, previous, patience, deadline)
         value = yield from _repeat(keys, key, lambda write: change(write.current(default)), (ttl, fence), deadline)
-        queue.successes += 1
+        queue.progress += 1
         return value
+    except GrammeError as error:
+        queue.outages += error.retryable
+        raise
     finally:
         ended.set()
         if queue.last is ended:
             queues.pop(name, None)
+
+
+def _await_turn(queue: UpdateQueue, previous: Event, patience: float, deadline: float) -> Op[None]:
+    while not previous.is_set():
+        progress, outages = queue.progress, queue.outages
+        yield Sleep(min(patience, deadline - monotonic()), previous)
+        if monotonic() >= deadline:
+            detail = "timed out behind this client's earlier updates of the key"
+            raise UnavailableError(detail, "overloaded", retryable=True)
+        if queue.progress == progress:
+            queue.progress += queue.outages == outages
+            return
 
 
 def _repeat(

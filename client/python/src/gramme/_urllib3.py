@@ -201,6 +201,8 @@ class BlockingRuntime:
     def spawn(self, op: Op[None]) -> None:
         threading.Thread(target=self.run, args=(op,), name="gramme-background", daemon=True).start()
 
+    detach = spawn
+
     def event(self) -> threading.Event:
         return threading.Event()
 

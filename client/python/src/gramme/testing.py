@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import json
 import os
-import subprocess
+import shutil
 import tempfile
 from collections.abc import Iterator
 from contextlib import contextmanager
+from subprocess import DEVNULL, PIPE, Popen, run
 
 import pytest
 
@@ -16,34 +17,39 @@ from ._client import Client
 __all__ = ["gramme_client", "gramme_node", "local_node"]
 
 _TIMEOUT_SECONDS = 30
-
-
-def _local(*arguments: str) -> str:
-    command = os.environ.get("GRAMME_COMMAND") or "gramme"
-    # The other variables are meant for another cluster.
-    kept = ("GRAMME_BASE_PORT", "GRAMME_NODE_OPTS")
-    variables = {name: text for name, text in os.environ.items() if not name.startswith("GRAMME_") or name in kept}
-    try:
-        done = subprocess.run(
-            [command, "local", *arguments], env=variables, capture_output=True, text=True, check=False
-        )
-    except FileNotFoundError:
-        raise RuntimeError(f"there is no command {command}; add it to the PATH, or set GRAMME_COMMAND") from None
-    if done.returncode:
-        raise RuntimeError(f"gramme local {arguments[0]} failed: {done.stderr}")
-    return done.stdout
+_CLEANUP = 'read -r _; [ ! -d "$1/cluster" ] || "$0" local down --purge -y --dir "$1/cluster" && rm -rf "$1"'
+"""Waits for a line, or for the end of the test's process, which closes the pipe even if it is killed."""
 
 
 @contextmanager
 def local_node() -> Iterator[str]:
     """Starts an empty node with the command `gramme` or `GRAMME_COMMAND`, yields its endpoint, and deletes it."""
-    with tempfile.TemporaryDirectory(prefix="gramme-") as parent:
-        directory = os.path.join(parent, "cluster")
-        try:
-            yield json.loads(_local("up", "-n", "1", "--dir", directory, "-o", "json"))["nodes"][0]["data"]
-        finally:
-            if os.path.exists(directory):
-                _local("down", "--purge", "-y", "--dir", directory)
+    command = os.environ.get("GRAMME_COMMAND") or "gramme"
+    # The other variables are meant for another cluster.
+    kept = ("GRAMME_BASE_PORT", "GRAMME_NODE_OPTS")
+    variables = {name: text for name, text in os.environ.items() if not name.startswith("GRAMME_") or name in kept}
+    if not shutil.which(command):
+        raise RuntimeError(f"there is no command {command}; add it to the PATH, or set GRAMME_COMMAND")
+    parent = tempfile.mkdtemp(prefix="gramme-")
+    directory = os.path.join(parent, "cluster")
+    cleanup = Popen(
+        ["sh", "-c", _CLEANUP, command, parent],
+        env=variables,
+        stdin=PIPE,
+        stdout=DEVNULL,
+        stderr=DEVNULL,
+        start_new_session=True,
+    )
+    try:
+        up = [command, "local", "up", "-n", "1", "--dir", directory, "-o", "json"]
+        done = run(up, env=variables, capture_output=True, text=True, check=False)
+        if done.returncode:
+            raise RuntimeError(f"gramme local up failed: {done.stderr}")
+        yield json.loads(done.stdout)["nodes"][0]["data"]
+    finally:
+        cleanup.communicate(b"\n")
+    if cleanup.returncode:
+        raise RuntimeError(f"could not stop the node; run gramme local down --purge --dir {directory}")
 
 
 @pytest.fixture(scope="session")

@@ -49,7 +49,12 @@ final class DemoCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        int firstPort = LocalPorts.chooseBasePort(basePort, NODES);
+        try (LocalPorts.Block ports = LocalPorts.reserve(basePort, NODES)) {
+            return run(ports.basePort());
+        }
+    }
+
+    private int run(int firstPort) throws IOException {
         LocalCluster cluster = LocalCluster.create(Files.createTempDirectory("gramme-demo"), NODES, firstPort);
         Thread shutdownHook = new Thread(cluster::killAll, "demo-end");
         Runtime.getRuntime().addShutdownHook(shutdownHook);

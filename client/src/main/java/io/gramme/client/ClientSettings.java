@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param hedging whether late requests are also sent to another node
  * @param headerSource supplies the headers sent with every request, such as the access token
  * @param regions the client's own region, then those for failover in order; empty if no region is configured
+ * @param clusterId the expected cluster, or an empty string for the first that responds
  * @param zone the zone whose nodes are preferred, or an empty string
  */
 record ClientSettings(
@@ -30,6 +31,7 @@ record ClientSettings(
         boolean hedging,
         Supplier<Map<String, String>> headerSource,
         List<String> regions,
+        String clusterId,
         String zone) {
     private static final int DEFAULT_ATTEMPTS = 8;
 
@@ -58,6 +60,7 @@ record ClientSettings(
                 hedging,
                 newHeaderSource,
                 regions,
+                clusterId,
                 zone);
     }
 

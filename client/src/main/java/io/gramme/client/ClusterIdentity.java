@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the cluster of a client's first ring, and adds its id to the headers of every request, so that a node of
+ * Adds the id of the configured cluster, or else of the first ring, to the headers of every request, so that a node of
  * another cluster refuses them (rule 16 of docs/reference/client-rules.md). Thread-safe.
  */
 final class ClusterIdentity implements Supplier<Map<String, String>> {
@@ -16,8 +16,9 @@ final class ClusterIdentity implements Supplier<Map<String, String>> {
 
     private record Combined(Map<String, String> credentials, Map<String, String> headers) {}
 
-    ClusterIdentity(Supplier<Map<String, String>> credentials) {
+    ClusterIdentity(Supplier<Map<String, String>> credentials, String configuredId) {
         this.credentials = credentials;
+        this.id = configuredId.isEmpty() ? null : configuredId;
     }
 
     /** Returns whether a ring with this cluster id, which is empty if it has none, is the client's own. */

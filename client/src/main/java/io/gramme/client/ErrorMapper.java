@@ -100,7 +100,9 @@ final class ErrorMapper {
         if (response.status() == 412 && failure.outcome() == Outcome.UNKNOWN && earlierOutcome == Outcome.NONE) {
             failure = failure.asUncertainOnlyForCopies();
         }
-        failure = failure.withOutcome(failure.outcome().leastCertain(earlierOutcome));
+        // The node allows for copies of the request, which this client rules out.
+        Outcome outcome = response.status() == WRONG_CLUSTER ? Outcome.NONE : failure.outcome();
+        failure = failure.withOutcome(outcome.leastCertain(earlierOutcome));
         return switch (response.status()) {
             case 401, 403 ->
                 switch (failure.type()) {

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.StringTokenizer;
@@ -201,6 +202,7 @@ public final class GrammeClient implements AutoCloseable {
         private final List<String> endpoints = new ArrayList<>();
         private @Nullable String region;
         private List<String> failover = List.of();
+        private String clusterId = "";
         private String zone = "";
         private boolean isSecure;
         private Duration requestTimeout = Duration.ofSeconds(2);
@@ -273,6 +275,12 @@ public final class GrammeClient implements AutoCloseable {
             return this;
         }
 
+        /** Makes nodes of other clusters refuse all requests. The default is the first cluster that responds. */
+        public Builder clusterId(String id) {
+            clusterId = requireNonNull(id, "the cluster id is null").strip().toLowerCase(Locale.ROOT);
+            return this;
+        }
+
         /** Sets the application's zone. Gets and unconditional writes then prefer the key's owners in it. */
         public Builder zone(String name) {
             zone = requireNonNull(name, "the zone is null").strip();
@@ -280,11 +288,9 @@ public final class GrammeClient implements AutoCloseable {
         }
 
         /**
-         * Loads settings from a properties file, overriding earlier values. The properties are {@code endpoints},
-         * {@code region}, {@code failover}, {@code zone}, {@code token} or {@code token-file}, {@code ca}, {@code cert}, {@code key},
-         * {@code request-timeout}, {@code attempt-timeout}, {@code max-attempts}, {@code max-in-flight-per-node},
-         * {@code max-pending} and {@code hedging}. Durations need a unit, as in {@code 500ms}. Relative paths are
-         * resolved against the file's directory.
+         * Loads settings from a properties file, overriding earlier values. Each is named after its method, as in
+         * {@code token-file}, except for {@code endpoints}, {@code ca}, {@code cert} and {@code key}. Durations need a
+         * unit, as in {@code 500ms}. Relative paths are resolved against the file's directory.
          *
          * @throws UncheckedIOException if a file cannot be read
          * @throws IllegalArgumentException if a property is unknown or its value is invalid
@@ -312,10 +318,7 @@ public final class GrammeClient implements AutoCloseable {
             return this;
         }
 
-        /**
-         * Sets the timeout of a whole request, including retries and backoff. The default is 2 seconds. A {@link Patch}
-         * ends after at most 50 seconds.
-         */
+        /** Sets the timeout of a request with its retries: 2 seconds by default, and at most 50 for a {@link Patch}. */
         public Builder requestTimeout(Duration timeout) {
             requestTimeout = timeout;
             return this;
@@ -345,10 +348,7 @@ public final class GrammeClient implements AutoCloseable {
             return this;
         }
 
-        /**
-         * Sets the maximum number of unfinished requests, including queued ones. The default is 4096. Further requests
-         * fail immediately with {@link OverloadedException}.
-         */
+        /** Sets the number of unfinished requests, 4096 by default, beyond which {@link OverloadedException} occurs. */
         public Builder maxPending(int requests) {
             maxPending = requests;
             return this;
@@ -380,8 +380,8 @@ public final class GrammeClient implements AutoCloseable {
          * Reads the access token from a file. The client follows a change of the file within a second, and keeps the
          * last token while the file is missing or empty.
          *
-         * @param file the file, which is read immediately
-         * @throws UncheckedIOException if the file cannot be read
+         * @throws UncheckedIOException if the file cannot be read now
+         *
          */
         public Builder tokenFile(Path file) {
             try {
@@ -493,6 +493,7 @@ public final class GrammeClient implements AutoCloseable {
                     hedging,
                     () -> fixedHeaders,
                     RegionPreference.of(region, failover),
+                    clusterId,
                     zone);
         }
     }

@@ -38,7 +38,7 @@ final class RequestDispatcher {
 
     /** @param tracer {@code null} if requests are not traced */
     RequestDispatcher(ClientSettings settings, Wire wire, ClientListener listener, @Nullable ClientTracer tracer) {
-        ClusterIdentity identity = new ClusterIdentity(settings.headerSource());
+        ClusterIdentity identity = new ClusterIdentity(settings.headerSource(), settings.clusterId());
         this.settings = settings.with(identity);
         this.wire = wire;
         this.sinceVersions = new SinceVersions(wire::wallMillis);

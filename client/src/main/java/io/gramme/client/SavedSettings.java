@@ -54,6 +54,7 @@ final class SavedSettings {
         SETTERS.put("max-pending", (builder, number) -> builder.maxPending(Integer.parseInt(number)));
         SETTERS.put("hedging", (builder, flag) -> builder.hedging(Units.parseBoolean(flag)));
         SETTERS.put("region", GrammeClient.Builder::region);
+        SETTERS.put("cluster-id", GrammeClient.Builder::clusterId);
         SETTERS.put("zone", GrammeClient.Builder::zone);
         SETTERS.put("failover", (builder, names) -> builder.failover(names.split("[,\\s]+")));
     }

@@ -64,7 +64,7 @@ final class UpdateLoop<T> {
 
     private void start() {
         // This covers a cancellation. Otherwise the turn ends first, because a dependent stage may update the key.
-        result.whenComplete((value, failure) -> turn.end(false));
+        result.whenComplete((value, failure) -> turn.end(failure));
         if (!turn.begun.isDone()) {
             failOnError(calls.onUserExecutor(turn.begun).thenRun(() -> attempt(1)));
             return;
@@ -72,7 +72,7 @@ final class UpdateLoop<T> {
         try {
             attempt(1);
         } catch (RuntimeException e) {
-            turn.end(false);
+            turn.end(e);
             throw e;
         }
     }
@@ -87,7 +87,7 @@ final class UpdateLoop<T> {
 
     private void onWriteEnded(int tryNumber, T value, @Nullable Throwable failure) {
         if (failure == null) {
-            turn.end(true);
+            turn.end(null);
             result.complete(value);
         } else if (!startsAgain.test(failure)) {
             fail(failure);
@@ -106,7 +106,7 @@ final class UpdateLoop<T> {
     }
 
     private void fail(Throwable failure) {
-        turn.end(false);
+        turn.end(failure);
         result.completeExceptionally(failure);
     }
 

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Lets one client's updates of a key take turns, because all but one of those that run together must start again.
  * Thread-safe; futures are completed outside the lock.
  *
- * <p>Turns only save work, so an update goes ahead if no earlier one has succeeded for a request timeout. An outage or
- * a blocked function therefore does not hold up the whole queue.
+ * <p>Turns only save work, so an update goes ahead if no earlier one has succeeded for a request timeout. Behind a slow
+ * update, only one does, because all together would race again. In an outage, all do.
  */
 final class UpdateTurns {
     private final RequestDispatcher requests;
@@ -22,14 +22,17 @@ final class UpdateTurns {
 
     private static final class Line {
         final Set<Turn> turns = new LinkedHashSet<>();
-        long successes;
+        /** Counts the updates that have succeeded or gone ahead of their turn. */
+        long progress;
+        /** Counts those that the cluster could not serve. */
+        long outages;
     }
 
     UpdateTurns(RequestDispatcher requests) {
         this.requests = requests;
     }
 
-    /** Takes the last place for a key. The turn begins by the deadline, and must be ended. */
+    /** Takes the last place for a key. The turn begins or fails by the deadline, and must be ended. */
     Turn take(Key key, long deadlineNanos) {
         Turn turn;
         int length;
@@ -41,7 +44,7 @@ final class UpdateTurns {
         if (length == 1 || length > requests.settings().maxPending()) {
             turn.begun.complete(null);
         } else {
-            turn.awaitProgress(-1);
+            turn.awaitProgress(-1, 0);
         }
         return turn;
     }
@@ -59,41 +62,66 @@ final class UpdateTurns {
             this.deadlineNanos = deadlineNanos;
         }
 
-        private void awaitProgress(long earlierSuccesses) {
-            long successes;
+        private void awaitProgress(long earlierProgress, long earlierOutages) {
+            long progress;
+            long outages;
             synchronized (UpdateTurns.this) {
-                successes = line.successes;
+                progress = line.progress;
+                outages = line.outages;
+                line.progress += !begun.isDone() && progress == earlierProgress && outages == earlierOutages ? 1 : 0;
             }
             long restNanos = deadlineNanos - requests.wire().nanos();
-            if (begun.isDone() || successes == earlierSuccesses || restNanos <= 0) {
+            if (restNanos <= 0) {
+                begun.completeExceptionally(new OverloadedException(Failure.local(
+                        "overloaded",
+                        "timed out behind this client's earlier updates of the key",
+                        Outcome.NONE,
+                        true)));
+            } else if (progress == earlierProgress) {
                 begun.complete(null);
+            }
+            if (begun.isDone()) {
                 return;
             }
             long waitNanos =
                     Math.min(restNanos, requests.settings().requestTimeout().toNanos());
             CompletableFuture<@Nullable Void> timer = requests.completeAfter(Duration.ofNanos(waitNanos));
-            timer.thenRun(() -> awaitProgress(successes));
+            timer.thenRun(() -> awaitProgress(progress, outages));
             begun.thenRun(() -> timer.complete(null));
         }
 
-        /** Lets the next update begin. Idempotent. */
-        void end(boolean hasSucceeded) {
+        /**
+         * Lets the next update begin, unless a later one is running. Idempotent.
+         *
+         * @param failure {@code null} after a success
+         */
+        void end(@Nullable Throwable failure) {
             Turn next = null;
             synchronized (UpdateTurns.this) {
-                if (!line.turns.remove(this)) {
+                if (!line.turns.contains(this)) {
                     return;
                 }
-                line.successes += hasSucceeded ? 1 : 0;
+                line.progress += failure == null ? 1 : 0;
+                line.outages +=
+                        failure != null && Bucket.cause(failure) instanceof GrammeException e && e.retryable() ? 1 : 0;
+                next = begun.isDone() && !begun.isCompletedExceptionally() ? successor() : null;
+                line.turns.remove(this);
                 if (line.turns.isEmpty()) {
                     lines.remove(key);
-                } else {
-                    next = line.turns.iterator().next();
                 }
             }
             begun.complete(null);
             if (next != null) {
                 next.begun.complete(null);
             }
+        }
+
+        private @Nullable Turn successor() {
+            return line.turns.stream()
+                    .dropWhile(turn -> turn != this)
+                    .skip(1)
+                    .findFirst()
+                    .orElse(null);
         }
     }
 }

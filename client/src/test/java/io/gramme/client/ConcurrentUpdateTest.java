@@ -9,6 +9,7 @@ import static io.gramme.client.StrongResponses.result;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.client.VirtualWire.ScriptedResult;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -93,6 +94,27 @@ class ConcurrentUpdateTest {
         // Its read has received the next response of the script, which is a refusal.
         assertThat(second).isCompletedExceptionally();
         assertThat(first).isNotDone();
+    }
+
+    @Test
+    void onlyOneUpdateGoesAheadOfASlowOne() {
+        ScriptedResult slow = ScriptedResult.response(900, 200, Map.of("etag", "e"), "a");
+        cluster.responses.addAll(List.of(slow, REFUSED, slow, REFUSED));
+        cluster.responses.addAll(Collections.nCopies(20, slow));
+        for (int i = 0; i < 10; i++) {
+            update();
+        }
+        advance(cluster, 2300);
+        assertThat(cluster.requests())
+                .as("three tries of the first, and one of the second")
+                .hasSize(6);
+    }
+
+    @Test
+    void aRefusalByAnotherClusterLeavesNoSibling() {
+        ScriptedResult stranger = failed(421, "wrong-cluster", "unknown");
+        assertThat(result(cluster, update(stored("a"), stranger, MAYBE_REFUSED, stored("b"), WRITTEN)))
+                .isEqualTo("b!");
     }
 
     @Test

@@ -90,6 +90,7 @@ class SecretsInMessagesTest {
                                         true,
                                         () -> headers,
                                         List.of(),
+                                        "",
                                         ""))
                         .toString())
                 .doesNotContain("canary");

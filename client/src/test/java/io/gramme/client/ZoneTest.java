@@ -28,4 +28,12 @@ class ZoneTest {
         }
         assertThat(get(ScriptedResult.refused(), ok("v"))).isEqualTo(7072);
     }
+
+    @Test
+    void namesAConfiguredClusterInItsFirstRequest() {
+        ScriptedCluster pinned = new ScriptedCluster(builder -> builder.clusterId("Ours"));
+        pinned.responses.add(ok("v"));
+        result(pinned, pinned.bucket.async().get("k"));
+        assertThat(pinned.request(0).headers()).containsEntry("Gramme-Cluster", "ours");
+    }
 }

@@ -7,12 +7,15 @@ import io.gramme.cli.command.ExitCodes;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The ring members behind a list of configured endpoints. They are kept in a file, so that a profile or a backup agent
@@ -84,7 +87,7 @@ public final class KnownMembers {
 
     /** Whether a candidate was configured, or confirms that it belongs to the recorded cluster. */
     public boolean mayContact(URI candidate, NodeHttp http) {
-        return configured.contains(candidate) || http.belongsTo(candidate, state.cluster);
+        return configured.contains(candidate) || http.probe(candidate, state.cluster) == NodeHttp.Affiliation.MEMBER;
     }
 
     /** Records a ring of the configured cluster, and returns its members, or none behind a load balancer or NAT. */
@@ -125,23 +128,45 @@ public final class KnownMembers {
         }
     }
 
-    /** The endpoints for one command: the remaining ones, and then the members of the current ring. */
+    /**
+     * The endpoints for one command: the remaining ones, and then the members of the current ring. An endpoint that has
+     * passed to another cluster is used only if no member responds, as after a rebuild.
+     */
     List<URI> locate(NodeHttp http) {
+        List<URI> strangers = new ArrayList<>();
         for (URI candidate : candidates()) {
-            CliResponse ring = mayContact(candidate, http) ? http.fetchRing(candidate) : null;
-            if (ring != null && ExitCodes.ofStatus(ring.status()) == ExitCodes.AUTH) {
-                // The command reports the refusal.
-                return configured.contains(candidate) ? configured : List.of(candidate);
-            }
-            try {
-                if (ring != null && ring.isSuccess()) {
-                    List<URI> members = onRing(ring);
-                    return union(List.of(remainingEndpoints(), members, List.of(candidate)));
+            NodeHttp.Affiliation affiliation =
+                    state.cluster.isEmpty() ? NodeHttp.Affiliation.UNSTATED : http.probe(candidate, state.cluster);
+            boolean isConfigured = configured.contains(candidate);
+            if (affiliation == NodeHttp.Affiliation.STRANGER && isConfigured) {
+                strangers.add(candidate);
+            } else if (affiliation == NodeHttp.Affiliation.MEMBER
+                    || (affiliation == NodeHttp.Affiliation.UNSTATED && isConfigured)) {
+                List<URI> endpoints = locateAt(candidate, http);
+                if (endpoints != null) {
+                    return endpoints.stream()
+                            .filter(endpoint -> !strangers.contains(endpoint))
+                            .toList();
                 }
-            } catch (CommandFailure noRing) {
-                // Another service listens at this address.
             }
         }
-        return configured;
+        return Objects.requireNonNullElse(strangers.isEmpty() ? null : locateAt(strangers.get(0), http), configured);
+    }
+
+    private @Nullable List<URI> locateAt(URI candidate, NodeHttp http) {
+        CliResponse ring = http.fetchRing(candidate);
+        if (ring != null && ExitCodes.ofStatus(ring.status()) == ExitCodes.AUTH) {
+            // The command reports the refusal.
+            return configured.contains(candidate) ? configured : List.of(candidate);
+        }
+        try {
+            if (ring != null && ring.isSuccess()) {
+                List<URI> members = onRing(ring);
+                return union(List.of(remainingEndpoints(), members, List.of(candidate)));
+            }
+        } catch (CommandFailure noRing) {
+            // Another service listens at this address.
+        }
+        return null;
     }
 }

@@ -58,6 +58,7 @@ public final class NodeHttp {
     private static final byte[] EMPTY_BODY = new byte[0];
     private static final String REPEAT_HEADER = "Gramme-Repeat";
     private static final String CLUSTER_HEADER = "Gramme-Cluster";
+    private static final int WRONG_CLUSTER = 421;
 
     /** The query parameter that names the target node of an admin request. */
     static final String NODE_PARAMETER = "node=";
@@ -238,13 +239,26 @@ public final class NodeHttp {
         return sendProbe(baseUri, CliRequest.get(CommandRegion.RING_PATH));
     }
 
-    /** Whether a node of that cluster responds at an address. The request carries no token. */
-    boolean belongsTo(URI baseUri, String cluster) {
+    /** How an address relates to a cluster. A node before release 0.7.0, or without a ring, does not state it. */
+    enum Affiliation {
+        MEMBER,
+        STRANGER,
+        UNSTATED,
+        UNREACHABLE
+    }
+
+    /** The request carries no token. */
+    Affiliation probe(URI baseUri, String cluster) {
         NodeHttp anonymous = new NodeHttp(timeout, credentials.withToken(null), order, readTimeouts);
         anonymous.socketFactory = baseUri.getScheme().equals("https") ? socketFactory() : null;
         CliResponse response = anonymous.sendProbe(
                 baseUri, new CliRequest("OPTIONS", CommandRegion.RING_PATH, Map.of(CLUSTER_HEADER, cluster), null));
-        return response != null && cluster.equals(response.header(CLUSTER_HEADER));
+        if (response == null) {
+            return Affiliation.UNREACHABLE;
+        }
+        return cluster.equals(response.header(CLUSTER_HEADER))
+                ? Affiliation.MEMBER
+                : response.status() == WRONG_CLUSTER ? Affiliation.STRANGER : Affiliation.UNSTATED;
     }
 
     private @Nullable CliResponse sendProbe(URI baseUri, CliRequest request) {

@@ -3,6 +3,9 @@ package io.gramme.cli.local;
 import io.gramme.cli.api.LocalClusterFile;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
+import java.net.SocketException;
 import org.jspecify.annotations.Nullable;
 
 /** Assigns the ports of a local cluster: node i uses base + 100 * (i - 1) and the next two ports. */
@@ -26,23 +29,43 @@ public final class LocalPorts {
         return 0;
     }
 
-    /** Returns the given base port if its block is free, or without one a free block. */
-    public static int chooseBasePort(@Nullable Integer requested, int nodeCount) {
-        int base = requested == null ? findFreeBasePort(nodeCount) : requested;
-        int usedPort = firstUsedPort(base, nodeCount);
+    /**
+     * A free block of ports. Its nodes bind them only seconds later, so other commands skip the block while this one
+     * holds its first UDP port, which nodes do not use.
+     */
+    public record Block(int basePort, @Nullable DatagramSocket reservation) implements AutoCloseable {
+        @Override
+        public void close() {
+            if (reservation != null) {
+                reservation.close();
+            }
+        }
+    }
+
+    /** Returns the block at the given base port if it is free, or without one the first free block. */
+    public static Block reserve(@Nullable Integer requested, int nodeCount) {
+        if (requested == null) {
+            return reserveFreeBlock(nodeCount);
+        }
+        int usedPort = firstUsedPort(requested, nodeCount);
         if (usedPort != 0) {
             throw new CommandFailure(
                     ExitCodes.ERROR, "port " + usedPort + " is in use", "choose another block with --base-port");
         }
-        return base;
+        return new Block(requested, null);
     }
 
-    /** The default base port if its block is free, or else the next free block. */
-    public static int findFreeBasePort(int nodeCount) {
+    private static Block reserveFreeBlock(int nodeCount) {
         for (int i = 0; i < MAX_ATTEMPTS; i++) {
             int base = DEFAULT_BASE_PORT + i * CLUSTER_PORT_STRIDE;
-            if (firstUsedPort(base, nodeCount) == 0) {
-                return base;
+            try {
+                Block block = new Block(base, new DatagramSocket(new InetSocketAddress(LOOPBACK, base)));
+                if (firstUsedPort(base, nodeCount) == 0) {
+                    return block;
+                }
+                block.close();
+            } catch (SocketException reserved) {
+                // Another command is starting a cluster there.
             }
         }
         throw new CommandFailure(ExitCodes.ERROR, "no free block of ports was found; choose one with --base-port");

@@ -76,7 +76,22 @@ final class LocalUpCommand implements Callable<Integer> {
                 throw CommandFailure.usage("--delay needs a cluster that was created with --regions");
             }
         }
-        LocalCluster cluster = existing == null ? create(regionNames) : requireMatching(existing, regionNames);
+        if (existing != null) {
+            return start(requireMatching(existing, regionNames));
+        }
+        int nodeCount = nodeCount(Math.max(1, regionNames.size()));
+        Integer requestedPort = basePort == null ? basePortFromEnvironment() : basePort;
+        try (LocalPorts.Block ports = LocalPorts.reserve(requestedPort, nodeCount)) {
+            if (ports.basePort() != LocalPorts.DEFAULT_BASE_PORT && requestedPort == null) {
+                cli.console()
+                        .warn("port block " + LocalPorts.DEFAULT_BASE_PORT + " is in use; using " + ports.basePort());
+            }
+            Files.createDirectories(local.directory);
+            return start(LocalCluster.create(local.directory, nodeCount, regionNames, ports.basePort()));
+        }
+    }
+
+    private int start(LocalCluster cluster) throws IOException {
         if (delay != null) {
             LocalRegions.of(local.directory).setRoundTripMillis(Units.parseMillis(delay));
         }
@@ -134,19 +149,12 @@ final class LocalUpCommand implements Callable<Integer> {
         }
     }
 
-    private LocalCluster create(List<String> regionNames) throws IOException {
+    private int nodeCount(int regionCount) {
         int nodesPerRegion = requestedNodes == null ? 3 : requestedNodes;
-        int regionCount = Math.max(1, regionNames.size());
         if (nodesPerRegion < 1 || nodesPerRegion > MAX_NODES / regionCount) {
             throw CommandFailure.usage("-n must be between 1 and " + MAX_NODES / regionCount);
         }
-        Integer requestedPort = basePort == null ? basePortFromEnvironment() : basePort;
-        int base = LocalPorts.chooseBasePort(requestedPort, nodesPerRegion * regionCount);
-        if (base != LocalPorts.DEFAULT_BASE_PORT && requestedPort == null) {
-            cli.console().warn("port block " + LocalPorts.DEFAULT_BASE_PORT + " is in use; using " + base);
-        }
-        Files.createDirectories(local.directory);
-        return LocalCluster.create(local.directory, nodesPerRegion * regionCount, regionNames, base);
+        return nodesPerRegion * regionCount;
     }
 
     private static @Nullable Integer basePortFromEnvironment() {

@@ -104,6 +104,17 @@ class KnownMembersIT {
     }
 
     @Test
+    void leavesAnEndpointThatHasPassedToAnotherClusterWhileAMemberResponds() {
+        replaceFounderWithSecond();
+        serveRing(founder.on(READ, 200, Map.of(), "stranger"), "theirs", founder);
+        founder.on("OPTIONS /v1/ring", 421, Map.of(), "{}").requests.clear();
+        serveRing(second, "ours", founder, second);
+
+        assertThat(read()).isEqualTo("second");
+        assertThat(founder.requests).extracting(FakeNode.Request::line).containsExactly("OPTIONS /v1/ring");
+    }
+
+    @Test
     void skipsAnAddressThatReturnsNoRing() {
         replaceFounderWithSecond();
         assertThat(read()).isEqualTo("second");
@@ -148,6 +159,7 @@ class KnownMembersIT {
         assertThat(read()).isEqualTo("second");
         List.of(second, third).forEach(KnownMembersIT::takeDown);
         serveRing(founder.on(READ, 200, Map.of(), "rebuilt"), "new", founder);
+        founder.on("OPTIONS /v1/ring", 421, Map.of(), "{}");
 
         assertThat(read()).isEqualTo("rebuilt");
     }

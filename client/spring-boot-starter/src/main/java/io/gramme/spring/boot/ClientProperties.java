@@ -31,7 +31,8 @@ record ClientProperties(GrammeProperties properties, Settings settings) {
         apply("gramme.max-pending", properties.maxPending(), builder::maxPending);
         apply("gramme.hedging", properties.hedging(), builder::hedging);
         applyRegions(builder, settings.regions());
-        apply("gramme.zone", settings.zone(), builder::zone);
+        apply("gramme.cluster-id", settings.cluster().clusterId(), builder::clusterId);
+        apply("gramme.zone", settings.cluster().zone(), builder::zone);
     }
 
     private static void applyRegions(GrammeClient.Builder builder, GrammeRegionProperties regions) {

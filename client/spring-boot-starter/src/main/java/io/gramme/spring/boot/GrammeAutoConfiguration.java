@@ -16,7 +16,7 @@ import org.springframework.core.env.Environment;
  * client is closed with the application context. A property that cannot take effect stops the application.
  */
 @AutoConfiguration
-@EnableConfigurationProperties({GrammeProperties.class, GrammeRegionProperties.class, GrammeZoneProperties.class})
+@EnableConfigurationProperties({GrammeProperties.class, GrammeRegionProperties.class, GrammeClusterProperties.class})
 public class GrammeAutoConfiguration {
     @Bean
     static SettingsCheck grammeSettingsCheck() {

@@ -125,7 +125,7 @@ final class PropertyNames {
         List<RecordComponent> components = new ArrayList<>(List.of(section.getRecordComponents()));
         if (section == GrammeProperties.class) {
             components.addAll(List.of(GrammeRegionProperties.class.getRecordComponents()));
-            components.addAll(List.of(GrammeZoneProperties.class.getRecordComponents()));
+            components.addAll(List.of(GrammeClusterProperties.class.getRecordComponents()));
         }
         return components;
     }

@@ -33,11 +33,8 @@ record Settings(Environment environment) {
         return Binder.get(environment).bindOrCreate("gramme", GrammeRegionProperties.class);
     }
 
-    @Nullable
-    String zone() {
-        return Binder.get(environment)
-                .bindOrCreate("gramme", GrammeZoneProperties.class)
-                .zone();
+    GrammeClusterProperties cluster() {
+        return Binder.get(environment).bindOrCreate("gramme", GrammeClusterProperties.class);
     }
 
     boolean hasPropertiesUnder(String prefix) {

@@ -30,7 +30,7 @@ class ReleasedPropertiesTest {
         Set<String> currentNames = propertyNames(Files.readAllBytes(ADDITIONAL_METADATA));
         add("gramme", GrammeProperties.class, currentNames);
         add("gramme", GrammeRegionProperties.class, currentNames);
-        add("gramme", GrammeZoneProperties.class, currentNames);
+        add("gramme", GrammeClusterProperties.class, currentNames);
         assertThat(releasedPropertyNames()).hasSizeGreaterThan(15).allMatch(currentNames::contains);
     }
 

@@ -24,8 +24,8 @@ final class ClusterCheck {
             exchange.problem(Problem.of(
                     421,
                     "wrong-cluster",
-                    "this node belongs to another cluster than the one that the client first reached; correct the"
-                            + " endpoints, or restart the application if the cluster was rebuilt on purpose"));
+                    "this node is not in the cluster that the client expects; correct the endpoints or, after rebuilding"
+                            + " the cluster, update any configured cluster id and restart the application"));
             return true;
         }
         boolean isProbe =
