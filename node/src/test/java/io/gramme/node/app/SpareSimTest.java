@@ -282,8 +282,8 @@ class SpareSimTest {
         fixture.call(0, (plans, onResult) -> plans.cancelMoves(Deadline.NONE, onResult));
         fixture.run(Duration.ofSeconds(2));
 
-        // The spare died later, so it has been down the longest only if the member's count has begun again.
-        assertThat(fixture.outage(0).member()).isEqualTo(fixture.name(5));
+        assertThat(fixture.outage(0).member()).isEqualTo(fixture.name(2));
+        assertThat(fixture.outage(0).downMillis()).isLessThan(SpareFixture.DELAY.toMillis());
         fixture.await("the second spare's turn", () -> fixture.hasJoined(6));
     }
 
