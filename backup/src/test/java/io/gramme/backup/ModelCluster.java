@@ -24,6 +24,7 @@ final class ModelCluster {
 
     final List<Write> writes = new ArrayList<>();
     final List<JsonNode> reports = new ArrayList<>();
+    final List<JsonNode> standbyReports = new ArrayList<>();
     final List<JsonNode> verifications = new ArrayList<>();
     String id = "cluster-1";
     long millis = START_MILLIS;
@@ -38,6 +39,7 @@ final class ModelCluster {
     long fence;
     String setting = "first";
     boolean stopped;
+    boolean countsStandbys;
     String requiredLocation;
     private long reportedMillis;
 
@@ -58,6 +60,10 @@ final class ModelCluster {
     }
 
     void onProgress(JsonNode progress) {
+        if (progress.has("standbyFor")) {
+            standbyReports.add(progress);
+            return;
+        }
         reports.add(progress);
         reportedMillis = millis;
     }
@@ -70,6 +76,9 @@ final class ModelCluster {
         source.put("tokens", "tokens at " + setting).putArray("buckets").add(setting);
         source.putArray("indexes").add("index at " + setting);
         ObjectNode backup = source.putObject("backup").put("state", stopped ? "stopped" : "on");
+        if (countsStandbys) {
+            backup.put("standby", !standbyReports.isEmpty());
+        }
         if (!reports.isEmpty() && lastReport().has("agent")) {
             backup.put("agent", lastReport().get("agent").asText()).put("agentSilentMillis", millis - reportedMillis);
         }
