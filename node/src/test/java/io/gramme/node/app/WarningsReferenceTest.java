@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /**
  * A warning that needs an operator must not reach only the log. {@code ClusterEvents.raise} puts it into the status,
  * and the marker {@code Logging.SETUP} into {@code gramme doctor}. The table accounts for all other warnings and errors:
- * each line has a class, its number of them, and where an operator finds them or why nobody needs to act.
+ * each line has a class, its number of them, and where an operator finds them or why no action is needed.
  */
 class WarningsReferenceTest {
     private static final Pattern WARNING = Pattern.compile(

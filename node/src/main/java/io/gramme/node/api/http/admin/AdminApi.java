@@ -39,7 +39,6 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -231,32 +230,37 @@ public final class AdminApi {
                 .put("ok", health.healthy())
                 .put("degraded", health.degraded())
                 .put("withoutQuorum", health.withoutQuorum());
-        ArrayNode reasons = json.putArray("reasons");
-        ArrayNode problems = json.putArray("troubles");
-        BiFunction<HealthReason, Long, ObjectNode> add = (reason, sinceMillis) -> {
-            reasons.add(reason.textWithRemedy());
-            return problems.addObject()
-                    .put("member", reason.member())
-                    .put("reason", reason.reason())
-                    .put("since", Instant.ofEpochMilli(sinceMillis).toString())
-                    .put("text", reason.text())
-                    .put("next", reason.remedy());
-        };
-        health.reasons().forEach(reason -> add.apply(reason, healthTracker.sinceMillis(reason)));
+        json.putArray("reasons");
+        json.putArray("troubles");
+        health.reasons().forEach(reason -> addProblem(json, reason, healthTracker.sinceMillis(reason), false));
         String self = services.nodeName();
         for (FailingKey key : namesKeys ? services.failingKeys().get() : List.<FailingKey>of()) {
-            add.apply(new HealthReason(self, "failing-key", self + ' ' + key.text(), key.remedy()), key.sinceMillis());
+            HealthReason reason = new HealthReason(self, "failing-key", self + ' ' + key.text(), key.remedy());
+            addProblem(json, reason, key.sinceMillis(), false);
         }
         // These leave the cluster healthy, because restarts and recoveries wait for that and need no backup.
         for (Alarm alarm : services.backup().get().alarms()) {
-            add.apply(new HealthReason("", alarm.reason(), alarm.text(), alarm.remedy()), alarm.sinceMillis())
-                    .put("warning", true);
+            HealthReason reason = new HealthReason("", alarm.reason(), alarm.text(), alarm.remedy());
+            addProblem(json, reason, alarm.sinceMillis(), true);
         }
         for (HealthWarning warning : health.warnings()) {
             if (warning.isPublic() || namesKeys) {
                 long sinceMillis = warning.sinceMillis().orElse(healthTracker.sinceMillis(warning.reason()));
-                add.apply(warning.reason(), sinceMillis).put("warning", true);
+                addProblem(json, warning.reason(), sinceMillis, true);
             }
+        }
+    }
+
+    private static void addProblem(ObjectNode json, HealthReason reason, long sinceMillis, boolean isWarning) {
+        json.withArray("reasons").add(reason.textWithRemedy());
+        ObjectNode problem = json.withArray("troubles").addObject();
+        problem.put("member", reason.member())
+                .put("reason", reason.reason())
+                .put("since", Instant.ofEpochMilli(sinceMillis).toString())
+                .put("text", reason.text())
+                .put("next", reason.remedy());
+        if (isWarning) {
+            problem.put("warning", true);
         }
     }
 
