@@ -1,7 +1,14 @@
 // Unit tests of what the overview shows first, without a browser.
 import assert from "node:assert/strict";
 import {test} from "node:test";
-import {bySeverity, describeHealth, describeMoves, describeSpares, recentEvents, withFinishedMoves} from "./ui/summary.js";
+import {
+  bySeverity,
+  describeHealth,
+  describeMoves,
+  describeSpares,
+  recentEvents,
+  withFinishedMoves,
+} from "./ui/summary.js";
 
 /** @param {string} reason @param {boolean} [warning] */
 const problem = (reason, warning = false) => ({member: "n1", reason, since: "", text: "", next: "", warning});

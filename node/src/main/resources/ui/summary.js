@@ -54,7 +54,8 @@ export function describeHealth(cluster) {
 }
 
 /** @param {Problem} problem @returns {Severity} */
-export const severityOf = ({reason, warning}) => (warning ? "notice" : OUTAGES.includes(reason) ? "serious" : "degraded");
+export const severityOf = ({reason, warning}) =>
+  warning ? "notice" : OUTAGES.includes(reason) ? "serious" : "degraded";
 
 /** Returns the problems with the most serious one first. @param {Problem[]} problems */
 export function bySeverity(problems) {
