@@ -84,6 +84,11 @@ class InstalledNodesIT {
 
         runOk(1, "plan join n2");
         runOk(1, "plan commit --allow-fewer");
+        Files.writeString(node(2).resolve("secret"), "34".repeat(32));
+        Result refused = runOn(2, "node restart");
+        assertThat(refused.code()).isEqualTo(ExitCodes.UNHEALTHY);
+        assertThat(refused.err()).contains("no cluster.secret in common").contains("restart no other node");
+        Files.writeString(node(2).resolve("secret"), "12".repeat(32));
         runOk(2, "node stop");
         assertThat(runOk(2, "join " + code).err()).contains("next: gramme cluster status");
 
